@@ -7,27 +7,26 @@ import dev.staffetta.wire.Connection;
 import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ProxyHeader;
 import dev.staffetta.wire.ProxyHeaderStage;
+import dev.staffetta.wire.socket.Binding;
+import dev.staffetta.wire.socket.Socket;
+import dev.staffetta.wire.socket.Sockets;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.io.Inet;
-import org.apache.pekko.io.TcpSO;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,48 +78,19 @@ final class Listener {
    * @param sendBufferInBytes of the operating system, a connection
    * @return fails with a sentence for the operator
    */
-  CompletionStage<Tcp.ServerBinding> bind(
-      ActorSystem<?> system, int backlog, int sendBufferInBytes) {
-    List<Inet.SocketOption> options =
-        List.of(
-            TcpSO.keepAlive(true),
-            // What is sent is gathered already; the end of an answer must not wait for the client's
-            // acknowledgement of its beginning, which it may put off for 40 ms.
-            TcpSO.tcpNoDelay(true),
-            TcpSO.sendBufferSize(sendBufferInBytes));
-    boolean hasHalfClose = true;
-    Pair<CompletionStage<Tcp.ServerBinding>, CompletionStage<Done>> running =
-        Tcp.get(system)
-            .bind(
-                settings.address(),
-                settings.port(),
-                backlog,
-                options,
-                hasHalfClose,
-                Optional.<Duration>empty())
-            .toMat(Sink.foreach(this::accept), Keep.both())
-            .run(materializer);
-    return running
-        .first()
-        .whenComplete((binding, failure) -> report(binding, running.second()))
-        .exceptionally(
-            failure -> {
-              throw new CompletionException(new IllegalStateException(explain(failure), failure));
-            });
-  }
-
-  private void report(Tcp.ServerBinding binding, CompletionStage<Done> accepting) {
-    if (binding == null) {
-      return;
+  CompletionStage<Binding> bind(Sockets sockets, int backlog, int sendBufferInBytes) {
+    try {
+      Binding binding =
+          sockets.listen(
+              new InetSocketAddress(settings.address(), settings.port()),
+              backlog,
+              sendBufferInBytes,
+              this::accept);
+      LOG.info("{} listens on {}", service.key(), text(binding.address()));
+      return CompletableFuture.completedStage(binding);
+    } catch (IOException | UnsupportedAddressTypeException e) {
+      return CompletableFuture.failedStage(new IllegalStateException(explain(e), e));
     }
-    LOG.info("{} listens on {}", service.key(), text(binding.localAddress()));
-    accepting.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            // When the node stops in order this is not reached: the listener is unbound before.
-            LOG.warn("{} accepts no more connections: {}", service.key(), failure.toString());
-          }
-        });
   }
 
   private String explain(Throwable failure) {
@@ -133,18 +103,17 @@ final class Listener {
             service.key());
   }
 
-  private void accept(Tcp.IncomingConnection incoming) {
-    boolean isProxied =
-        proxies.stream().anyMatch(p -> p.contains(incoming.remoteAddress().getAddress()));
+  private void accept(Socket incoming) {
+    boolean isProxied = proxies.stream().anyMatch(p -> p.contains(incoming.remote().getAddress()));
     ConnectionFlow.serve(
-        incoming.flow(),
-        isProxied ? proxied(incoming) : connection(incoming, incoming.remoteAddress()),
+        incoming,
+        isProxied ? proxied(incoming) : connection(incoming, incoming.remote()),
         materializer);
   }
 
   /** Of a balancer: whose connection it is, is known when it has said so. */
-  private Flow<ByteString, ByteString, NotUsed> proxied(Tcp.IncomingConnection incoming) {
-    InetSocketAddress proxy = incoming.remoteAddress();
+  private Flow<ByteString, ByteString, NotUsed> proxied(Socket incoming) {
+    InetSocketAddress proxy = incoming.remote();
     return Flow.fromGraph(new ProxyHeaderStage(PROXY_PATIENCE))
         .mapError(
             IllegalArgumentException.class,
@@ -165,11 +134,11 @@ final class Listener {
 
   /** A session, or a refusal. */
   private Flow<ByteString, ByteString, NotUsed> connection(
-      Tcp.IncomingConnection incoming, InetSocketAddress client) {
+      Socket incoming, InetSocketAddress client) {
     Connection connection =
         new Connection(
             service.key() + "-" + Long.toString(accepted.incrementAndGet(), Character.MAX_RADIX),
-            incoming.localAddress(),
+            incoming.local(),
             client,
             service.startsWithTls(),
             service.canStartTls());

@@ -7,6 +7,8 @@ import dev.staffetta.config.Service;
 import dev.staffetta.config.TlsSettings;
 import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ConnectionLimits;
+import dev.staffetta.wire.socket.Binding;
+import dev.staffetta.wire.socket.Sockets;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -29,7 +31,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.stream.javadsl.Tcp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,7 @@ public final class Listeners {
   private final OpenConnections connections;
   private final ExecutorService handshakes;
   private final Cancellable reloading;
-  private final Map<Service, Tcp.ServerBinding> bindings =
+  private final Map<Service, Binding> bindings =
       Collections.synchronizedMap(new EnumMap<>(Service.class));
 
   private Listeners(
@@ -131,7 +132,7 @@ public final class Listeners {
       ConnectionMeters meters) {
     return new Listener(
             system, service, listener, settings.proxies(), flow, protocols, connections, meters)
-        .bind(system, settings.backlog(), settings.sendBufferInBytes())
+        .bind(Sockets.of(system), settings.backlog(), settings.sendBufferInBytes())
         .thenAccept(binding -> bindings.put(service, binding))
         .exceptionally(failure -> withoutIt(service, failure));
   }
@@ -151,7 +152,7 @@ public final class Listeners {
   public List<Status> status() {
     synchronized (bindings) {
       return bindings.entrySet().stream()
-          .map(entry -> status(entry.getKey(), entry.getValue().localAddress()))
+          .map(entry -> status(entry.getKey(), entry.getValue().address()))
           .toList();
     }
   }
@@ -192,7 +193,7 @@ public final class Listeners {
 
   /** Takes no new connections; those that are open go on. */
   public CompletionStage<Done> unbind() {
-    List<Tcp.ServerBinding> open;
+    List<Binding> open;
     synchronized (bindings) {
       open = List.copyOf(bindings.values());
       bindings.clear();

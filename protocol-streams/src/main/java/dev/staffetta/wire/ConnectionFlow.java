@@ -1,5 +1,6 @@
 package dev.staffetta.wire;
 
+import dev.staffetta.wire.socket.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -13,7 +14,6 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.scaladsl.TcpAttributes;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -86,21 +86,10 @@ public record ConnectionFlow(
             (network, nothing) -> running(network, NO_SESSION));
   }
 
-  /**
-   * Runs a connection's flow on its socket.
-   *
-   * @param socket as Pekko's {@code Tcp} gives it for a connection, with half-close
-   */
+  /** Runs a connection's flow on its socket. */
   public static <M> M serve(
-      Flow<ByteString, ByteString, ?> socket,
-      Flow<ByteString, ByteString, M> connection,
-      Materializer materializer) {
-    // With the smallest write buffer it can have, the socket asks for more only when the operating
-    // system has all it was given. TlsStage counts on that, and gathers small writes meanwhile.
-    return socket
-        .addAttributes(TcpAttributes.tcpWriteBufferSize(1))
-        .joinMat(connection, Keep.right())
-        .run(materializer);
+      Socket socket, Flow<ByteString, ByteString, M> connection, Materializer materializer) {
+    return socket.flow().joinMat(connection, Keep.right()).run(materializer);
   }
 
   private BidiFlow<Outgoing, ByteString, ByteString, ByteString, TlsStage.NetworkEnd> networkEnd(

@@ -59,6 +59,7 @@ final class TlsLogic extends TimerGraphStageLogic {
 
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private final AsyncCallback<Done> taskDone = createAsyncCallback(this::onTaskDone);
+  private final AsyncCallback<Done> gathered = createAsyncCallback(this::onGathered);
   private final AsyncCallback<String> aborted = createAsyncCallback(this::abort);
   private final AsyncCallback<Done> mustEnd =
       createAsyncCallback(done -> scheduleOnce(Timer.LAST_WORDS, LAST_WORDS));
@@ -75,6 +76,7 @@ final class TlsLogic extends TimerGraphStageLogic {
   /** StartTls came, but the plain text before it is still pending. */
   private boolean isTlsDue;
 
+  private boolean isGathering;
   private boolean isTaskRunning;
   private boolean isCloseNotified;
 
@@ -129,7 +131,7 @@ final class TlsLogic extends TimerGraphStageLogic {
       @Override
       public void onPush() {
         take(grab(sessionIn));
-        proceed();
+        gather();
       }
 
       @Override
@@ -179,6 +181,24 @@ final class TlsLogic extends TimerGraphStageLogic {
     public void onDownstreamFinish(Throwable cause) {
       proceed();
     }
+  }
+
+  /** What the session can say at once goes out as one, behind all else that the stream does now. */
+  private void gather() {
+    if (pending.size() >= PENDING_IN_BYTES || isTlsDue || sending != Sending.OPEN) {
+      proceed();
+      return;
+    }
+    askSession();
+    if (!isGathering) {
+      isGathering = true;
+      gathered.invoke(Done.getInstance());
+    }
+  }
+
+  private void onGathered(Done done) {
+    isGathering = false;
+    proceed();
   }
 
   private void take(Outgoing outgoing) {

@@ -21,7 +21,7 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>Bounded: it takes no more from the session while {@link TlsLogic#PENDING_IN_BYTES} wait for
  * the network, and reads from the network only what the session asks for, or a handshake needs.
- * What is sent while a write is under way goes out together with the next.
+ * What the session says in one go, or while a write is under way, goes out together.
  *
  * <p>Of TLS 1.2 and 1.3 whatever the engine is set to; a failed handshake, a time limit, or a
  * broken record ends this connection with an alert and a line in the log at DEBUG.

@@ -1,9 +1,12 @@
 package dev.staffetta.wire;
 
+import dev.staffetta.wire.socket.Binding;
+import dev.staffetta.wire.socket.Socket;
+import dev.staffetta.wire.socket.Sockets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +15,6 @@ import java.util.function.Function;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Tcp;
 
 /**
  * Serves a protocol on a free port of the loopback address, for tests that talk to it over a
@@ -35,8 +36,10 @@ public final class LocalServer implements AutoCloseable {
     IMPLICIT
   }
 
+  private static final int SEND_BUFFER_IN_BYTES = 256 * 1024;
+
   private final ActorSystem system;
-  private final Tcp.ServerBinding binding;
+  private final Binding binding;
   private final Set<RunningSession> sessions = ConcurrentHashMap.newKeySet();
   private final AtomicLong served = new AtomicLong();
 
@@ -51,14 +54,17 @@ public final class LocalServer implements AutoCloseable {
             system.dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher"),
             limits);
     Materializer materializer = SystemMaterializer.get(system).materializer();
-    binding =
-        Tcp.get(system)
-            .bind("127.0.0.1", 0, 1000, List.of(), true, Optional.<Duration>empty())
-            .to(Sink.foreach(incoming -> serve(incoming, protocols, tls, flow, materializer)))
-            .run(materializer)
-            .toCompletableFuture()
-            .orTimeout(60, TimeUnit.SECONDS)
-            .join();
+    try {
+      binding =
+          Sockets.of(system)
+              .listen(
+                  new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                  1000,
+                  SEND_BUFFER_IN_BYTES,
+                  incoming -> serve(incoming, protocols, tls, flow, materializer));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Starts with {@code STARTTLS} to be had and ordinary limits. */
@@ -86,7 +92,7 @@ public final class LocalServer implements AutoCloseable {
 
   /** Where clients connect to. */
   public InetSocketAddress address() {
-    return binding.localAddress();
+    return binding.address();
   }
 
   /** The connections that are open. */
@@ -101,7 +107,7 @@ public final class LocalServer implements AutoCloseable {
   }
 
   private void serve(
-      Tcp.IncomingConnection incoming,
+      Socket incoming,
       Function<Connection, ? extends Protocol<?, ?, ?, ?, ?>> protocols,
       Tls tls,
       ConnectionFlow flow,
@@ -109,13 +115,13 @@ public final class LocalServer implements AutoCloseable {
     Connection connection =
         new Connection(
             "test-" + served.incrementAndGet(),
-            incoming.localAddress(),
-            incoming.remoteAddress(),
+            incoming.local(),
+            incoming.remote(),
             tls == Tls.IMPLICIT,
             tls == Tls.STARTTLS);
     RunningSession session =
         ConnectionFlow.serve(
-            incoming.flow(), flow.session(connection, protocols.apply(connection)), materializer);
+            incoming, flow.session(connection, protocols.apply(connection)), materializer);
     sessions.add(session);
     session.ended().whenComplete((done, never) -> sessions.remove(session));
   }

@@ -5,41 +5,27 @@ import dev.staffetta.smtp.client.HopFailedException.Stage;
 import dev.staffetta.wire.Connection;
 import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ConnectionLimits;
-import dev.staffetta.wire.RunningSession;
-import java.io.IOException;
+import dev.staffetta.wire.socket.Sockets;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.io.Inet;
-import org.apache.pekko.io.TcpSO;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Tcp;
-import org.apache.pekko.stream.scaladsl.TcpAttributes;
 
 /** Sends mail by SMTP and LMTP over TCP. For any thread. */
 public final class SmtpTransport implements MailTransport {
   private static final Duration LINGER = Duration.ofSeconds(1);
 
-  /**
-   * The end of a small message is a write of its own, and would wait for the acknowledgement of the
-   * one before, which servers delay by 40 ms.
-   */
-  private static final Inet.SocketOption WITHOUT_DELAY = TcpSO.tcpNoDelay(true);
-
-  private final org.apache.pekko.actor.ActorSystem system;
+  private final Sockets sockets;
   private final Materializer materializer;
   private final Executor handshakes;
   private final String ownName;
@@ -56,10 +42,10 @@ public final class SmtpTransport implements MailTransport {
       String ownName,
       RelayClientSettings settings,
       X509TrustManager authorities) {
-    this.system = system.classicSystem();
+    this.sockets = Sockets.of(system);
     this.materializer = SystemMaterializer.get(system).materializer();
     this.handshakes =
-        this.system.dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
+        system.classicSystem().dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
     this.ownName = ownName;
     this.settings = settings;
     this.authorities = authorities;
@@ -107,24 +93,18 @@ public final class SmtpTransport implements MailTransport {
         new ConnectionLimits(settings.handshake(), settings.dataBlock(), LINGER);
     ConnectionFlow flow =
         new ConnectionFlow(tls::engine, handshakes, limits, surroundings::tlsFailed);
-    Pair<CompletionStage<Tcp.OutgoingConnection>, RunningSession> running =
-        Tcp.get(system)
-            .outgoingConnection(
-                hop.address(),
-                hop.source().map(address -> local),
-                List.of(WITHOUT_DELAY),
-                true,
-                Optional.of(settings.connect()),
-                Optional.empty())
-            .addAttributes(TcpAttributes.tcpWriteBufferSize(1))
-            .joinMat(flow.session(connection, new ClientProtocol(rules, surroundings)), Keep.both())
-            .run(materializer);
-    running
-        .first()
+    sockets
+        .connect(hop.address(), hop.source().map(address -> local), settings.connect())
+        .thenApply(
+            socket ->
+                ConnectionFlow.serve(
+                    socket,
+                    flow.session(connection, new ClientProtocol(rules, surroundings)),
+                    materializer))
         .whenComplete(
-            (connected, failure) -> {
+            (session, failure) -> {
               if (failure == null) {
-                channel.connected(running.second());
+                channel.connected(session);
               } else {
                 channel.notConnected(notConnected(hop, failure));
               }
@@ -137,10 +117,7 @@ public final class SmtpTransport implements MailTransport {
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
-    String why =
-        cause instanceof IOException
-            ? String.valueOf(cause.getMessage())
-            : "no connection came about in time, or it was refused";
+    String why = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     return new HopFailedException(
         Stage.CONNECT,
         new RemoteReply(
