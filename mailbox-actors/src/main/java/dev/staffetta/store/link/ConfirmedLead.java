@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -32,15 +31,13 @@ final class ConfirmedLead {
 
   private final NavigableMap<Long, CompletableFuture<Void>> waiting = new ConcurrentSkipListMap<>();
   private final Map<RaftPeerId, Long> answered = new ConcurrentHashMap<>();
-  private final Set<LinkAppender> appenders = ConcurrentHashMap.newKeySet();
+  private final Runnable beat;
 
-  /** From now on a follower is asked by this one. */
-  void begin(LinkAppender appender) {
-    appenders.add(appender);
-  }
-
-  void end(LinkAppender appender) {
-    appenders.remove(appender);
+  /**
+   * @param beat has a heartbeat sent to each follower
+   */
+  ConfirmedLead(Runnable beat) {
+    this.beat = beat;
   }
 
   /** Completes, on a thread that must not wait, when a majority has confirmed it. */
@@ -48,7 +45,7 @@ final class ConfirmedLead {
     long number = asked.incrementAndGet();
     CompletableFuture<Void> confirmed = new CompletableFuture<>();
     waiting.put(number, confirmed);
-    appenders.forEach(LinkAppender::triggerHeartbeat);
+    beat.run();
     return confirmed
         .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
         .whenComplete((done, late) -> waiting.remove(number));

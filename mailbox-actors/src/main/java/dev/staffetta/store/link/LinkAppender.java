@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends a partition's log from its leader to one follower. One piece is on its way at a time: what
  * comes in meanwhile gathers into the next. Beside it there may be a heartbeat, so that a follower
- * whose disk is slow is not taken for a dead one.
+ * whose disk is slow is not taken for a dead one. Entries gather for longer where the other
+ * follower makes the majority ({@link FollowerRest}).
  *
  * <p>A piece without an answer may be on the follower's way to its disk. It is sent again as it is,
  * until it is answered or this node leads no more: a follower takes a piece for the one that it
@@ -50,6 +51,8 @@ final class LinkAppender extends LogAppenderBase {
 
   private final LinkServer peers;
   private final ConfirmedLead leadership;
+  private final Followers followers;
+  private final FollowerRest rest;
   private final AtomicLong nextCall = new AtomicLong();
   private final Semaphore wake = new Semaphore(0);
 
@@ -62,6 +65,9 @@ final class LinkAppender extends LogAppenderBase {
   /** The last piece, until it is answered. */
   private volatile Optional<AppendEntriesRequestProto> unanswered = Optional.empty();
 
+  /** Whether the thread looks again by itself when the follower's rest is over. */
+  private volatile boolean isResting;
+
   private volatile boolean isBeating;
   private volatile boolean isFailing;
   private volatile long pausedUntilNanos = System.nanoTime();
@@ -70,7 +76,9 @@ final class LinkAppender extends LogAppenderBase {
       RaftServer.Division server, LeaderState state, FollowerInfo follower, LinkServer peers) {
     super(server, state, follower);
     this.peers = peers;
+    this.rest = new FollowerRest(server, follower);
     this.leadership = peers.leadership(server.getMemberId().getGroupId());
+    this.followers = peers.followers(server.getMemberId().getGroupId());
   }
 
   @Override
@@ -91,12 +99,13 @@ final class LinkAppender extends LogAppenderBase {
   /** Ratis tells of every step of the log and of commits: most of it is no reason to wake up. */
   @Override
   public void notifyLogAppender() {
-    if (!isFailing && (hasToAppend() || !afterwards.isEmpty() || getHeartbeatWaitTimeMs() <= 0)) {
+    boolean hasNews = hasToAppend() && !(isResting && restNanos() > 0);
+    if (!isFailing && (hasNews || !afterwards.isEmpty() || getHeartbeatWaitTimeMs() <= 0)) {
       wakeUp();
     }
   }
 
-  private void wakeUp() {
+  void wakeUp() {
     if (wake.availablePermits() == 0) {
       wake.release();
     }
@@ -106,13 +115,24 @@ final class LinkAppender extends LogAppenderBase {
     return !isAppending && (unanswered.isPresent() || hasAppendEntries());
   }
 
+  /** For how long entries may gather for this follower, since the other makes the majority. */
+  private long restNanos() {
+    return unanswered.isPresent()
+        ? 0
+        : followers
+            .standIn(this)
+            .filter(other -> !other.isFailing)
+            .map(other -> rest.nanos(other.rest))
+            .orElse(0L);
+  }
+
   @Override
   public void run() throws InterruptedException, IOException {
-    leadership.begin(this);
+    followers.begin(this);
     try {
       sendAll();
     } finally {
-      leadership.end(this);
+      followers.end(this);
     }
   }
 
@@ -136,6 +156,7 @@ final class LinkAppender extends LogAppenderBase {
   }
 
   private long waitMillis() {
+    isResting = false;
     if (!afterwards.isEmpty()) {
       return 0;
     }
@@ -144,15 +165,19 @@ final class LinkAppender extends LogAppenderBase {
       return pause + 1;
     }
     long untilHeartbeat = getHeartbeatWaitTimeMs();
-    if (untilHeartbeat <= 0 && isBeating) {
-      // The answer to the last one, or its being late, wakes this up.
-      return PAUSE_MILLIS;
+    // The answer to the last one, or its being late, wakes this up.
+    long idle = untilHeartbeat <= 0 && isBeating ? PAUSE_MILLIS : Math.max(untilHeartbeat, 0);
+    if (!hasToAppend() || (untilHeartbeat <= 0 && isBeating && restNanos() <= 0)) {
+      return idle;
     }
-    return hasToAppend() ? 0 : Math.max(untilHeartbeat, 0);
+    isResting = true;
+    long nanos = restNanos();
+    return nanos <= 0 ? 0 : Math.min(idle, TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
   }
 
   private void send() throws IOException {
-    if (!hasToAppend() && getHeartbeatWaitTimeMs() > 0) {
+    boolean rests = restNanos() > 0;
+    if ((rests || !hasToAppend()) && getHeartbeatWaitTimeMs() > 0) {
       return;
     }
     // In this order: an answer takes the piece away before it says that none is on its way.
@@ -172,14 +197,18 @@ final class LinkAppender extends LogAppenderBase {
     if (onlyBeats && isBeating) {
       return;
     }
+    long known = getRaftLog().getNextIndex() - 1;
     AppendEntriesRequestProto request =
-        newAppendEntriesRequest(nextCall.getAndIncrement(), onlyBeats || again.isPresent());
+        newAppendEntriesRequest(
+            nextCall.getAndIncrement(), onlyBeats || rests || again.isPresent());
     if (request == null) {
       return;
     }
     if (!isHeartbeat(request)) {
-      unanswered = Optional.of(request);
-      append(request);
+      AppendEntriesRequestProto piece = rest.prepared(request, lastIndex(request) >= known);
+      unanswered = Optional.of(piece);
+
+      append(piece);
     } else if (!isBeating) {
       isBeating = true;
       ask(request);
@@ -188,6 +217,7 @@ final class LinkAppender extends LogAppenderBase {
 
   private void append(AppendEntriesRequestProto piece) {
     isAppending = true;
+    rest.sent();
     ask(piece);
   }
 
@@ -236,7 +266,7 @@ final class LinkAppender extends LogAppenderBase {
       } else {
         isAppending = false;
       }
-      notifyLogAppender();
+      followers.lookAgain();
     }
   }
 
@@ -293,6 +323,7 @@ final class LinkAppender extends LogAppenderBase {
 
   /** The last piece is on the follower's disk, up to and with this entry. */
   private void taken(long last) {
+    rest.taken();
     unanswered = Optional.empty();
     getFollower().updateNextIndex(last + 1);
     if (getFollower().updateMatchIndex(last)) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,8 @@ public final class LinkServer implements RaftServerRpc, RaftServerAsynchronousPr
 
   private final Map<RaftGroupId, ConfirmedLead> leaderships = new ConcurrentHashMap<>();
 
+  private final Map<RaftGroupId, Followers> followers = new ConcurrentHashMap<>();
+
   /** Where peers are by the configurations of the groups. */
   private final Map<RaftPeerId, String> configured = new ConcurrentHashMap<>();
 
@@ -75,7 +78,23 @@ public final class LinkServer implements RaftServerRpc, RaftServerAsynchronousPr
 
   /** Whether this node leads a partition. */
   ConfirmedLead leadership(RaftGroupId partition) {
-    return leaderships.computeIfAbsent(partition, p -> new ConfirmedLead());
+    return leaderships.computeIfAbsent(partition, p -> new ConfirmedLead(followers(p)::beat));
+  }
+
+  Followers followers(RaftGroupId partition) {
+    return followers.computeIfAbsent(partition, p -> new Followers());
+  }
+
+  /**
+   * Has every follower of a partition that this node leads be sent each entry at once, for some
+   * seconds.
+   *
+   * @return completes, on a thread that must not wait, when those that keep up have had the time
+   */
+  public static CompletionStage<Void> hurry(RaftServer server, RaftGroupId partition) {
+    return server.getServerRpc() instanceof LinkServer others
+        ? others.followers(partition).hurry()
+        : CompletableFuture.completedStage(null);
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.staffetta.store.StoreException;
 import dev.staffetta.store.StorePeer;
 import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.GroupDirectory;
+import dev.staffetta.store.link.LinkServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -288,6 +289,8 @@ final class Membership {
           unavailable(
               partition, node + " has not answered for " + silence.get().toMillis() + " ms"));
     }
+    // It takes no writes either until the other has its whole log.
+    var unused = LinkServer.hurry(server, partition.id());
     return answered(partition, () -> handOver(partition, Optional.of(target)))
         .whenComplete((done, failure) -> endIfStuck(partition, Optional.ofNullable(failure)));
   }

@@ -2,6 +2,7 @@ package dev.staffetta.store.replica;
 
 import dev.staffetta.store.PartitionStatus;
 import dev.staffetta.store.disk.GroupDirectory;
+import dev.staffetta.store.link.LinkServer;
 import dev.staffetta.store.log.PartitionStateMachine;
 import java.io.IOException;
 import java.time.Duration;
@@ -238,16 +239,19 @@ final class Replica implements PartitionStateMachine.Listener {
       return;
     }
     bytesSinceCut.set(0);
+    // A follower that lacks an entry which is cut away has to fetch the whole partition.
     var unused =
-        server
-            .snapshotManagementAsync(
-                SnapshotManagementRequest.newCreate(
-                    client,
-                    server.getId(),
-                    group,
-                    lastCall.incrementAndGet(),
-                    CUT_TIMEOUT_MILLIS,
-                    1))
+        LinkServer.hurry(server, group)
+            .thenComposeAsync(
+                hurried ->
+                    server.snapshotManagementAsync(
+                        SnapshotManagementRequest.newCreate(
+                            client,
+                            server.getId(),
+                            group,
+                            lastCall.incrementAndGet(),
+                            CUT_TIMEOUT_MILLIS,
+                            1)))
             .whenComplete(
                 (reply, failure) -> {
                   cutting.set(false);

@@ -12,7 +12,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.junit.jupiter.api.Test;
 
 class ConfirmedLeadTest {
-  private final ConfirmedLead leadership = new ConfirmedLead();
+  private final ConfirmedLead leadership = new ConfirmedLead(() -> {});
 
   private static List<RaftPeer> peers(String... names) {
     return Arrays.stream(names).map(name -> RaftPeer.newBuilder().setId(name).build()).toList();

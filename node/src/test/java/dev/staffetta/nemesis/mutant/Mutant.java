@@ -32,7 +32,7 @@ public enum Mutant {
   GROWING_PIECES(
       new Change(
           "mailbox-actors/src/main/java/dev/staffetta/store/link/LinkAppender.java",
-          "unanswered = Optional.of(request);",
+          "unanswered = Optional.of(piece);",
           ""),
       new Change(
           "mailbox-actors/src/main/java/dev/staffetta/store/link/IncomingPieces.java",

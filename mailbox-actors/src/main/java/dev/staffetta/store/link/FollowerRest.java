@@ -1,0 +1,87 @@
+package dev.staffetta.store.link;
+
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * What a follower is spared: pieces while the other one makes the majority ({@link Pace}), and word
+ * of each commit. Changed by the thread that sends to it and by the answers, which take turns.
+ */
+final class FollowerRest {
+
+  private static final int REPLICAS = 3;
+
+  private final RaftServer.Division leader;
+  private final FollowerInfo follower;
+  private volatile Pace pace = Pace.at(System.nanoTime());
+
+  /** Whether the last piece had all that there was: one that is catching up does not rest. */
+  private volatile boolean wasSentAll;
+
+  /** What it was last told to be committed, and when. */
+  private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
+
+  private long toldNanos = System.nanoTime() - Pace.GATHERING.toNanos();
+
+  FollowerRest(RaftServer.Division leader, FollowerInfo follower) {
+    this.leader = leader;
+    this.follower = follower;
+  }
+
+  /**
+   * For how long nothing needs to be sent to it; none or less: now.
+   *
+   * @param other of the other follower, which answers
+   */
+  long nanos(FollowerRest other) {
+    RaftConfiguration replicas = leader.getRaftConf();
+    boolean areTwoAMajority =
+        replicas.getPreviousPeers().isEmpty()
+            && replicas.getCurrentPeers().size() == REPLICAS
+            && replicas.getPeer(leader.getId()) != null;
+    return wasSentAll && areTwoAMajority && knowsItsPlace() && other.hasCommitted()
+        ? pace.restNanos(other.pace, hasCommitted(), System.nanoTime())
+        : 0;
+  }
+
+  /** Whether it has heard for certain who has replicas: a newcomer gives no vote before. */
+  private boolean knowsItsPlace() {
+    return follower.getCommitIndex() >= leader.getRaftConf().getLogEntryIndex();
+  }
+
+  private boolean hasCommitted() {
+    return follower.getMatchIndex() >= leader.getRaftLog().getLastCommittedIndex();
+  }
+
+  /**
+   * A new piece as it is to be sent. A follower applies what it hears to be committed, and many
+   * entries at once cost it less than each by itself: so pieces tell it about as often as
+   * heartbeats would.
+   *
+   * @param isAll whether it ends where the log did
+   */
+  AppendEntriesRequestProto prepared(AppendEntriesRequestProto piece, boolean isAll) {
+    wasSentAll = isAll;
+    long now = System.nanoTime();
+    if (now - toldNanos >= Pace.GATHERING.toNanos() || !knowsItsPlace()) {
+      toldCommitted = piece.getLeaderCommit();
+      toldNanos = now;
+    }
+    return piece.toBuilder()
+        .setLeaderCommit(Math.min(toldCommitted, piece.getLeaderCommit()))
+        .build();
+  }
+
+  /** A piece goes, for the first time or again. */
+  void sent() {
+    pace = pace.sent(System.nanoTime());
+  }
+
+  /** It is on the follower's disk. */
+  void taken() {
+    pace = pace.taken(System.nanoTime());
+  }
+}

@@ -1,0 +1,56 @@
+package dev.staffetta.store.link;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How a follower takes its leader's log, and by that whether entries may gather for it.
+ *
+ * <p>Of three replicas the leader and one follower are a majority, and nobody waits for the third.
+ * So while the quicker follower keeps up, the other is sent what came in one piece: one frame and
+ * one force for many entries. No promise rests on this: an entry counts when a majority has it.
+ * Times are by {@link System#nanoTime}.
+ *
+ * @param sentNanos when it was sent its last piece
+ * @param isAwaited whether that has no answer yet
+ * @param roundTripNanos how long its answers took lately
+ */
+record Pace(long sentNanos, boolean isAwaited, long roundTripNanos) {
+
+  /** For how long entries gather at most; less than the time between heartbeats. */
+  static final Duration GATHERING = Duration.ofMillis(250);
+
+  /** A follower that takes longer for a piece is not relied on. */
+  static final Duration PATIENCE = Duration.ofMillis(50);
+
+  /** The last answer counts as one of so many. */
+  private static final int SMOOTHING = 4;
+
+  /** Of one that has taken nothing yet. */
+  static Pace at(long nowNanos) {
+    return new Pace(nowNanos - GATHERING.toNanos(), false, PATIENCE.toNanos());
+  }
+
+  Pace sent(long nowNanos) {
+    return new Pace(nowNanos, true, roundTripNanos);
+  }
+
+  Pace taken(long nowNanos) {
+    long took = Math.min(nowNanos - sentNanos, TimeUnit.SECONDS.toNanos(1));
+    return new Pace(sentNanos, false, roundTripNanos + (took - roundTripNanos) / SMOOTHING);
+  }
+
+  /**
+   * For how long nothing needs to be sent to this follower; none or less: now.
+   *
+   * @param other of a follower that answers, and has all that was committed
+   * @param isAsFar whether this one has that, too
+   */
+  long restNanos(Pace other, boolean isAsFar, long nowNanos) {
+    if (isAsFar && roundTripNanos <= other.roundTripNanos) {
+      return 0;
+    }
+    long reliedOn = PATIENCE.toNanos() - (other.isAwaited ? nowNanos - other.sentNanos : 0);
+    return Math.min(reliedOn, GATHERING.toNanos() - (nowNanos - sentNanos));
+  }
+}
