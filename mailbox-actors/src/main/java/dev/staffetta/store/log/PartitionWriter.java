@@ -14,16 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
  * Gathers a partition's writes. While one entry is on its way, the batches that come wait and then
- * go together in the next: Raft's price is per entry, not per byte. They keep their order.
+ * go together in the next: Raft's price is per entry, not per byte. They keep their order. When an
+ * entry goes, {@link Gathering} says.
  *
- * <p>Callers' threads only queue; entries are made and answers given out on the one executor, a
- * task at a time.
+ * <p>Callers' threads only queue; entries are made and answers given out on its one thread, a task
+ * at a time.
  */
 public final class PartitionWriter {
   /** What carries an entry to the log and its answers back. */
@@ -35,12 +35,15 @@ public final class PartitionWriter {
    */
   public static final int MAX_ENTRY_BYTES = (1 << 20) - (16 << 10);
 
+  /** So much costs more than its entry does, and waits for no round. */
+  private static final int WORTH_AN_ENTRY = 256 << 10;
+
   private record Waiting(Batch batch, int bytes, boolean makesRoom, CompletableFuture<Void> done) {}
 
   private final String name;
   private final long maxQueuedBytes;
   private final Log raft;
-  private final Executor executor;
+  private final Gathering gathering;
 
   private final LongAdder entries = new LongAdder();
   private final LongAdder batches = new LongAdder();
@@ -57,14 +60,14 @@ public final class PartitionWriter {
   private boolean onItsWay;
   private String closedBecause = "";
 
-  public PartitionWriter(String name, long maxQueuedBytes, Log raft, Executor executor) {
+  public PartitionWriter(String name, long maxQueuedBytes, Log raft, Gathering gathering) {
     this.name = name;
     this.maxQueuedBytes = maxQueuedBytes;
     this.raft = raft;
-    this.executor = executor;
+    this.gathering = gathering;
   }
 
-  /** Writes a batch of any size; completes when it is durable, on the writer's executor. */
+  /** Writes a batch of any size; completes when it is durable, on the writer's thread. */
   public CompletionStage<Void> write(WriteBatch batch) {
     return batch.sizeInBytes() <= MAX_ENTRY_BYTES
         ? write(batch.toProto(), batch.makesRoom())
@@ -84,6 +87,7 @@ public final class PartitionWriter {
               "a batch of " + size + " bytes, at most " + MAX_ENTRY_BYTES + " fit an entry"));
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
+    boolean isFirst;
     synchronized (this) {
       if (!closedBecause.isEmpty()) {
         return CompletableFuture.failedFuture(unavailable(closedBecause));
@@ -93,13 +97,30 @@ public final class PartitionWriter {
       }
       queue.add(new Waiting(batch, size, makesRoom, done));
       queuedBytes += size;
-      if (onItsWay) {
-        return done;
-      }
+      isFirst = !onItsWay;
       onItsWay = true;
     }
-    executor.execute(this::sendNext);
+    if (isFirst) {
+      sendSoon();
+    }
+    gathering.came();
+    var unused = done.whenComplete((written, failure) -> gathering.answered());
     return done;
+  }
+
+  private void sendSoon() {
+    if (queuedBytes() >= WORTH_AN_ENTRY) {
+      gathering.execute(this::sendNext);
+    } else {
+      gathering.withNextRound(this::sendNext);
+    }
+  }
+
+  /** If not, nothing is on its way any more. */
+  private synchronized boolean hasMore() {
+    sent = List.of();
+    onItsWay = !queue.isEmpty();
+    return onItsWay;
   }
 
   /** Refuses what waits and what comes; what is on its way gets its own answer. */
@@ -193,9 +214,11 @@ public final class PartitionWriter {
           } else {
             giveOut(taken, answers);
           }
-          sendNext();
+          if (hasMore()) {
+            sendSoon();
+          }
         },
-        executor);
+        gathering);
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.staffetta.store.level.OpenLevels;
 import dev.staffetta.store.link.LinkRpcType;
 import dev.staffetta.store.link.LinkTls;
 import dev.staffetta.store.link.PeerLinks;
+import dev.staffetta.store.log.Gathering;
 import dev.staffetta.store.snapshot.DiskRoom;
 import dev.staffetta.store.snapshot.RaftClients;
 import dev.staffetta.store.snapshot.SnapshotTransfers;
@@ -108,8 +109,8 @@ record OpenGroups(
             oneThread("store-writer"),
             changing,
             timer);
-    partitions.forEach(
-        p -> p.connect(server, groups.routes, groups.transfers, groups.writing, timer));
+    Gathering gathering = Gathering.on(groups.writing);
+    partitions.forEach(p -> p.connect(server, groups.routes, groups.transfers, gathering, timer));
     try {
       // Peers are heard only then: what they would say to a group half open is an error.
       groups.openThoseOnDisk(alone);

@@ -19,6 +19,7 @@ import dev.staffetta.store.leader.PartitionGroup;
 import dev.staffetta.store.leader.Submitter;
 import dev.staffetta.store.level.LevelStore;
 import dev.staffetta.store.level.OpenLevels;
+import dev.staffetta.store.log.Gathering;
 import dev.staffetta.store.log.KeyQueries;
 import dev.staffetta.store.log.PartitionStateMachine;
 import dev.staffetta.store.log.PartitionWriter;
@@ -68,7 +69,7 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   private volatile RaftServer server;
 
   private volatile SnapshotTransfers transfers;
-  private volatile Executor writing;
+  private volatile Gathering writing;
   private volatile Submitter submitter;
   private volatile PartitionWriter writer;
   private volatile Submitter atLeader;
@@ -115,11 +116,11 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
       RaftServer raft,
       LeaderRoutes routes,
       SnapshotTransfers ofNode,
-      Executor thread,
+      Gathering gathering,
       ScheduledExecutorService timer) {
     server = raft;
     transfers = ofNode;
-    writing = thread;
+    writing = gathering;
     Duration timeout = settings.writeTimeout();
     submitter = Submitter.toOwnServer(this, raft, timeout, timer);
     writer = new PartitionWriter(toString(), settings.queueBytes(), submitter::write, writing);
