@@ -1,15 +1,18 @@
 package dev.staffetta.junk;
 
+import com.google.common.base.Suppliers;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
- * In how many junk and good mails features were, and when last. Sorted by the features' keys, four
- * arrays of one length; never changed once made.
+ * In how many junk and good mails features were, and when last. Sorted by the features' keys; never
+ * changed once made.
  */
 final class Counts {
-  static final Counts NONE = new Counts(0);
 
-  /** So that a model takes 1.6 MB at most, and less than 2 where it is stored. */
+  static final Counts NONE = new Builder(0).build();
+
+  /** So that a model takes 1.7 MB at most, and less than 2 where it is stored. */
   static final int MOST = 160_000;
 
   /** Room that is made at once, so that not every lesson has to make some. */
@@ -20,60 +23,140 @@ final class Counts {
 
   private static final int LONGEST_LIFE = 50 * DAYS_A_MAIL;
 
-  final int[] keys;
-  final char[] junk;
-  final char[] good;
+  /** About so many lie in one of the equal stretches that all keys are divided into. */
+  private static final int KEYS_A_STRETCH = 6;
+
+  /** Key, junk mails and good mails, from the high bits down: one read of the memory has all. */
+  private final long[] entries;
 
   /** Days since 1970. */
-  final char[] days;
+  private final char[] days;
 
-  private Counts(int size) {
-    this.keys = new int[size];
-    this.junk = new char[size];
-    this.good = new char[size];
-    this.days = new char[size];
+  /** Made when it is first needed: most values only lead to the next. */
+  private final Supplier<int[]> starts = Suppliers.memoize(this::findStarts);
+
+  private Counts(long[] entries, char[] days) {
+    this.entries = entries;
+    this.days = days;
   }
 
-  /** Takes arrays that nobody changes any more. */
-  Counts(int[] keys, char[] junk, char[] good, char[] days) {
-    this.keys = keys;
-    this.junk = junk;
-    this.good = good;
-    this.days = days;
+  /** Takes features in the order of their keys. Of one thread. */
+  static final class Builder {
+    private final long[] entries;
+    private final char[] days;
+    private int size;
+
+    Builder(int most) {
+      entries = new long[most];
+      days = new char[most];
+    }
+
+    /** Numbers are cut to what fits; a feature of no mail is left out. */
+    void add(int key, int junk, int good, int day) {
+      int mails = (cut(junk) << Character.SIZE) | cut(good);
+      if (mails != 0) {
+        entries[size] = ((long) key << Integer.SIZE) | Integer.toUnsignedLong(mails);
+        days[size++] = cut(day);
+      }
+    }
+
+    private static char cut(int number) {
+      return (char) Math.max(0, Math.min(number, Character.MAX_VALUE));
+    }
+
+    Counts build() {
+      return new Counts(Arrays.copyOf(entries, size), Arrays.copyOf(days, size));
+    }
   }
 
   /** Each of these keys, ascending, once. */
   static Counts ofOne(int[] keys, boolean isJunk, int day) {
-    Counts counts = new Counts(keys.length);
-    System.arraycopy(keys, 0, counts.keys, 0, keys.length);
-    Arrays.fill(isJunk ? counts.junk : counts.good, (char) 1);
-    Arrays.fill(counts.days, (char) Math.max(0, Math.min(day, Character.MAX_VALUE)));
-    return counts;
+    Builder counts = new Builder(keys.length);
+    for (int key : keys) {
+      counts.add(key, isJunk ? 1 : 0, isJunk ? 0 : 1, day);
+    }
+    return counts.build();
   }
 
   int size() {
-    return keys.length;
+    return entries.length;
   }
 
-  /** Where a feature is; negative: it is not there. */
-  int find(int key) {
-    return Arrays.binarySearch(keys, key);
+  int key(int at) {
+    return (int) (entries[at] >> Integer.SIZE);
+  }
+
+  int junk(int at) {
+    return (char) (entries[at] >> Character.SIZE);
+  }
+
+  int good(int at) {
+    return (char) entries[at];
+  }
+
+  int day(int at) {
+    return days[at];
+  }
+
+  /**
+   * Where each of some features is; negative: it is not there.
+   *
+   * <p>A model is too large for a processor's cache, and a search waits for the memory at each
+   * step. So each step is made for all keys before the next, and their waits overlap.
+   */
+  int[] find(int... wanted) {
+    int[] from = starts.get();
+    int[] places = new int[wanted.length];
+    int[] ends = new int[wanted.length];
+    for (int i = 0; i < wanted.length; i++) {
+      int stretch = stretch(wanted[i], from.length - 1);
+      places[i] = from[stretch];
+      ends[i] = from[stretch + 1];
+    }
+    for (int i = 0; i < wanted.length && size() > 0; i++) {
+      // Halves a stretch by arithmetic: a branch would wait for what is read.
+      int middle = Math.min((places[i] + ends[i]) >>> 1, size() - 1);
+      int isAbove = (int) (((long) wanted[i] - key(middle)) >> (Long.SIZE - 1));
+      places[i] += Math.max(0, middle - places[i]) & ~isAbove;
+    }
+    for (int i = 0; i < wanted.length; i++) {
+      places[i] = find(wanted[i], places[i], ends[i]);
+    }
+    return places;
+  }
+
+  private int find(int key, int from, int to) {
+    // No entry is that of no mail, so the search tells where the key's would be.
+    int at = -1 - Arrays.binarySearch(entries, from, to, (long) key << Integer.SIZE);
+    return at < to && key(at) == key ? at : -1;
+  }
+
+  /** Where the keys of each stretch begin, and behind them where the last ends. */
+  private int[] findStarts() {
+    int stretches = size() / KEYS_A_STRETCH + 1;
+    int[] found = new int[stretches + 1];
+    for (int at = 0; at < size(); at++) {
+      found[stretch(key(at), stretches) + 1]++;
+    }
+    for (int i = 0; i < stretches; i++) {
+      found[i + 1] += found[i];
+    }
+    return found;
+  }
+
+  private static int stretch(int key, int stretches) {
+    return (int) ((((long) key - Integer.MIN_VALUE) * stretches) >> Integer.SIZE);
   }
 
   /** Those of these keys, which ascend. */
   Counts of(int[] wanted) {
-    Counts found = new Counts(wanted.length);
-    int size = 0;
-    for (int key : wanted) {
-      int i = find(key);
-      if (i >= 0) {
-        found.keys[size] = key;
-        found.junk[size] = junk[i];
-        found.good[size] = good[i];
-        found.days[size++] = days[i];
+    Builder found = new Builder(wanted.length);
+    for (int at : find(wanted)) {
+      if (at >= 0) {
+        found.add(key(at), junk(at), good(at), day(at));
       }
     }
-    return found.cut(size);
+    return found.build();
   }
 
   /** These and others together; the oldest and rarest go where there are too many. */
@@ -87,51 +170,30 @@ final class Counts {
   }
 
   private Counts combined(Counts others, int sign) {
-    Counts all = new Counts(size() + others.size());
-    int size = 0;
+    Builder all = new Builder(size() + others.size());
     int i = 0;
     int j = 0;
     while (i < size() || j < others.size()) {
-      boolean isOurs = j == others.size() || (i < size() && keys[i] <= others.keys[j]);
-      boolean isTheirs = i == size() || (j < others.size() && others.keys[j] <= keys[i]);
-      all.keys[size] = isOurs ? keys[i] : others.keys[j];
-      all.junk[size] = sum(isOurs ? junk[i] : 0, isTheirs ? sign * others.junk[j] : 0);
-      all.good[size] = sum(isOurs ? good[i] : 0, isTheirs ? sign * others.good[j] : 0);
-      all.days[size] =
-          (char) Math.max(isOurs ? days[i] : 0, isTheirs && sign > 0 ? others.days[j] : 0);
-      size += all.junk[size] + all.good[size] > 0 ? 1 : 0;
+      boolean isOurs = j == others.size() || (i < size() && key(i) <= others.key(j));
+      boolean isTheirs = i == size() || (j < others.size() && others.key(j) <= key(i));
+      all.add(
+          isOurs ? key(i) : others.key(j),
+          (isOurs ? junk(i) : 0) + (isTheirs ? sign * others.junk(j) : 0),
+          (isOurs ? good(i) : 0) + (isTheirs ? sign * others.good(j) : 0),
+          Math.max(isOurs ? day(i) : 0, isTheirs && sign > 0 ? others.day(j) : 0));
       i += isOurs ? 1 : 0;
       j += isTheirs ? 1 : 0;
     }
-    return all.cut(size);
-  }
-
-  private static char sum(int ours, int theirs) {
-    return (char) Math.max(0, Math.min(ours + theirs, Character.MAX_VALUE));
-  }
-
-  private Counts cut(int size) {
-    return size == size()
-        ? this
-        : new Counts(
-            Arrays.copyOf(keys, size),
-            Arrays.copyOf(junk, size),
-            Arrays.copyOf(good, size),
-            Arrays.copyOf(days, size));
+    return all.build();
   }
 
   /** Each number divided by so many; what was rarer is forgotten. */
   Counts divided(int by) {
-    Counts less = new Counts(size());
-    int size = 0;
-    for (int i = 0; i < size(); i++) {
-      less.keys[size] = keys[i];
-      less.junk[size] = (char) (junk[i] / by);
-      less.good[size] = (char) (good[i] / by);
-      less.days[size] = days[i];
-      size += less.junk[size] + less.good[size] > 0 ? 1 : 0;
+    Builder less = new Builder(size());
+    for (int at = 0; at < size(); at++) {
+      less.add(key(at), junk(at) / by, good(at) / by, day(at));
     }
-    return less.cut(size);
+    return less.build();
   }
 
   private Counts trimmed() {
@@ -147,22 +209,18 @@ final class Counts {
     for (int i = size() - 1; i >= 0 && sorted[i] > limit; i--) {
       atLimit--;
     }
-    Counts kept = new Counts(TRIMMED);
-    int size = 0;
-    for (int i = 0; i < size(); i++) {
-      int last = lastDay(i);
+    Builder kept = new Builder(TRIMMED);
+    for (int at = 0; at < size(); at++) {
+      int last = lastDay(at);
       if (last > limit || (last == limit && atLimit-- > 0)) {
-        kept.keys[size] = keys[i];
-        kept.junk[size] = junk[i];
-        kept.good[size] = good[i];
-        kept.days[size++] = days[i];
+        kept.add(key(at), junk(at), good(at), day(at));
       }
     }
-    return kept;
+    return kept.build();
   }
 
   /** Until when a feature is worth its room. */
-  private int lastDay(int i) {
-    return days[i] + Math.min(LONGEST_LIFE, DAYS_A_MAIL * (junk[i] + good[i]));
+  private int lastDay(int at) {
+    return day(at) + Math.min(LONGEST_LIFE, DAYS_A_MAIL * (junk(at) + good(at)));
   }
 }

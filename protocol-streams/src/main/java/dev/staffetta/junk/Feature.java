@@ -1,5 +1,6 @@
 package dev.staffetta.junk;
 
+import com.google.common.base.CharMatcher;
 import java.util.Locale;
 
 /**
@@ -9,6 +10,9 @@ import java.util.Locale;
  */
 public record Feature(Kind kind, String text) {
   static final int LONGEST = 60;
+
+  private static final CharMatcher CONTROLS = CharMatcher.javaIsoControl();
+  private static final int FIRST_HASH = 0x811c9dc5;
 
   /** What it is. Models know features by their tags: none may ever change, or be used again. */
   public enum Kind {
@@ -36,7 +40,7 @@ public record Feature(Kind kind, String text) {
   /** Of any text: letter case, length and controls do not matter. */
   static Feature of(Kind kind, String text) {
     String shown = text.length() <= LONGEST ? text : text.substring(0, LONGEST);
-    if (shown.chars().anyMatch(Character::isISOControl)) {
+    if (CONTROLS.matchesAnyOf(shown)) {
       shown = shown.replaceAll("\\p{Cntrl}", " ");
     }
     return new Feature(kind, shown.toLowerCase(Locale.ROOT));
@@ -44,12 +48,26 @@ public record Feature(Kind kind, String text) {
 
   /** The number that models know it by; few of those that a model has are alike. */
   int key() {
-    int hash = 0x811c9dc5 ^ kind.tag;
+    return spread(hashed(FIRST_HASH ^ kind.tag, text));
+  }
+
+  /** That of a phrase of two words, without making its text. */
+  static int keyOfPhrase(String first, String second) {
+    return spread(hashed(hashed(hashed(FIRST_HASH ^ Kind.PHRASE.tag, first), " "), second));
+  }
+
+  /** FNV-1a. */
+  private static int hashed(int before, String text) {
+    int hash = before;
     for (int i = 0; i < text.length(); i++) {
       hash = (hash ^ text.charAt(i)) * 0x01000193;
     }
+    return hash;
+  }
+
+  private static int spread(int hashed) {
     // What the last characters changed is in the low bits only; this spreads it.
-    hash = (hash ^ hash >>> 16) * 0x85ebca6b;
+    int hash = (hashed ^ hashed >>> 16) * 0x85ebca6b;
     hash = (hash ^ hash >>> 13) * 0xc2b2ae35;
     return hash ^ hash >>> 16;
   }

@@ -3,6 +3,7 @@ package dev.staffetta.junk;
 import dev.staffetta.junk.Feature.Kind;
 import dev.staffetta.junk.JunkVerdict.Reason;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -42,41 +43,75 @@ final class Judgement {
   /** By this share of its mails the numbers of two that come together may differ. */
   private static final double APART = 0.1;
 
-  private static final Comparator<Reason> STRONGEST =
-      Comparator.comparingDouble(reason -> -Math.abs(reason.probability() - 0.5));
+  private static final Comparator<Sign> STRONGEST =
+      (one, other) -> Double.compare(other.strength(), one.strength());
 
-  private Judgement() {}
+  private final Counts own;
+  private final Counts others;
 
-  static JunkVerdict of(Features features, JunkModel model) {
-    if (model.junkMails() < FEWEST_MAILS || model.goodMails() < FEWEST_MAILS) {
-      return JunkVerdict.UNKNOWN;
+  private final int junkMails;
+  private final int goodMails;
+
+  /**
+   * What is known of one of a message's features.
+   *
+   * @param at its place among them
+   */
+  private record Sign(int at, double probability, int junk, int good) {
+    double strength() {
+      return Math.abs(probability - 0.5);
     }
-    List<Reason> reasons = new ArrayList<>();
-    for (Feature feature : features.all()) {
-      int at = model.counts().find(feature.key());
-      if (at >= 0) {
-        Reason reason = reason(feature, model, at);
-        if (Math.abs(reason.probability() - 0.5) > LEAST_DIFFERENCE) {
-          reasons.add(reason);
-        }
-      }
-    }
-    reasons.sort(STRONGEST);
-    List<Reason> weighed = independent(reasons);
-    double junk = weighed.stream().mapToDouble(r -> -Math.log(1 - r.probability())).sum();
-    double good = weighed.stream().mapToDouble(r -> -Math.log(r.probability())).sum();
-    double evidence = Fisher.surprise(junk, weighed.size()) - Fisher.surprise(good, weighed.size());
-    return new JunkVerdict(evidence, weighed);
   }
 
-  private static Reason reason(Feature feature, JunkModel model, int at) {
-    int junk = model.counts().junk[at];
-    int good = model.counts().good[at];
-    double inJunk = share(junk, model.junkMails());
-    double inGood = share(good, model.goodMails());
+  Judgement(JunkModel own, JunkModel others) {
+    this.own = own.counts();
+    this.others = others.counts();
+
+    this.junkMails = own.junkMails() + others.junkMails();
+    this.goodMails = own.goodMails() + others.goodMails();
+  }
+
+  JunkVerdict of(Features features) {
+    if (junkMails < FEWEST_MAILS || goodMails < FEWEST_MAILS) {
+      return JunkVerdict.UNKNOWN;
+    }
+    List<Sign> signs = signs(features.keys());
+    signs.sort(STRONGEST);
+    List<Reason> reasons = new ArrayList<>();
+    double junk = 0;
+    double good = 0;
+    for (Sign sign : independent(signs, features)) {
+      reasons.add(new Reason(features.get(sign.at), sign.probability, sign.junk, sign.good));
+      junk -= Math.log(1 - sign.probability);
+      good -= Math.log(sign.probability);
+    }
+    double evidence = Fisher.surprise(junk, reasons.size()) - Fisher.surprise(good, reasons.size());
+    return new JunkVerdict(evidence, reasons);
+  }
+
+  /** Those of a message's features that tell anything. */
+  private List<Sign> signs(int[] keys) {
+    int[] ours = own.find(keys);
+    int[] theirs = others.find(keys);
+    List<Sign> signs = new ArrayList<>();
+    for (int at = 0; at < keys.length; at++) {
+      int junk =
+          (ours[at] < 0 ? 0 : own.junk(ours[at])) + (theirs[at] < 0 ? 0 : others.junk(theirs[at]));
+      int good =
+          (ours[at] < 0 ? 0 : own.good(ours[at])) + (theirs[at] < 0 ? 0 : others.good(theirs[at]));
+      double probability = junk + good == 0 ? 0.5 : probability(junk, good);
+      if (Math.abs(probability - 0.5) > LEAST_DIFFERENCE) {
+        signs.add(new Sign(at, probability, junk, good));
+      }
+    }
+    return signs;
+  }
+
+  private double probability(int junk, int good) {
+    double inJunk = share(junk, junkMails);
+    double inGood = share(good, goodMails);
     int mails = junk + good;
-    double probability = (DOUBT / 2 + mails * inJunk / (inJunk + inGood)) / (DOUBT + mails);
-    return new Reason(feature, probability, junk, good);
+    return (DOUBT / 2 + mails * inJunk / (inJunk + inGood)) / (DOUBT + mails);
   }
 
   /** Of mails of a kind that have a feature; one that was in none of few may be in the next. */
@@ -89,21 +124,21 @@ final class Judgement {
    * a stronger one says little new, as all that a mailing list adds to each of its mails: it is
    * taken where room is left.
    */
-  private static List<Reason> independent(List<Reason> sorted) {
-    List<Reason> chosen = new ArrayList<>();
-    List<Reason> companions = new ArrayList<>();
+  private static List<Sign> independent(List<Sign> sorted, Features features) {
+    List<Sign> chosen = new ArrayList<>();
+    List<Sign> companions = new ArrayList<>();
     Set<String> words = new HashSet<>();
-    for (Reason reason : sorted) {
+    for (Sign sign : sorted) {
       if (chosen.size() == MOST_REASONS) {
         break;
-      } else if (chosen.stream().anyMatch(stronger -> comeTogether(reason, stronger))) {
-        companions.add(reason);
-      } else if (hasNewWords(reason.feature(), words)) {
-        chosen.add(reason);
+      } else if (comesWithOneOf(sign, chosen)) {
+        companions.add(sign);
+      } else if (hasNewWords(features.get(sign.at), words)) {
+        chosen.add(sign);
       }
     }
-    for (Reason companion : companions) {
-      if (chosen.size() < MOST_REASONS && hasNewWords(companion.feature(), words)) {
+    for (Sign companion : companions) {
+      if (chosen.size() < MOST_REASONS && hasNewWords(features.get(companion.at), words)) {
         chosen.add(companion);
       }
     }
@@ -111,13 +146,19 @@ final class Judgement {
     return chosen;
   }
 
-  /** Whether two features of a message were in as many junk and good mails, or nearly. */
-  private static boolean comeTogether(Reason one, Reason other) {
-    int mails = one.junkMails() + one.goodMails();
+  /** Whether a feature was in as many junk and good mails as a stronger one, or nearly. */
+  private static boolean comesWithOneOf(Sign one, List<Sign> stronger) {
+    int mails = one.junk + one.good;
+    if (mails < ENOUGH_TO_COMPARE) {
+      return false;
+    }
     double apart = APART * mails;
-    return mails >= ENOUGH_TO_COMPARE
-        && Math.abs(one.junkMails() - other.junkMails()) <= apart
-        && Math.abs(one.goodMails() - other.goodMails()) <= apart;
+    for (Sign other : stronger) {
+      if (Math.abs(one.junk - other.junk) <= apart && Math.abs(one.good - other.good) <= apart) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether a feature has none of these words; its own are among them from then on. */
@@ -126,6 +167,6 @@ final class Judgement {
       return true;
     }
     List<String> itsWords = List.of(feature.text().split(" "));
-    return itsWords.stream().noneMatch(words::contains) && words.addAll(itsWords);
+    return Collections.disjoint(words, itsWords) && words.addAll(itsWords);
   }
 }

@@ -1,7 +1,9 @@
 package dev.staffetta.junk;
 
+import com.google.common.base.Suppliers;
 import com.google.common.primitives.ImmutableIntArray;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What was taught of junk and good mail. A value: a lesson makes another model. */
 public final class JunkModel {
@@ -11,14 +13,21 @@ public final class JunkModel {
   /** More of a kind count as less each, so that no number grows for ever. */
   private static final int MOST_MAILS = 50_000;
 
+  /** Of others' mails as many count as a reader has judged after some days. */
+  private static final int MOST_OF_OTHERS = 200;
+
   /** So many good mails are learnt for the junk that was named, and more for more of it. */
   private static final int ENOUGH_GOOD = 50;
 
   private static final int MOST_GOOD_UNASKED = 500;
 
+  /** With more junk than this for each good mail, new mail is hardly likely to be good. */
+  private static final int JUNK_A_GOOD = 20;
+
   private final int junkMails;
   private final int goodMails;
   private final Counts counts;
+  private final Supplier<JunkModel> forOthers = Suppliers.memoize(() -> withAtMost(MOST_OF_OTHERS));
 
   JunkModel(int junkMails, int goodMails, Counts counts) {
     this.junkMails = junkMails;
@@ -32,6 +41,11 @@ public final class JunkModel {
 
   public int goodMails() {
     return goodMails;
+  }
+
+  /** Whether nothing was taught. */
+  public boolean isEmpty() {
+    return junkMails + goodMails == 0;
   }
 
   Counts counts() {
@@ -50,30 +64,10 @@ public final class JunkModel {
         .withAtMost(MOST_MAILS);
   }
 
-  /** What both were taught. */
-  public JunkModel plus(JunkModel other) {
-    // Each at most half of what may be, so that no sum of two is cut.
-    JunkModel ours = withAtMost(MOST_MAILS / 2);
-    JunkModel theirs = other.withAtMost(MOST_MAILS / 2);
-    return new JunkModel(
-        ours.junkMails + theirs.junkMails,
-        ours.goodMails + theirs.goodMails,
-        ours.counts.plus(theirs.counts));
-  }
-
-  /**
-   * The same as if fewer mails had taught it: what others know, for somebody whose own lessons are
-   * soon to outweigh it.
-   *
-   * @param mails at most so many junk, and so many good ones
-   */
-  public JunkModel withAtMost(int mails) {
-    int most = Math.max(junkMails, goodMails);
-    if (most <= mails) {
-      return this;
-    }
-    int by = (most + mails - 1) / mails;
-    return new JunkModel(junkMails / by, goodMails / by, counts.divided(by));
+  /** The same as if it was taught by at most so many junk mails, and so many good ones. */
+  private JunkModel withAtMost(int mails) {
+    int by = (Math.max(junkMails, goodMails) + mails - 1) / mails;
+    return by <= 1 ? this : new JunkModel(junkMails / by, goodMails / by, counts.divided(by));
   }
 
   /** What of it has to do with these features: enough to judge a message that has them. */
@@ -83,7 +77,12 @@ public final class JunkModel {
 
   /** What it says of a message. */
   public JunkVerdict judge(Features features) {
-    return Judgement.of(features, this);
+    return judge(features, EMPTY);
+  }
+
+  /** The same together with what others taught, which his own lessons are soon to outweigh. */
+  public JunkVerdict judge(Features features, JunkModel others) {
+    return new Judgement(this, others.forOthers.get()).of(features);
   }
 
   /**
@@ -93,16 +92,27 @@ public final class JunkModel {
    *
    * @param verdict on the message, by this model or one that knows more
    */
-  public Optional<Boolean> unaskedLesson(JunkVerdict verdict) {
+  public Optional<Boolean> unaskedLesson(Features features, JunkVerdict verdict) {
     return junkMails == 0
         ? Optional.empty()
         : verdict
             .lesson()
-            .or(() -> lacksGood() && !verdict.isJunk() ? Optional.of(false) : Optional.empty());
+            .or(() -> takesForGood(features, verdict) ? Optional.of(false) : Optional.empty());
+  }
+
+  /**
+   * Whether a message that stays where it was put is to show what good mail is like. Where nearly
+   * all was called junk so far the next will be, too, and its lesson be taken back: then only some
+   * are tried.
+   */
+  public boolean takesForGood(Features features, JunkVerdict verdict) {
+    return lacksGood()
+        && !verdict.isJunk()
+        && Math.floorMod(features.lot(), junkMails) < JUNK_A_GOOD * (goodMails + 1);
   }
 
   /** Whether it knows junk, and too little good mail to tell it apart. */
-  public boolean lacksGood() {
+  boolean lacksGood() {
     return junkMails > 0
         && goodMails < Math.min(MOST_GOOD_UNASKED, Math.max(ENOUGH_GOOD, junkMails));
   }

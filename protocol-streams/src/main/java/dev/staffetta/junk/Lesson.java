@@ -14,7 +14,7 @@ public record Lesson(
     ImmutableIntArray features, boolean isJunk, boolean isTakenBack, LocalDate day) {
   /** A message is junk, or is good. */
   public static Lesson of(Features features, boolean isJunk, LocalDate day) {
-    return new Lesson(ImmutableIntArray.copyOf(features.keys()), isJunk, false, day);
+    return new Lesson(features.numbers(), isJunk, false, day);
   }
 
   /** That this was taught, and is not so. */

@@ -19,10 +19,10 @@ final class ModelFormat {
             .setGoodMails(model.goodMails());
     for (int i = 0; i < counts.size(); i++) {
       stored
-          .addKeyStep(i == 0 ? counts.keys[0] : counts.keys[i] - counts.keys[i - 1])
-          .addJunk(counts.junk[i])
-          .addGood(counts.good[i])
-          .addDay(counts.days[i]);
+          .addKeyStep(i == 0 ? counts.key(0) : counts.key(i) - counts.key(i - 1))
+          .addJunk(counts.junk(i))
+          .addGood(counts.good(i))
+          .addDay(counts.day(i));
     }
     return stored.build().toByteArray();
   }
@@ -38,20 +38,15 @@ final class ModelFormat {
         throw new IllegalArgumentException("a junk model has columns of different lengths");
       }
       int[] keys = new int[size];
-      char[] junk = new char[size];
-      char[] good = new char[size];
-      char[] days = new char[size];
+      Counts.Builder counts = new Counts.Builder(size);
       int key = 0;
       for (int i = 0; i < size; i++) {
         key += stored.getKeyStep(i);
         keys[i] = key;
-        junk[i] = (char) stored.getJunk(i);
-        good[i] = (char) stored.getGood(i);
-        days[i] = (char) stored.getDay(i);
+        counts.add(key, stored.getJunk(i), stored.getGood(i), stored.getDay(i));
       }
       requireAscending(keys);
-      return new JunkModel(
-          stored.getJunkMails(), stored.getGoodMails(), new Counts(keys, junk, good, days));
+      return new JunkModel(stored.getJunkMails(), stored.getGoodMails(), counts.build());
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("this is no junk model", e);
     }

@@ -1,5 +1,6 @@
 package dev.staffetta.junk;
 
+import com.google.common.base.CharMatcher;
 import dev.staffetta.junk.Feature.Kind;
 import java.util.Locale;
 
@@ -35,10 +36,10 @@ final class TextFeatures implements HtmlReader.Listener {
 
   private void word(String word) {
     wordCount++;
-    otherWords += word.chars().allMatch(c -> c < 0x80) ? 0 : 1;
+    otherWords += CharMatcher.ascii().matchesAllOf(word) ? 0 : 1;
     features.add(new Feature(Kind.WORD, word));
     if (!before.isEmpty() && before.length() + word.length() < Feature.LONGEST) {
-      features.add(new Feature(Kind.PHRASE, before + " " + word));
+      features.addPhrase(before, word);
     }
     before = word;
   }

@@ -20,7 +20,11 @@ final class WordReader {
   private static final int SHORTEST = 2;
 
   private final Listener listener;
-  private final StringBuilder word = new StringBuilder();
+
+  /** With room for a joint behind the longest. */
+  private final char[] word = new char[LONGEST + 1];
+
+  private int length;
   private boolean isAscii = true;
   private boolean isTooLong;
 
@@ -41,16 +45,26 @@ final class WordReader {
   }
 
   void accept(char c) {
+    if (c >= 'a' && c <= 'z' && joint == 0 && length < LONGEST) {
+      // Most of any text.
+      word[length++] = c;
+      ideograph = 0;
+    } else {
+      acceptOther(c);
+    }
+  }
+
+  private void acceptOther(char c) {
     if (c < 0x80 ? isAsciiWordChar(c) : Character.isLetterOrDigit(c) || Character.isSurrogate(c)) {
       letter(c);
     } else if (c >= 0x80 && isInvisible(c)) {
       return;
-    } else if (!word.isEmpty() && joint == 0 && (c == '\'' || c == '.' || c == '-' || c == '_')) {
+    } else if (length > 0 && joint == 0 && (c == '\'' || c == '.' || c == '-' || c == '_')) {
       joint = c;
     } else {
       end();
       if (c == '$') {
-        word.append(c);
+        word[length++] = c;
       }
     }
   }
@@ -76,16 +90,16 @@ final class WordReader {
       return;
     }
     ideograph = 0;
-    if (joint != 0) {
-      word.append(joint);
-      joint = 0;
+    if (joint != 0 && length <= LONGEST) {
+      word[length++] = joint;
     }
-    if (word.length() >= LONGEST) {
+    joint = 0;
+    if (length >= LONGEST) {
       isTooLong = true;
       return;
     }
     isAscii &= c < 0x80;
-    word.append(c);
+    word[length++] = c;
   }
 
   private static boolean hasNoSpaces(char c) {
@@ -98,11 +112,12 @@ final class WordReader {
 
   /** The text has ended, or a word in it. */
   void end() {
-    if (word.length() >= SHORTEST && !isTooLong) {
-      String plain = isAscii ? word.toString() : Normalizer.normalize(word, Normalizer.Form.NFKC);
+    if (length >= SHORTEST && !isTooLong) {
+      String written = new String(word, 0, length);
+      String plain = isAscii ? written : Normalizer.normalize(written, Normalizer.Form.NFKC);
       listener.word(plain.toLowerCase(Locale.ROOT));
     }
-    word.setLength(0);
+    length = 0;
     isAscii = true;
     isTooLong = false;
     joint = 0;

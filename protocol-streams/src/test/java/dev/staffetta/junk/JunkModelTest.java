@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.staffetta.junk.Feature.Kind;
 import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,10 @@ class JunkModelTest {
         "minutes",
         "monday",
         "the");
+  }
+
+  private static Optional<Boolean> unasked(JunkModel model, Features features) {
+    return model.unaskedLesson(features, model.judge(features));
   }
 
   @Test
@@ -80,12 +87,11 @@ class JunkModelTest {
   /** Readers name junk, and hardly ever good mail: without it nothing could be told apart. */
   @Test
   void takesWhatNobodyCalledJunkForGoodUntilItKnowsEnough() {
-    assertThat(JunkModel.EMPTY.unaskedLesson(JunkVerdict.UNKNOWN)).isEmpty();
+    assertThat(unasked(JunkModel.EMPTY, of("any"))).isEmpty();
     JunkModel model = taught(JunkModel.EMPTY, 5, true, "pills", "cheap", "now", "the");
     int mails = 0;
     for (; model.lacksGood(); mails++) {
-      JunkVerdict verdict = model.judge(of("meeting", "minutes", "monday", "the"));
-      assertThat(model.unaskedLesson(verdict)).contains(false);
+      assertThat(unasked(model, of("meeting", "minutes", "monday", "the"))).contains(false);
       model = taught(model, 1, false, "meeting", "minutes", "monday", "the");
     }
     assertThat(mails).isEqualTo(50);
@@ -93,15 +99,48 @@ class JunkModelTest {
     assertThat(taught(model, 60, true, "pills").lacksGood()).as("as much as junk").isTrue();
   }
 
+  /** Each would be written three times: as good, taken back, and as junk. */
+  @Test
+  void triesFewMailsForGoodWhileAllWasJunk() {
+    JunkModel onlyJunk = taught(JunkModel.EMPTY, 400, true, "pills");
+
+    assertThat(takenForGood(onlyJunk)).isBetween(20L, 100L);
+    assertThat(takenForGood(taught(onlyJunk, 19, false, "meeting"))).isEqualTo(1000);
+  }
+
+  private static long takenForGood(JunkModel model) {
+    return IntStream.range(0, 1000).filter(n -> unasked(model, of("word" + n)).isPresent()).count();
+  }
+
+  @Test
+  void findsEachOfItsFeaturesHoweverTheirNumbersLie() {
+    Random random = new Random(16);
+    for (int spread : new int[] {Integer.MAX_VALUE, 100_000, 50}) {
+      int[] keys = random.ints(5_000, -spread, spread).sorted().distinct().toArray();
+      Counts counts = Counts.ofOne(keys, true, 1);
+      int[] wanted =
+          IntStream.concat(
+                  Arrays.stream(keys).flatMap(key -> IntStream.of(key - 1, key, key + 1)),
+                  IntStream.of(Integer.MIN_VALUE, Integer.MAX_VALUE))
+              .toArray();
+
+      assertThat(counts.find(wanted))
+          .isEqualTo(
+              Arrays.stream(wanted)
+                  .map(key -> Math.max(-1, Arrays.binarySearch(keys, key)))
+                  .toArray());
+    }
+  }
+
   @Test
   void learnsWhatItIsSureOfAndNotBeyondDoubt() {
     JunkModel model = taught(taught(), 50, false, "the");
-    assertThat(model.unaskedLesson(model.judge(of("pills", "cheap", "now", "new")))).contains(true);
-    assertThat(model.unaskedLesson(model.judge(of("unseen")))).isEmpty();
+    assertThat(unasked(model, of("pills", "cheap", "now", "new"))).contains(true);
+    assertThat(unasked(model, of("unseen"))).isEmpty();
     String[] many = IntStream.range(0, 20).mapToObj(n -> "word" + n).toArray(String[]::new);
     JunkModel sure = taught(model, 10, true, many);
     assertThat(sure.judge(of(many)).isJunk()).isTrue();
-    assertThat(sure.unaskedLesson(sure.judge(of(many)))).isEmpty();
+    assertThat(unasked(sure, of(many))).isEmpty();
   }
 
   /** What was in none of five good mails may be in the sixth. */
@@ -124,12 +163,10 @@ class JunkModelTest {
   @Test
   void beginsWithWhatOthersTaught() {
     JunkModel domain = taught(taught(), 1_000, true, "pills", "casino");
-    JunkModel own = taught(domain.withAtMost(20), 30, false, "casino", "dealer");
+    JunkModel own = taught(JunkModel.EMPTY, 300, false, "casino", "dealer");
     assertThat(domain.judge(of("casino", "pills")).evidence()).isPositive();
-    assertThat(own.judge(of("casino", "dealer", "pills")).isJunk()).isFalse();
-    JunkModel both = taught().plus(taught());
-    assertThat(both.junkMails()).isEqualTo(20);
-    assertThat(both.judge(of("pills")).reasons().get(0))
+    assertThat(own.judge(of("casino", "dealer", "pills"), domain).isJunk()).isFalse();
+    assertThat(taught().judge(of("pills"), taught()).reasons().get(0))
         .hasToString("the word 'pills' (in 20 junk and 0 good mails)");
   }
 
@@ -138,7 +175,7 @@ class JunkModelTest {
     JunkModel model = taught(JunkModel.EMPTY, 40, true, "often");
     model = model.after(Lesson.of(of("once"), true, DAY));
     model = model.after(Lesson.of(of("late"), true, DAY.plusYears(2)));
-    for (int i = 0; model.counts().find(new Feature(Kind.WORD, "once").key()) >= 0; i++) {
+    for (int i = 0; model.counts().find(new Feature(Kind.WORD, "once").key())[0] >= 0; i++) {
       int first = i * 3_000;
       Features many =
           of(IntStream.range(first, first + 3_000).mapToObj(n -> "w" + n).toArray(String[]::new));
@@ -146,19 +183,19 @@ class JunkModelTest {
       assertThat(model.counts().size()).isLessThanOrEqualTo(Counts.MOST);
       assertThat(i).isLessThan(100);
     }
-    assertThat(model.counts().find(new Feature(Kind.WORD, "often").key())).isNotNegative();
-    assertThat(model.counts().find(new Feature(Kind.WORD, "late").key())).isNotNegative();
+    assertThat(model.counts().find(new Feature(Kind.WORD, "often").key())[0]).isNotNegative();
+    assertThat(model.counts().find(new Feature(Kind.WORD, "late").key())[0]).isNotNegative();
   }
 
   @Test
   void takesLessThanTwoMegabytesWhateverWasTaught() {
-    int[] keys = new int[Counts.MOST];
-    char[] most = new char[Counts.MOST];
-    for (int i = 0; i < keys.length; i++) {
-      keys[i] = Integer.MIN_VALUE + i * 26_843;
-      most[i] = Character.MAX_VALUE;
+    Counts.Builder counts = new Counts.Builder(Counts.MOST);
+    int most = Character.MAX_VALUE;
+    for (int i = 0; i < Counts.MOST; i++) {
+      counts.add(Integer.MIN_VALUE + i * 26_843, most, most, most);
     }
-    JunkModel full = new JunkModel(50_000, 50_000, new Counts(keys, most, most, most));
+    JunkModel full = new JunkModel(50_000, 50_000, counts.build());
+
     assertThat(full.toBytes()).hasSizeLessThan(2_000_000);
     assertThat(JunkModel.fromBytes(full.toBytes()).toBytes()).isEqualTo(full.toBytes());
   }
@@ -167,7 +204,7 @@ class JunkModelTest {
   void neverCountsFurtherThanItCan() {
     JunkModel much = new JunkModel(50_000, 50_000, taught().counts());
     assertThat(taught(much, 1, true, "pills").junkMails()).isBetween(20_000, 50_000);
-    assertThat(much.plus(much).junkMails()).isEqualTo(50_000);
+    assertThat(much.judge(of("pills"), much).isJunk()).isTrue();
   }
 
   @Test
@@ -193,6 +230,7 @@ class JunkModelTest {
   void knowsFeaturesByNumbersThatNeverChange() {
     assertThat(new Feature(Kind.WORD, "pills").key()).isEqualTo(859_409_441);
     assertThat(new Feature(Kind.PHRASE, "cheap pills").key()).isEqualTo(-726_870_571);
+    assertThat(Feature.keyOfPhrase("cheap", "pills")).isEqualTo(-726_870_571);
   }
 
   /** Of chi-squared tables: 2 sum, 2 count degrees of freedom. */

@@ -90,7 +90,27 @@ public final class JunkQuality {
         lived,
         Reader.MENDS,
         false);
+    printLog(mails);
     printCost(Path.of(arguments[0]), model);
+  }
+
+  /** What is written for a reader who begins with nothing, and moves what is in the wrong place. */
+  private static void printLog(List<Mail> mails) {
+    JunkModel model = JunkModel.EMPTY;
+    long unasked = 0;
+    long said = 0;
+    int moved = 0;
+    for (Mail mail : mails) {
+      JunkVerdict verdict = model.judge(mail.features());
+      int bytes = Lesson.of(mail.features(), true, mail.day()).toBytes().length;
+      unasked += model.unaskedLesson(mail.features(), verdict).isPresent() ? bytes : 0;
+      moved += verdict.isJunk() != mail.isJunk() ? 1 : 0;
+      said += verdict.isJunk() != mail.isJunk() ? bytes : 0;
+      model = after(model, mail, verdict, Reader.MENDS);
+    }
+    System.out.printf(
+        "lessons of that reader over all %d mails: %d bytes a mail unasked, %d for the %d that he moved%n",
+        mails.size(), unasked / mails.size(), said / mails.size(), moved);
   }
 
   /** Of the processor, for mails of 4 KB: structure, features and verdict. */
@@ -107,19 +127,29 @@ public final class JunkQuality {
       }
     }
     int rounds = 20_000 / mails.size();
+    double features =
+        mails.stream().mapToInt(mail -> features(mail).keys().length).average().orElseThrow();
     int junk = 0;
     long start = 0;
     for (int round = -rounds; round < rounds; round++) {
       start = round == 0 ? processorTime() : start;
       for (ByteString mail : mails) {
-        FeatureReader reader = new FeatureReader(MessageParser.parse(mail), Origin.UNKNOWN);
-        reader.offer(mail);
-        junk += model.judge(reader.finish()).isJunk() ? 1 : 0;
+        junk += model.judge(features(mail)).isJunk() ? 1 : 0;
       }
     }
     System.out.printf(
-        "%d mails of 4 KB, %d times: %.3f ms of processor each (%d junk)%n",
-        mails.size(), rounds, (processorTime() - start) / 1e6 / rounds / mails.size(), junk);
+        "%d mails of 4 KB with %.0f features in the mean, %d times: %.3f ms of processor each (%d junk)%n",
+        mails.size(),
+        features,
+        rounds,
+        (processorTime() - start) / 1e6 / rounds / mails.size(),
+        junk);
+  }
+
+  private static Features features(ByteString mail) {
+    FeatureReader reader = new FeatureReader(MessageParser.parse(mail), Origin.UNKNOWN);
+    reader.offer(mail);
+    return reader.finish();
   }
 
   private static long processorTime() {
@@ -140,7 +170,9 @@ public final class JunkQuality {
   /** What is known after a mail, by itself and by its reader. */
   private static JunkModel after(JunkModel model, Mail mail, JunkVerdict verdict, Reader reader) {
     Optional<Lesson> unasked =
-        model.unaskedLesson(verdict).map(isJunk -> Lesson.of(mail.features(), isJunk, mail.day()));
+        model
+            .unaskedLesson(mail.features(), verdict)
+            .map(isJunk -> Lesson.of(mail.features(), isJunk, mail.day()));
     JunkModel learnt = unasked.map(model::after).orElse(model);
     if (!reader.speaks(verdict.isJunk() == mail.isJunk())
         || unasked.filter(lesson -> lesson.isJunk() == mail.isJunk()).isPresent()) {
@@ -170,7 +202,7 @@ public final class JunkQuality {
       if (isExplained && verdict.isJunk() != mail.isJunk()) {
         System.out.printf("%s %.1f %s%n", mail.name(), verdict.evidence(), verdict.reasons());
       }
-      if (model.unaskedLesson(verdict).isPresent()) {
+      if (model.unaskedLesson(mail.features(), verdict).isPresent()) {
         unasked++;
         bytes += Lesson.of(mail.features(), true, mail.day()).toBytes().length;
       }

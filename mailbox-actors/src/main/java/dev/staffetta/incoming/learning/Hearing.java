@@ -1,5 +1,6 @@
 package dev.staffetta.incoming.learning;
 
+import dev.staffetta.junk.Features;
 import dev.staffetta.junk.JunkModel;
 import dev.staffetta.junk.JunkVerdict;
 import java.util.Optional;
@@ -19,8 +20,9 @@ public record Hearing(JunkVerdict verdict, Optional<Boolean> lesson, boolean isE
    * @param own what the reader taught
    * @param others likewise
    */
-  static Hearing of(JunkVerdict verdict, JunkModel own, JunkModel others) {
+  static Hearing of(Features features, JunkModel own, JunkModel others) {
+    JunkVerdict verdict = own.judge(features, others);
     return new Hearing(
-        verdict, own.unaskedLesson(verdict), !verdict.isJunk() && others.lacksGood());
+        verdict, own.unaskedLesson(features, verdict), others.takesForGood(features, verdict));
   }
 }

@@ -2,12 +2,14 @@ package dev.staffetta.incoming.learning;
 
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.GiveUp;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.HasRead;
+import dev.staffetta.incoming.learning.ReaderMemoryCommand.Recall;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.Signal;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.StoreSaid;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.Teach;
 import dev.staffetta.junk.Features;
 import dev.staffetta.junk.Lesson;
 import dev.staffetta.ports.ContentId;
+import dev.staffetta.sharding.Answer;
 import dev.staffetta.sharding.Place;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Clock;
@@ -36,7 +38,7 @@ final class ReaderMemory
   /** A snapshot has up to a megabyte, a lesson a kilobyte. */
   private static final int SNAPSHOT_EVERY = 500;
 
-  /** In memory it takes up to 1.6 MB: who gets no mail needs none. */
+  /** In memory it takes up to 1.7 MB: who gets no mail needs none. */
   private static final Duration IDLE = Duration.ofMinutes(2);
 
   /** Before a message that could not be read is tried again. */
@@ -47,6 +49,7 @@ final class ReaderMemory
   private final String account;
   private final Start<ReaderMemoryCommand> start;
   private final Pupil pupil;
+  private final ModelsAtHand atHand;
   private final Clock clock;
 
   /** Whether a message is being read. Used, as is the next, on the actor's thread only. */
@@ -62,9 +65,14 @@ final class ReaderMemory
   }
 
   static Behavior<ReaderMemoryCommand> create(
-      String account, Place<ReaderMemoryCommand> place, Pupil pupil, Clock clock) {
+      String account,
+      Place<ReaderMemoryCommand> place,
+      Pupil pupil,
+      ModelsAtHand atHand,
+      Clock clock) {
     return start(
-        ReaderMemoryCommand.class, start -> new ReaderMemory(account, start, place, pupil, clock));
+        ReaderMemoryCommand.class,
+        start -> new ReaderMemory(account, start, place, pupil, atHand, clock));
   }
 
   private ReaderMemory(
@@ -72,6 +80,7 @@ final class ReaderMemory
       Start<ReaderMemoryCommand> start,
       Place<ReaderMemoryCommand> place,
       Pupil pupil,
+      ModelsAtHand atHand,
       Clock clock) {
     super(
         Readers.TYPE.name() + "|" + account,
@@ -82,6 +91,7 @@ final class ReaderMemory
     this.account = account;
     this.start = start;
     this.pupil = pupil;
+    this.atHand = atHand;
     this.clock = clock;
     start.context().setReceiveTimeout(IDLE, Signal.IDLE);
   }
@@ -98,12 +108,19 @@ final class ReaderMemory
 
   @Override
   protected void recovered(Lessons lessons) {
+    atHand.show(account, this, lessons.model());
     readNext(lessons);
   }
 
   @Override
   protected void written(Lessons lessons) {
+    atHand.show(account, this, lessons.model());
     readNext(lessons);
+  }
+
+  @Override
+  protected void ended() {
+    atHand.withdraw(account, this);
   }
 
   /** What changed nothing was not written: so it may be that the disk had no room for a lesson. */
@@ -134,6 +151,9 @@ final class ReaderMemory
       Lessons lessons, ReaderMemoryCommand message) {
     if (message == Signal.IDLE && isIdle() && lessons.unread().isEmpty()) {
       leave();
+    } else if (message instanceof Recall recall) {
+      atHand.show(account, this, lessons.model());
+      recall.replyTo().tell(Answer.done(lessons.model().about(recall.features())));
     } else if (message instanceof HasRead read) {
       onRead(lessons, read);
     } else if (message == Signal.READ) {

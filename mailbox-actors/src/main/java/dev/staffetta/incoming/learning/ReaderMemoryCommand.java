@@ -12,7 +12,7 @@ import dev.staffetta.sharding.Answer;
 import dev.staffetta.sharding.DecidedCommand;
 import dev.staffetta.sharding.Decision;
 import dev.staffetta.sharding.EntityMessage;
-import dev.staffetta.sharding.StateQuestion;
+import dev.staffetta.sharding.Question;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -136,14 +136,12 @@ sealed interface ReaderMemoryCommand extends EntityMessage {
     }
   }
 
-  /** What is known of a message's features. */
+  /**
+   * What is known of a message's features. Nobody is asked whether that is the newest: a lesson
+   * more or less decides little, and the question would cost more than the mail's delivery.
+   */
   record Recall(ImmutableIntArray features, ActorRef<Answer<JunkModel>> replyTo)
-      implements ReaderMemoryCommand, StateQuestion<Lessons, Done, JunkModel> {
-    @Override
-    public JunkModel answer(Lessons lessons, Done nothingElse) {
-      return lessons.model().about(features);
-    }
-  }
+      implements ReaderMemoryCommand, Question<JunkModel> {}
 
   /**
    * What a judged message is like.

@@ -47,16 +47,13 @@ public final class Readers {
 
   private static final Logger log = LoggerFactory.getLogger(Readers.class);
 
-  /** Of others' mails as many count as a reader has judged after some days. */
-  private static final int MOST_OF_OTHERS = 200;
-
   /** A delivery does not wait longer for what somebody taught. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   /** Whoever taught nothing is not asked at each mail. */
   private static final Duration KNOWN_EMPTY = Duration.ofSeconds(10);
 
-  /** On a node: each takes up to 1.6 MB, and one letter to all may want all of them. */
+  /** On a node: each takes up to 1.7 MB, and one letter to all may want all of them. */
   private static final int MOST_MEMORIES = 100;
 
   private static final int MOST_KNOWN_EMPTY = 10_000;
@@ -69,6 +66,7 @@ public final class Readers {
   private final Materializer materializer;
   private final Clock clock;
   private final Notes notes;
+  private final ModelsAtHand atHand = new ModelsAtHand(System::nanoTime);
 
   /** Apart from what readers say, so that it never crowds that out. */
   private final Notes unasked;
@@ -123,7 +121,8 @@ public final class Readers {
         ReaderMemoryCommand.Signal.STOP,
         MOST_MEMORIES,
         entity ->
-            ReaderMemory.create(entity.getEntityId(), places.of(entity), readers::read, clock));
+            ReaderMemory.create(
+                entity.getEntityId(), places.of(entity), readers::read, readers.atHand, clock));
     return readers;
   }
 
@@ -202,11 +201,7 @@ public final class Readers {
                         isShared(reader)
                             ? recall(reader.domain(), features)
                             : CompletableFuture.completedStage(JunkModel.EMPTY),
-                        (own, others) ->
-                            Hearing.of(
-                                own.plus(others.withAtMost(MOST_OF_OTHERS)).judge(features),
-                                own,
-                                others)));
+                        (own, others) -> Hearing.of(features, own, others)));
   }
 
   /**
@@ -253,10 +248,17 @@ public final class Readers {
   }
 
   private boolean isEmpty(String memory) {
-    return knownEmpty.getIfPresent(memory) != null;
+    return atHand
+        .of(memory)
+        .map(JunkModel::isEmpty)
+        .orElseGet(() -> knownEmpty.getIfPresent(memory) != null);
   }
 
   private CompletionStage<JunkModel> recall(String memory, Features features) {
+    Optional<JunkModel> here = atHand.of(memory);
+    if (here.isPresent()) {
+      return CompletableFuture.completedStage(here.get());
+    }
     if (isEmpty(memory)) {
       return CompletableFuture.completedStage(JunkModel.EMPTY);
     }
@@ -265,7 +267,7 @@ public final class Readers {
             shards.entity(TYPE, memory), replyTo -> new Recall(features.numbers(), replyTo))
         .thenApply(
             model -> {
-              if (model.junkMails() + model.goodMails() == 0) {
+              if (model.isEmpty()) {
                 knownEmpty.put(memory, true);
               }
               return model;
