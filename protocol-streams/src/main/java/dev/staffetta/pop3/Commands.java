@@ -1,5 +1,6 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.Refusal;
 import java.util.Optional;
@@ -89,19 +90,16 @@ final class Commands implements Pop3Command.Visitor {
 
   @Override
   public void retr(Pop3Command.Retr retr) {
-    content(retr.number(), OptionalInt.empty());
+    withMessage(retr.number(), message -> Retrieving.begin(turn, retr.number()));
   }
 
   @Override
   public void top(Pop3Command.Top top) {
-    content(top.number(), OptionalInt.of(top.bodyLines()));
-  }
-
-  private void content(int number, OptionalInt bodyLines) {
+    AccountId account = turn.maildrop().login().account();
     withMessage(
-        number,
+        top.number(),
         message ->
-            turn.say(new Pop3Reply.Content(turn.maildrop().login().account(), message, bodyLines)));
+            turn.say(new Pop3Reply.Content(account, message, OptionalInt.of(top.bodyLines()))));
   }
 
   @Override

@@ -24,7 +24,8 @@ record Maildrop(
     long uidValidity,
     MessageTable messages,
     long octets,
-    Deletions deletions) {
+    Deletions deletions,
+    ReadAhead ahead) {
 
   static Maildrop of(Login login, MailboxView inbox) {
     return new Maildrop(
@@ -33,7 +34,8 @@ record Maildrop(
         inbox.uidValidity(),
         inbox.messages(),
         inbox.messages().stream().mapToLong(Message::size).sum(),
-        Deletions.NONE);
+        Deletions.NONE,
+        ReadAhead.NONE);
   }
 
   /** How many messages are not marked. */
@@ -72,7 +74,11 @@ record Maildrop(
   }
 
   private Maildrop withDeletions(Deletions marked) {
-    return new Maildrop(login, mailbox, uidValidity, messages, octets, marked);
+    return new Maildrop(login, mailbox, uidValidity, messages, octets, marked, ahead);
+  }
+
+  Maildrop with(ReadAhead read) {
+    return new Maildrop(login, mailbox, uidValidity, messages, octets, deletions, read);
   }
 
   /** The UIDs of marked messages. */

@@ -1,14 +1,19 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Contents;
 import dev.staffetta.ports.MailboxId;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.wire.Login;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.util.ByteString;
 
 /**
  * What a session asks of the ports.
@@ -46,6 +51,15 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Surroundings, A> {
     @Override
     public String toString() {
       return "LogIn[user=" + user + "]";
+    }
+  }
+
+  /** Whole messages; empty where one is gone. */
+  record ReadSmall(AccountId account, List<Contents.SmallStretch> messages)
+      implements Pop3Effect<List<Optional<ByteString>>> {
+    @Override
+    public CompletionStage<List<Optional<ByteString>>> run(Pop3Surroundings with) {
+      return with.contents().readSmall(account, messages);
     }
   }
 

@@ -18,6 +18,7 @@ public final class Pop3Protocol
   private final Pop3Settings settings;
   private final Accounts accounts;
   private final Mailboxes mailboxes;
+  private final Contents contents;
   private final Pop3Rendering rendering;
 
   /** Binds a new connection. */
@@ -26,6 +27,7 @@ public final class Pop3Protocol
     this.settings = settings;
     this.accounts = accounts;
     this.mailboxes = mailboxes;
+    this.contents = contents;
     this.rendering = new Pop3Rendering(contents);
   }
 
@@ -77,7 +79,7 @@ public final class Pop3Protocol
 
   @Override
   public Pop3Surroundings surroundings(Backchannel<SessionInput<Turn>> session) {
-    return new Pop3Surroundings(accounts, mailboxes, session);
+    return new Pop3Surroundings(accounts, mailboxes, contents, session);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.staffetta.ports.Contents;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.wire.Outgoing;
+import dev.staffetta.wire.TextOctets;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.apache.pekko.NotUsed;
@@ -86,6 +87,14 @@ final class Pop3Rendering implements Pop3Reply.Visitor<Outgoing> {
                     content.bodyLines())));
   }
 
+  @Override
+  public Outgoing smallContent(Pop3Reply.SmallContent content) {
+    DotStuffing stuffing = new DotStuffing();
+    ByteString lines = stuffing.stuff(TextOctets.withoutNul(content.message()));
+    return new Outgoing.Bytes(
+        okLine(content.message().size() + " octets").concat(lines).concat(stuffing.end()));
+  }
+
   /** What is small is read in one go, which costs a fraction of a stream. */
   private Source<ByteString, NotUsed> bytes(AccountId account, Message message) {
     return message.size() <= Contents.SMALL
@@ -95,10 +104,8 @@ final class Pop3Rendering implements Pop3Reply.Visitor<Outgoing> {
   }
 
   private static ByteString unreadable(Throwable failure) {
-    Refusal refusal = Refusal.of(failure);
-    return refusal.code() == Refusal.Code.NONEXISTENT
-        ? errLine(Optional.empty(), "the message is gone, another session removed it")
-        : errLine(Optional.of(ResponseCode.SYS_TEMP), "the message cannot be read now");
+    Pop3Reply.Err err = Pop3Reply.Err.unreadable(Refusal.of(failure).code());
+    return errLine(err.code(), err.text());
   }
 
   @Override

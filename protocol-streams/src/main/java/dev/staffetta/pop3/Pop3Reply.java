@@ -2,9 +2,11 @@ package dev.staffetta.pop3;
 
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Message;
+import dev.staffetta.ports.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.apache.pekko.util.ByteString;
 
 /** What a session says to its client, or does with the connection. */
 sealed interface Pop3Reply {
@@ -21,6 +23,13 @@ sealed interface Pop3Reply {
 
   /** {@code -ERR [code] text}. */
   record Err(Optional<ResponseCode> code, String text) implements Pop3Reply {
+    /** In place of a message. */
+    static Err unreadable(Refusal.Code why) {
+      return why == Refusal.Code.NONEXISTENT
+          ? new Err(Optional.empty(), "the message is gone, another session removed it")
+          : new Err(Optional.of(ResponseCode.SYS_TEMP), "the message cannot be read now");
+    }
+
     @Override
     public <T> T accept(Visitor<T> visitor) {
       return visitor.err(this);
@@ -75,6 +84,14 @@ sealed interface Pop3Reply {
     }
   }
 
+  /** A whole message that has been read. */
+  record SmallContent(ByteString message) implements Pop3Reply {
+    @Override
+    public <T> T accept(Visitor<T> visitor) {
+      return visitor.smallContent(this);
+    }
+  }
+
   /** TLS from here on. */
   record StartTls() implements Pop3Reply {
     @Override
@@ -106,6 +123,8 @@ sealed interface Pop3Reply {
     T uniqueIdListings(UniqueIdListings listings);
 
     T content(Content content);
+
+    T smallContent(SmallContent content);
 
     T startTls(StartTls startTls);
 

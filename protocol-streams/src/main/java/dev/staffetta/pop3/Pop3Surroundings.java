@@ -1,8 +1,10 @@
 package dev.staffetta.pop3;
 
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.Contents;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.Backchannel;
 
 /** What a {@link Pop3Effect} is carried out with. */
-record Pop3Surroundings(Accounts accounts, Mailboxes mailboxes, Backchannel<?> session) {}
+record Pop3Surroundings(
+    Accounts accounts, Mailboxes mailboxes, Contents contents, Backchannel<?> session) {}

@@ -189,6 +189,60 @@ class Pop3SessionTest {
     run(connection, "C: RETR 1\nS: -ERR the message is gone…\nC: NOOP\nS: +OK…\n");
   }
 
+  @Test
+  void whoRetrievesOneAfterTheOtherHasTheNextReadWithThem() {
+    List.of("three", "four", "five")
+        .forEach(text -> fixture.mail.put(fixture.alice, text + "\r\n"));
+    var connection = fixture.open();
+    run(connection, LOGIN + "C: RETR 1\nS: +OK…\nS*: …\nS: .\nC: RETR 2\nS: +OK…\nS*: …\nS: .\n");
+    fixture.mail.faults().refuseAll(PortCall.READ, Refusal.Code.UNAVAILABLE);
+
+    run(
+        connection,
+        """
+        C: DELE 4
+        S: +OK…
+        C: RETR 3
+        S: +OK 7 octets
+        S: three
+        S: .
+        C: RETR 4
+        S: -ERR message 4 is deleted
+        C: RETR 5
+        S: +OK 6 octets
+        S: five
+        S: .
+        C: RETR 3
+        S: -ERR [SYS/TEMP] …
+        """);
+  }
+
+  @Test
+  void littleIsReadAhead() {
+    for (int i = 0; i < 6; i++) {
+      fixture.mail.put(fixture.alice, "x".repeat(ReadAhead.MOST_BYTES / 3) + "\r\n");
+    }
+    var connection = fixture.open();
+    run(connection, LOGIN + "C: RETR 1\nS: +OK…\nS*: …\nS: .\n");
+    assertThat(fixture.mail.faults().calls(PortCall.READ))
+        .as("the first may be the only one")
+        .isEqualTo(1);
+
+    run(connection, "C: RETR 2\nS: +OK…\nS*: …\nS: .\n");
+
+    assertThat(fixture.mail.faults().calls(PortCall.READ)).isEqualTo(4);
+  }
+
+  @Test
+  void aMessageIsTriedAloneWhenThoseReadWithItFail() {
+    fixture.mail.put(fixture.alice, "three\r\n");
+    var connection = fixture.open();
+    run(connection, LOGIN + "C: RETR 1\nS: +OK…\nS*: …\nS: .\n");
+    fixture.mail.faults().failNext(PortCall.READ);
+
+    run(connection, "C: RETR 2\nS: +OK 200 octets\nS*: …\nS: .\n");
+  }
+
   /** The client must not take a part for the whole. */
   @Test
   void aMessageThatBreaksOffEndsTheConnection() {

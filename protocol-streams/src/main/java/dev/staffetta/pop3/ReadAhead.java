@@ -1,0 +1,57 @@
+package dev.staffetta.pop3;
+
+import dev.staffetta.ports.Contents;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Small messages that were read before the client asked for them. Nearly every client retrieves one
+ * after the other, and many are read for about what one costs.
+ *
+ * @param first the number behind the one that was retrieved last; 0: none was
+ * @param contents of that message and those behind it; empty where one is gone
+ */
+record ReadAhead(int first, List<Optional<ByteString>> contents) {
+
+  static final ReadAhead NONE = new ReadAhead(0, List.of());
+
+  /** What a session holds at most. */
+  static final int MOST_BYTES = 2 * Contents.SMALL;
+
+  private static final int MOST_MESSAGES = 32;
+
+  ReadAhead {
+    contents = List.copyOf(contents);
+  }
+
+  /** A message, if it is here. */
+  Optional<ByteString> content(int number) {
+    int at = number - first;
+    return at >= 0 && at < contents.size() ? contents.get(at) : Optional.empty();
+  }
+
+  /** When a message is retrieved: it is not kept, nor are those before it. */
+  ReadAhead behind(int number) {
+    int next = number + 1 - first;
+    return new ReadAhead(
+        number + 1,
+        next > 0 && next < contents.size() ? contents.subList(next, contents.size()) : List.of());
+  }
+
+  /** How many to read from this one on: only itself for who jumps about, none where it is large. */
+  int wanted(Maildrop maildrop, int number) {
+    int most = number == first ? MOST_MESSAGES : 1;
+    int count = 0;
+    long bytes = 0;
+    while (count < most && maildrop.exists(number + count)) {
+      long size = maildrop.messages().get(number + count).size();
+      bytes += size;
+      if (size > Contents.SMALL || bytes > MOST_BYTES) {
+        break;
+      }
+      count++;
+    }
+    return count;
+  }
+}
