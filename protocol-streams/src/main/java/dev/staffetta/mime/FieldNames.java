@@ -70,11 +70,11 @@ final class FieldNames {
   }
 
   private static int place(byte[] bytes, int from, int to) {
-    int hash = 0;
-    for (int i = from; i < to; i++) {
-      hash = 31 * hash + (bytes[i] | 0x20);
+    if (from == to) {
+      return 0;
     }
-    return (hash ^ hash >>> 8 ^ hash >>> 16) & 0xff;
+    // These tell the usual ones apart, and the whole name is compared anyway.
+    return (59 * (to - from) + 58 * (bytes[from] | 0x20) + 23 * (bytes[to - 1] | 0x20)) & 0xff;
   }
 
   private static boolean is(String name, byte[] bytes, int from, int to) {

@@ -60,20 +60,11 @@ public final class FieldReader implements HeaderReader.Listener {
       if (isAfterCr && bytes[at] != '\n') {
         value.write('\r');
       }
-      int end = endOfText(bytes, at, to);
+      int end = OctetSearch.first('\r', '\n', bytes, at, to);
       isAfterCr = end == at && bytes[at] == '\r';
       value.write(bytes, at, Math.min(end - at, LONGEST - value.size()));
       at = Math.max(end, at + 1);
     }
-  }
-
-  /** The next CR or LF. */
-  private static int endOfText(byte[] bytes, int from, int to) {
-    int end = from;
-    while (end < to && bytes[end] != '\r' && bytes[end] != '\n') {
-      end++;
-    }
-    return end;
   }
 
   @Override

@@ -103,10 +103,7 @@ public final class HeaderReader {
       return from;
     }
     int limit = Math.min(to, from + LONGEST_NAME - heldSize);
-    int at = from;
-    while (at < limit && bytes[at] != ':' && bytes[at] != '\n') {
-      at++;
-    }
+    int at = OctetSearch.first(':', '\n', bytes, from, limit);
     boolean isKnown = at < limit || at - from == LONGEST_NAME - heldSize;
     int end = at < limit ? at + 1 : at;
     if (heldSize == 0 && isKnown) {
@@ -160,10 +157,7 @@ public final class HeaderReader {
   }
 
   private int goOn(byte[] bytes, int from, int to) {
-    int at = from;
-    while (at < to && bytes[at] != '\n') {
-      at++;
-    }
+    int at = OctetSearch.first('\n', bytes, from, to);
     int end = at < to ? at + 1 : at;
     if (at < to) {
       place = Place.LINE_START;

@@ -5,6 +5,7 @@ import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.Keys;
 import dev.staffetta.store.keys.Reader;
 import dev.staffetta.store.keys.Scan;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,7 +64,7 @@ final class Neighbours {
       while (strangers < found.size() + STRANGERS && scan.hasNext()) {
         Scan.Pair pair = scan.next();
         ContentId content = Keys.contentOf(pair.key());
-        if (wanted.contains(content)) {
+        if (wanted.contains(content) && Arrays.equals(pair.key(), key.apply(content))) {
           found.put(content, pair.value());
         } else {
           strangers++;

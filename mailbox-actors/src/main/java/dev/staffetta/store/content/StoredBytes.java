@@ -43,7 +43,8 @@ final class StoredBytes {
   /** A stretch; empty where the content does not exist. */
   static Optional<ByteString> existing(Reader reader, SmallStretch stretch) {
     try {
-      return Optional.of(small(reader, Neighbours.unread(reader, Keys::header), stretch));
+      return Optional.of(
+          small(reader, Neighbours.unread(reader, Keys::header), unread(reader), stretch));
     } catch (Refusal refusal) {
       if (refusal.code() == Refusal.Code.NONEXISTENT) {
         return Optional.empty();
@@ -52,9 +53,35 @@ final class StoredBytes {
     }
   }
 
-  /** The headers that are kept apart, of those contents of which nothing else is wanted. */
-  static Neighbours headers(Reader reader, List<SmallStretch> stretches) {
-    return Neighbours.read(reader, ofHeaders(stretches), Keys::header);
+  /** Stretches of contents that came one after the other, mostly. */
+  static List<ByteString> small(Reader reader, List<SmallStretch> stretches) {
+    Neighbours headers = Neighbours.read(reader, ofHeaders(stretches), Keys::header);
+    Neighbours beginnings =
+        Neighbours.read(
+            reader,
+            stretches.stream()
+                .filter(stretch -> !stretch.isOfHeader() && isInFirstChunk(stretch))
+                .map(SmallStretch::content)
+                .toList(),
+            StoredBytes::firstChunk);
+    return stretches.stream()
+        .map(
+            stretch ->
+                small(reader, headers, stretch.isOfHeader() ? unread(reader) : beginnings, stretch))
+        .toList();
+  }
+
+  private static byte[] firstChunk(ContentId content) {
+    return Keys.chunk(content, 0);
+  }
+
+  private static Neighbours unread(Reader reader) {
+    return Neighbours.unread(reader, StoredBytes::firstChunk);
+  }
+
+  private static boolean isInFirstChunk(SmallStretch stretch) {
+    return stretch.offset() >= 0
+        && stretch.offset() + stretch.length() <= ContentChanges.CHUNK_BYTES;
   }
 
   /** The contents of stretches that are of headers. */
@@ -66,22 +93,27 @@ final class StoredBytes {
    * A stretch.
    *
    * @param headers of the contents whose header it is of
+   * @param beginnings the first chunks of contents
    */
-  static ByteString small(Reader reader, Neighbours headers, SmallStretch stretch) {
+  private static ByteString small(
+      Reader reader, Neighbours headers, Neighbours beginnings, SmallStretch stretch) {
     long end = stretch.offset() + stretch.length();
     return (stretch.isOfHeader() ? headers.get(stretch.content()) : Optional.<byte[]>empty())
         .filter(header -> stretch.offset() >= 0 && end <= header.length)
         .map(header -> part(header, (int) stretch.offset(), (int) end))
-        .orElseGet(() -> small(reader, stretch));
+        .orElseGet(() -> small(reader, beginnings, stretch));
   }
 
   /** A stretch that may lie anywhere. */
   static ByteString small(Reader reader, SmallStretch stretch) {
+    return small(reader, unread(reader), stretch);
+  }
+
+  private static ByteString small(Reader reader, Neighbours beginnings, SmallStretch stretch) {
     // Most messages are one chunk: when that has all of it, nothing else needs to be read.
-    if (stretch.offset() >= 0
-        && stretch.offset() + stretch.length() <= ContentChanges.CHUNK_BYTES) {
+    if (isInFirstChunk(stretch)) {
       int end = (int) stretch.offset() + stretch.length();
-      Optional<byte[]> first = reader.get(Keys.chunk(stretch.content(), 0));
+      Optional<byte[]> first = beginnings.get(stretch.content());
       if (first.isPresent() && first.get().length >= end) {
         return part(first.get(), (int) stretch.offset(), end);
       }

@@ -138,12 +138,7 @@ public final class StoredContents implements Contents {
       AccountId account, List<SmallStretch> stretches) {
     int partition = partition(account);
     return values
-        .here(
-            partition,
-            reader -> {
-              Neighbours headers = StoredBytes.headers(reader, stretches);
-              return stretches.stream().map(s -> StoredBytes.small(reader, headers, s)).toList();
-            })
+        .here(partition, reader -> StoredBytes.small(reader, stretches))
         .thenCompose(
             here ->
                 here.isPresent()

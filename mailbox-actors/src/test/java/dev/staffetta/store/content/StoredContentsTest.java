@@ -173,6 +173,28 @@ class StoredContentsTest {
     }
   }
 
+  /** The later chunks of large ones lie between the first ones that a scan is after. */
+  @Test
+  void beginningsOfManyAreEachOnesOwn() {
+    List<Spooled> messages =
+        IntStream.range(0, 40)
+            .mapToObj(i -> Spooled.of(i % 8 == 3 ? 150_000 + i : 900 + i, 1_000))
+            .toList();
+    for (Spooled message : messages) {
+      await(contents.write(ALICE, message))
+          .ifPresent(small -> write(changes -> changes.write(small)));
+    }
+
+    List<Contents.SmallStretch> wanted =
+        messages.stream()
+            .map(message -> new Contents.SmallStretch(message.content(), 5, 800))
+            .toList();
+
+    assertThat(await(contents.readSmall(ALICE, wanted)))
+        .isEqualTo(
+            messages.stream().map(message -> Optional.of(message.all().slice(5, 805))).toList());
+  }
+
   /** Whoever lists a folder reads all headers, and must not pay for what hangs on them. */
   @Test
   void headersAreReadWithoutTheChunksTheyBegin() {

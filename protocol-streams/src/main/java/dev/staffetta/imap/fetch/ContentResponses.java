@@ -28,8 +28,8 @@ import org.apache.pekko.util.ByteString;
  * go, on the thread that read it.
  */
 final class ContentResponses {
-  /** Groups under way at once: one is read while the one before it is sent. */
-  private static final int GROUPS_AT_ONCE = 2;
+  /** Groups under way at once: two are read while the one before them is sent. */
+  private static final int GROUPS_AT_ONCE = 3;
 
   /**
    * What is read ahead of a group, in bytes, is no more than this and one message: the rest of the
@@ -38,8 +38,8 @@ final class ContentResponses {
    */
   private static final int MOST_AHEAD = 256 * 1024;
 
-  /** Of the buffer that a group is written into, in bytes, to start with. */
-  private static final int CAPACITY = 32 * 1024;
+  /** What a response takes beside what was read for it, in bytes; a guess. */
+  private static final int BESIDE = 256;
 
   private final Contents contents;
   private final Mails mails;
@@ -253,7 +253,11 @@ final class ContentResponses {
 
   private Group write(
       List<Integer> numbers, List<Optional<ResponseLine>> lines, List<Optional<ByteString>> read) {
-    ResponsePieces pieces = new ResponsePieces(CAPACITY);
+    int capacity = 0;
+    for (Optional<ResponseLine> line : lines) {
+      capacity += BESIDE + line.map(ResponseLine::readAhead).orElse(0);
+    }
+    ResponsePieces pieces = new ResponsePieces(capacity);
     Iterator<Optional<ByteString>> bytes = read.iterator();
     List<Integer> gone = new ArrayList<>();
     List<Integer> unknown = new ArrayList<>();

@@ -34,7 +34,9 @@ final class ResponsePieces {
 
   /** All of them, in their order. Nothing can be added any more. */
   Source<ByteString, NotUsed> source() {
-    endWritten();
+    if (out.size() > 0) {
+      pieces.add(Source.single(out.whole()));
+    }
     return switch (pieces.size()) {
       case 0 -> Source.empty();
       case 1 -> pieces.get(0);

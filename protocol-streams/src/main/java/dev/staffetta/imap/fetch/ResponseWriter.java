@@ -1,7 +1,9 @@
 package dev.staffetta.imap.fetch;
 
+import dev.staffetta.mime.OctetSearch;
 import java.util.Arrays;
 import java.util.Optional;
+import org.apache.pekko.util.ByteString;
 
 /**
  * A growing buffer of response bytes, with the strings of RFC 9051 4.3. Used by one thread.
@@ -32,6 +34,11 @@ final class ResponseWriter {
     return taken;
   }
 
+  /** All that was written, without a copy; nothing is written any more. */
+  ByteString whole() {
+    return ByteString.fromArrayUnsafe(buffer, 0, size);
+  }
+
   /** Writes text of the protocol, octets as they are. */
   @SuppressWarnings("deprecation") // It drops the high bytes of chars, which is what is wanted.
   ResponseWriter ascii(String text) {
@@ -53,10 +60,8 @@ final class ResponseWriter {
   ResponseWriter literalBytes(byte[] octets) {
     int at = size;
     bytes(octets);
-    for (; at < size; at++) {
-      if (buffer[at] == 0) {
-        buffer[at] = '?';
-      }
+    while ((at = OctetSearch.first('\0', buffer, at, size)) < size) {
+      buffer[at] = '?';
     }
     return this;
   }
@@ -154,12 +159,7 @@ final class ResponseWriter {
   }
 
   static boolean hasNul(byte[] octets) {
-    for (byte b : octets) {
-      if (b == 0) {
-        return true;
-      }
-    }
-    return false;
+    return OctetSearch.first('\0', octets, 0, octets.length) < octets.length;
   }
 
   private void ensure(int more) {

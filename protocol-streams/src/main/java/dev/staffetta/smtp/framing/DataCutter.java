@@ -1,5 +1,6 @@
 package dev.staffetta.smtp.framing;
 
+import dev.staffetta.mime.OctetSearch;
 import dev.staffetta.smtp.framing.SmtpFrame.Chunk;
 import dev.staffetta.smtp.framing.SmtpFrame.Dropped;
 import dev.staffetta.smtp.framing.SmtpFrame.End;
@@ -60,8 +61,8 @@ final class DataCutter implements SmtpFramer.Cutter {
     int i = input.position;
     while (i < limit && !ended) {
       int start = i;
-      while (place == Place.INSIDE && i < limit && octets[i] != '\r' && octets[i] != '\n') {
-        i++;
+      if (place == Place.INSIDE) {
+        i = OctetSearch.first('\r', '\n', octets, i, limit);
       }
       if (i == start && !step(octets[i++])) {
         continue;
