@@ -1,7 +1,6 @@
 package dev.staffetta.load;
 
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.process.ClusterProcess;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,6 +111,23 @@ public final class Benchmark implements Callable<Integer> {
               + " without any")
   private boolean checks;
 
+  @Option(
+      names = "--learning",
+      description =
+          "instead of the rest: the same as --checks, to readers who taught what junk is, and with learning off")
+  private boolean learns;
+
+  @Option(
+      names = "--first-minute",
+      description =
+          "instead of the rest: processor and memory of an idle server, and how soon after its start it is fast")
+  private boolean starts;
+
+  @Option(
+      names = "--large-mailbox",
+      description = "instead of the rest: only what is done with the mailbox of --messages")
+  private boolean isOnlyLargeMailbox;
+
   @Option(names = "--beside-postfix", description = "with --relay: the same through Postfix")
   private boolean besidePostfix;
 
@@ -151,7 +167,8 @@ public final class Benchmark implements Callable<Integer> {
 
   @Option(
       names = "--body",
-      description = "bytes of each message of --relay and --waiting (default ${DEFAULT-VALUE})",
+      description =
+          "bytes of text in each message of --relay, --waiting and --learning (default ${DEFAULT-VALUE})",
       defaultValue = "1000")
   private int bodyBytes;
 
@@ -177,15 +194,24 @@ public final class Benchmark implements Callable<Integer> {
       return 0;
     }
     messages = givenMessages.orElse(relays ? 20_000 : 100_000);
-    if (checks) {
-      new ChecksBenchmark(
+    if (starts) {
+      new StartBenchmark(data().toAbsolutePath(), nodes, javaOptions, Benchmark::print).run();
+      return 0;
+    }
+    if (checks || learns) {
+      ChecksBenchmark benchmark =
+          new ChecksBenchmark(
               data().toAbsolutePath(),
               Target.numbered(accountCount),
               Duration.ofSeconds(warmUpSeconds),
               Duration.ofSeconds(seconds),
               javaOptions,
-              Benchmark::print)
-          .run(4_000);
+              Benchmark::print);
+      if (checks) {
+        benchmark.runChecks();
+      } else {
+        benchmark.runLearning(bodyBytes);
+      }
       return 0;
     }
     if (relays || waits) {
@@ -228,6 +254,7 @@ public final class Benchmark implements Callable<Integer> {
     }
     new ServerComparison(
             data().toAbsolutePath(),
+            nodes,
             chosen,
             Duration.ofSeconds(warmUpSeconds),
             Duration.ofSeconds(seconds),
@@ -246,8 +273,8 @@ public final class Benchmark implements Callable<Integer> {
       server = new Processes(List.of(process.pid()));
       print("memory after start", megabytes(server.residentBytes()));
       process.administer("", "domain", "add", "example.com");
-      process.administer("", "account", "import", accountsFile(data).toString());
       Target target = target(List.of(process.ports().smtp()), List.of(process.ports().imap()));
+      process.administer("", "account", "import", target.accountsFile(data).toString());
       loads(target);
       process.kill();
       print("start to greeting, after kill -9", milliseconds(process::start));
@@ -258,12 +285,13 @@ public final class Benchmark implements Callable<Integer> {
   }
 
   private void measureCluster(Path data) throws Exception {
-    try (ClusterProcess cluster = new ClusterProcess(data, nodes)) {
-      print("start until all is well, empty", milliseconds(cluster::start));
-      server = new Processes(cluster.pids());
+    long before = System.nanoTime();
+    try (OwnServer cluster =
+        new StaffettaCluster(data, nodes, Target.numbered(accountCount), password)) {
+      print("start until it has its accounts", (System.nanoTime() - before) / 1_000_000 + " ms");
+      server = cluster.processes();
       print("memory after start, all nodes", megabytes(server.residentBytes()));
-      cluster.administer("", "account", "import", accountsFile(data).toString());
-      loads(target(cluster.ports(25), cluster.ports(143)));
+      loads(cluster.target());
       print("memory, all nodes", megabytes(server.residentBytes()));
     }
   }
@@ -272,14 +300,19 @@ public final class Benchmark implements Callable<Integer> {
     return new Target(smtp, imap, Target.numbered(accountCount), password, localPartLogin);
   }
 
-  private Path accountsFile(Path data) throws IOException {
-    StringBuilder accounts = new StringBuilder();
-    Target.numbered(accountCount)
-        .forEach(a -> accounts.append(a).append(',').append(password).append('\n'));
-    return Files.writeString(data.resolve("accounts.csv"), accounts);
+  private void loads(Target target) throws Exception {
+    if (!isOnlyLargeMailbox) {
+      acceptAll(target);
+    }
+    String large = largest(target);
+    print("appended to one mailbox, to " + messages, ImapLoad.fill(target, large, messages, 8));
+    ImapLoad.read(target, large).forEach(line -> print("  " + messages + " messages", line));
+    if (!isOnlyLargeMailbox) {
+      idle(target);
+    }
   }
 
-  private void loads(Target target) throws Exception {
+  private void acceptAll(Target target) throws Exception {
     Duration duration = Duration.ofSeconds(seconds);
     accept("warming up", target, 32, accountCount, 1_000, Duration.ofSeconds(warmUpSeconds));
     for (int connections : new int[] {1, 8, 32, 256}) {
@@ -290,9 +323,9 @@ public final class Benchmark implements Callable<Integer> {
     accept("accepted, 20 KB, 8 connections", target, 8, accountCount, 20_000, duration);
     accept("accepted, 1 MB, 4 connections", target, 4, accountCount, 1_000_000, duration);
     print("memory after the loads", megabytes(server.residentBytes()));
-    String large = largest(target);
-    print("appended to one mailbox, to " + messages, ImapLoad.fill(target, large, messages, 8));
-    ImapLoad.read(target, large).forEach(line -> print("  " + messages + " messages", line));
+  }
+
+  private void idle(Target target) throws Exception {
     long before = server.residentBytes();
     List<ImapClient> idle = ImapLoad.idle(target, idleConnections);
     print(

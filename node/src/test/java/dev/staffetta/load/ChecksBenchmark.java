@@ -1,11 +1,11 @@
 package dev.staffetta.load;
 
+import dev.staffetta.client.ImapClient;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.dkim.DkimSigner;
 import dev.staffetta.dkim.SigningKey;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.relay.route.ZoneServer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,15 +17,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What the checks of incoming mail cost: the same signed mail from another server to two nodes, one
- * of which takes it as it is. They are loaded in turns, so that what else the machine does strikes
- * both alike, and who is not loaded is halted: else it would go on compiling what it has learnt.
+ * What the checks of incoming mail cost, and what learning does: the same signed mail from another
+ * server to two nodes, one of which does without. They are loaded in turns, so that what else the
+ * machine does strikes both alike, and who is not loaded is halted: else it would go on compiling
+ * what it has learnt.
  */
 final class ChecksBenchmark {
   private static final String DOMAIN = "client.example.net";
@@ -37,6 +39,15 @@ final class ChecksBenchmark {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+  /** So many different mails come in turns; a prime, so that each reader gets all. */
+  private static final int VARIED = 1009;
+
+  private static final int JUNK_ONE_IN = 9;
+
+  /** Junk that each reader has moved away. */
+  private static final int TAUGHT = 50;
+
+  private final KeyPair key = DkimAlgorithm.RSA_SHA256.generate();
   private final Path data;
   private final List<String> accounts;
   private final Duration warmUp;
@@ -49,6 +60,7 @@ final class ChecksBenchmark {
     private long mails;
     private double seconds;
     private long cpuMillis;
+    private long logBytes;
 
     double rate() {
       return mails / seconds;
@@ -58,9 +70,14 @@ final class ChecksBenchmark {
       return (double) cpuMillis / Math.max(1, mails);
     }
 
+    long log() {
+      return logBytes / Math.max(1, mails);
+    }
+
     @Override
     public String toString() {
-      return String.format(Locale.ROOT, "%.0f/s   processor %.2f ms each", rate(), cpu());
+      return String.format(
+          Locale.ROOT, "%.0f/s   processor %.2f ms each   log %d bytes each", rate(), cpu(), log());
     }
   }
 
@@ -83,36 +100,94 @@ final class ChecksBenchmark {
     this.print = print;
   }
 
-  void run(int bodyBytes) throws Exception {
-    KeyPair key = DkimAlgorithm.RSA_SHA256.generate();
-    byte[] message = signed(SmtpLoad.message(bodyBytes), key);
+  void runChecks() throws Exception {
     try (ZoneServer zone = zone(key);
         ServerProcess plain =
             server("plain", "staffetta.incoming { checks = false, learning.enabled = false }");
-        ServerProcess checking =
-            server("checking", "staffetta.relay.dns.servers = [\"" + zone.setting() + "\"]")) {
-      Sum without = new Sum();
-      Sum with = new Sum();
-      checking.signal("STOP");
-      load(plain, message, warmUp, new Sum());
-      turn(plain, checking, message);
-      load(checking, message, warmUp, new Sum());
-      for (int round = 0; round < ROUNDS; round++) {
-        turn(checking, plain, message);
-        load(plain, message, duration, without);
-        turn(plain, checking, message);
-        load(checking, message, duration, with);
-      }
-      print.accept("accepted, 4 KB, without checks", without.toString());
-      print.accept("accepted, 4 KB, with all checks", with.toString());
-      print.accept(
-          "with them",
-          String.format(
-              Locale.ROOT,
-              "%.2f times as many, %.2f ms of processor more each",
-              with.rate() / without.rate(),
-              with.cpu() - without.cpu()));
+        ServerProcess checking = server("checking", asking(zone))) {
+      compare("checks", plain, checking, signed(List.of(SmtpLoad.message(4_000))));
     }
+  }
+
+  /**
+   * Both check; one judges each mail by what its reader and his domain taught, and learns on.
+   *
+   * @param textBytes of each mail's 4 KB
+   */
+  void runLearning(int textBytes) throws Exception {
+    try (ZoneServer zone = zone(key);
+        ServerProcess plain =
+            server("plain", asking(zone) + "\nstaffetta.incoming.learning.enabled = false");
+        ServerProcess learning = server("learning", asking(zone))) {
+      teach(plain, textBytes);
+      teach(learning, textBytes);
+      compare(
+          "learning",
+          plain,
+          learning,
+          signed(
+              IntStream.range(0, VARIED)
+                  .mapToObj(n -> VariedMail.numbered(n, n % JUNK_ONE_IN == 0, textBytes))
+                  .toList()));
+      print.accept("of the first reader's mail, taken for junk", junkOf(learning));
+    }
+  }
+
+  private static String asking(ZoneServer zone) {
+    return "staffetta.relay.dns.servers = [\"" + zone.setting() + "\"]";
+  }
+
+  /** Each reader moves junk away, as most do; what is good the filter finds out by itself. */
+  private void teach(ServerProcess server, int textBytes) throws IOException {
+    int number = VARIED;
+    for (String account : accounts) {
+      try (ImapClient imap = ImapLoad.connect(target(server), account, 0)) {
+        for (int i = 0; i < TAUGHT; i++) {
+          imap.append("INBOX", "", VariedMail.numbered(number++, true, textBytes));
+        }
+        imap.ok("SELECT INBOX");
+        imap.ok("MOVE 1:* Junk");
+      }
+    }
+  }
+
+  private String junkOf(ServerProcess server) throws IOException {
+    try (ImapClient imap = ImapLoad.connect(target(server), accounts.get(0), 0)) {
+      int junk = ImapLoad.count(imap, "Junk") - TAUGHT;
+      return junk
+          + " of "
+          + (junk + ImapLoad.count(imap, "INBOX"))
+          + "; one in "
+          + JUNK_ONE_IN
+          + " is";
+    }
+  }
+
+  private void compare(String what, ServerProcess plain, ServerProcess other, List<byte[]> messages)
+      throws Exception {
+    Sum without = new Sum();
+    Sum with = new Sum();
+    other.signal("STOP");
+    load(plain, messages, warmUp, new Sum());
+    turn(plain, other, messages);
+    load(other, messages, warmUp, new Sum());
+    for (int round = 0; round < ROUNDS; round++) {
+      turn(other, plain, messages);
+      load(plain, messages, duration, without);
+      turn(plain, other, messages);
+      load(other, messages, duration, with);
+    }
+    plain.signal("CONT");
+    print.accept("accepted, 4 KB, without " + what, without.toString());
+    print.accept("accepted, 4 KB, with " + what, with.toString());
+    print.accept(
+        "with " + what,
+        String.format(
+            Locale.ROOT,
+            "%.2f times as many, %.2f ms of processor and %d bytes of log more each",
+            with.rate() / without.rate(),
+            with.cpu() - without.cpu(),
+            with.log() - without.log()));
   }
 
   private ServerProcess server(String name, String settings) throws Exception {
@@ -120,21 +195,19 @@ final class ChecksBenchmark {
     ServerProcess server = new ServerProcess(directory, "node1", List.of(settings), javaOptions);
     server.start();
     server.administer("", "domain", "add", "example.com");
-    StringBuilder file = new StringBuilder();
-    accounts.forEach(account -> file.append(account).append(",secret-of-the-load\n"));
-    Path csv = Files.writeString(directory.resolve("accounts.csv"), file);
-    server.administer("", "account", "import", csv.toString());
+    server.administer("", "account", "import", target(server).accountsFile(directory).toString());
     return server;
   }
 
   /** Halts one and has the other go on, until it takes mail as before. */
-  private void turn(ServerProcess last, ServerProcess next, byte[] message) throws Exception {
+  private void turn(ServerProcess last, ServerProcess next, List<byte[]> messages)
+      throws Exception {
     last.signal("STOP");
     next.signal("CONT");
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
-        load(next, message, SETTLING, new Sum());
+        load(next, messages, SETTLING, new Sum());
         return;
       } catch (ExecutionException notYet) {
         if (System.nanoTime() > deadline) {
@@ -144,16 +217,30 @@ final class ChecksBenchmark {
     }
   }
 
-  private void load(ServerProcess server, byte[] message, Duration time, Sum sum) throws Exception {
-    Target target =
-        new Target(
-            List.of(server.ports().smtp()), List.of(server.ports().imap()), accounts, "", false);
+  private Target target(ServerProcess server) {
+    return new Target(
+        List.of(server.ports().smtp()),
+        List.of(server.ports().imap()),
+        accounts,
+        OwnServer.PASSWORD,
+        false);
+  }
+
+  private static long logBytes(ServerProcess server) throws IOException {
+    return (long) server.metric("staffetta_store_written_bytes_total");
+  }
+
+  private void load(ServerProcess server, List<byte[]> messages, Duration time, Sum sum)
+      throws Exception {
+    long logBefore = logBytes(server);
     Processes processes = new Processes(List.of(server.pid()));
     long before = processes.cpuMillis();
-    SmtpLoad.Measured measured = SmtpLoad.run(target, CONNECTIONS, accounts.size(), message, time);
+    SmtpLoad.Measured measured =
+        SmtpLoad.run(target(server), CONNECTIONS, accounts.size(), messages, time);
     sum.mails += measured.latencies().count();
     sum.seconds += measured.elapsed().toNanos() / 1e9;
     sum.cpuMillis += processes.cpuMillis() - before;
+    sum.logBytes += logBytes(server) - logBefore;
   }
 
   private static ZoneServer zone(KeyPair key) {
@@ -168,25 +255,26 @@ final class ChecksBenchmark {
         .add("load._domainkey." + DOMAIN, "TXT", String.join(" ", strings));
   }
 
-  private static byte[] signed(byte[] message, KeyPair key) throws IOException {
+  private List<byte[]> signed(List<byte[]> messages) {
     ActorSystem system = ActorSystem.create("signing");
     try {
-      ByteString signature =
-          DkimSigner.sign(
-                  List.of(
-                      new SigningKey(DOMAIN, "load", DkimAlgorithm.RSA_SHA256, key.getPrivate())),
-                  Instant.now(),
-                  Source.single(ByteString.fromArray(message)),
-                  Materializer.matFromSystem(system))
-              .toCompletableFuture()
-              .join()
-              .orElseThrow();
-      ByteArrayOutputStream signed = new ByteArrayOutputStream();
-      signed.write(signature.toArray());
-      signed.write(message);
-      return signed.toByteArray();
+      return messages.stream()
+          .map(ByteString::fromArray)
+          .map(message -> signature(message, system).concat(message).toArray())
+          .toList();
     } finally {
       system.terminate();
     }
+  }
+
+  private ByteString signature(ByteString message, ActorSystem system) {
+    return DkimSigner.sign(
+            List.of(new SigningKey(DOMAIN, "load", DkimAlgorithm.RSA_SHA256, key.getPrivate())),
+            Instant.now(),
+            Source.single(message),
+            Materializer.matFromSystem(system))
+        .toCompletableFuture()
+        .join()
+        .orElseThrow();
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param what the work, for who reads the line
  */
 record ComparisonRow(String name, String what, ClientWork work) {
-  private static final int ORDINARY = 4_000;
+  static final int ORDINARY = 4_000;
   private static final int LARGE = 51_000;
 
   /** What Thunderbird asks of a folder that it has not seen, filters on a few fields included. */

@@ -46,8 +46,7 @@ record DeliveringMail(int connections, int textBytes) implements ClientWork {
   private static long count(List<ImapClient> readers) throws IOException {
     long count = 0;
     for (ImapClient reader : readers) {
-      String status = reader.ok("STATUS INBOX (MESSAGES)").untagged().get(0);
-      count += Long.parseLong(status.replaceAll(".*\\(MESSAGES (\\d+)\\).*", "$1"));
+      count += ImapLoad.count(reader, "INBOX");
     }
     return count;
   }

@@ -113,6 +113,12 @@ final class ImapLoad {
     return open;
   }
 
+  /** How many messages a mailbox has. */
+  static int count(ImapClient imap, String mailbox) throws IOException {
+    String status = imap.ok("STATUS " + mailbox + " (MESSAGES)").untagged().get(0);
+    return Integer.parseInt(status.replaceAll(".*\\(MESSAGES (\\d+)\\).*", "$1"));
+  }
+
   /** Logs in. */
   static ImapClient connect(Target target, String account, int connection) throws IOException {
     ImapClient imap = new ImapClient(target.imap(connection), REPLY_TIMEOUT);

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /** The processes of a server, as Linux shows them in /proc. */
 record Processes(List<Long> pids) {
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
+  private static final Pattern ANONYMOUS = Pattern.compile("RssAnon:\\s+(\\d+) kB");
   private static final Pattern PROPORTIONAL = Pattern.compile("Pss:\\s+(\\d+) kB");
 
   /** Linux counts a process' time in ticks, for programs always a hundred a second. */
@@ -26,9 +27,18 @@ record Processes(List<Long> pids) {
 
   /** Resident memory of all, in bytes; 0 when no process is known. */
   long residentBytes() throws IOException {
+    return bytes(RESIDENT);
+  }
+
+  /** What of it no file has: the system cannot take that back, nor can processes share it. */
+  long anonymousBytes() throws IOException {
+    return bytes(ANONYMOUS);
+  }
+
+  private long bytes(Pattern figure) throws IOException {
     long kilobytes = 0;
     for (long pid : pids) {
-      Matcher m = RESIDENT.matcher(Files.readString(file(pid, "status")));
+      Matcher m = figure.matcher(Files.readString(file(pid, "status")));
       kilobytes += m.find() ? Long.parseLong(m.group(1)) : 0;
     }
     return kilobytes * 1024;

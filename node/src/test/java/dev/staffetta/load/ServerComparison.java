@@ -17,10 +17,11 @@ import java.util.function.ToDoubleFunction;
  */
 final class ServerComparison {
   private static final int ROUNDS = 3;
-  private static final String PASSWORD = "secret-of-the-load";
+
   private static final String LINE = "%-38s %22s %22s   %-18s %s";
 
   private final Path data;
+  private final int nodes;
   private final List<ComparisonRow> rows;
   private final Duration warmUp;
   private final Duration duration;
@@ -29,17 +30,20 @@ final class ServerComparison {
 
   /**
    * @param data absolute, empty
+   * @param nodes of a local cluster; 0: one server
    * @param warmUp for how long each server does a row's work before it is measured
    * @param duration of each of the rounds
    */
   ServerComparison(
       Path data,
+      int nodes,
       List<ComparisonRow> rows,
       Duration warmUp,
       Duration duration,
       String javaOptions,
       Consumer<String> out) {
     this.data = data;
+    this.nodes = nodes;
     this.rows = rows;
     this.warmUp = warmUp;
     this.duration = duration;
@@ -53,8 +57,9 @@ final class ServerComparison {
     Path own = Files.createDirectories(data.resolve("staffetta"));
     Path others = Files.createDirectories(data.resolve("others"));
     try (ComparedServer staffetta =
-            new StaffettaMail(own, ComparedAccounts.all(), PASSWORD, javaOptions);
-        ComparedServer beside = new PostfixDovecot(others, ComparedAccounts.all(), PASSWORD)) {
+            OwnServer.start(own, nodes, ComparedAccounts.all(), javaOptions);
+        ComparedServer beside =
+            new PostfixDovecot(others, ComparedAccounts.all(), OwnServer.PASSWORD)) {
       out.accept(
           LINE.formatted(
               "a second, processor time each",

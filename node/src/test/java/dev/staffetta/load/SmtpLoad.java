@@ -45,6 +45,13 @@ final class SmtpLoad {
   static Measured run(
       Target target, int connections, int accounts, byte[] message, Duration duration)
       throws InterruptedException, ExecutionException {
+    return run(target, connections, accounts, List.of(message), duration);
+  }
+
+  /** The same with several, in turns. */
+  static Measured run(
+      Target target, int connections, int accounts, List<byte[]> messages, Duration duration)
+      throws InterruptedException, ExecutionException {
     ExecutorService threads = Executors.newFixedThreadPool(connections);
     try {
       long start = System.nanoTime();
@@ -52,7 +59,8 @@ final class SmtpLoad {
       List<Future<Latencies>> running = new ArrayList<>();
       for (int c = 0; c < connections; c++) {
         int first = c;
-        running.add(threads.submit(() -> send(target, first, connections, accounts, message, end)));
+        running.add(
+            threads.submit(() -> send(target, first, connections, accounts, messages, end)));
       }
       Latencies all = new Latencies();
       for (Future<Latencies> sender : running) {
@@ -65,11 +73,12 @@ final class SmtpLoad {
   }
 
   private static Latencies send(
-      Target target, int first, int step, int accounts, byte[] message, long end)
+      Target target, int first, int step, int accounts, List<byte[]> messages, long end)
       throws IOException {
     Latencies latencies = new Latencies();
     try (SmtpClient smtp = new SmtpClient(target.smtp(first), REPLY_TIMEOUT)) {
       for (int i = first; System.nanoTime() < end; i += step) {
+        byte[] message = messages.get(i % messages.size());
         long before = System.nanoTime();
         smtp.send("load@client.example.net", List.of(target.accounts().get(i % accounts)), message);
         latencies.add(System.nanoTime() - before);

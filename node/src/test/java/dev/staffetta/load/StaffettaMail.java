@@ -2,12 +2,11 @@ package dev.staffetta.load;
 
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** The packaged product, one node, with its usual settings. */
-final class StaffettaMail implements ComparedServer {
+final class StaffettaMail implements OwnServer {
   private final ServerProcess process;
   private final Target target;
 
@@ -22,9 +21,7 @@ final class StaffettaMail implements ComparedServer {
             accounts,
             password,
             false);
-    StringBuilder lines = new StringBuilder();
-    accounts.forEach(account -> lines.append(account + "," + password + "\n"));
-    Path file = Files.writeString(directory.resolve("accounts.csv"), lines);
+    Path file = target.accountsFile(directory);
     try {
       process.start();
       process.administer("", "domain", "add", "example.com");
@@ -33,11 +30,6 @@ final class StaffettaMail implements ComparedServer {
       process.close();
       throw e;
     }
-  }
-
-  @Override
-  public String name() {
-    return "Staffetta";
   }
 
   @Override
@@ -50,15 +42,9 @@ final class StaffettaMail implements ComparedServer {
     return process.ports().pop3();
   }
 
-  /** It says that it took a message when that is in its mailboxes, but for a few. */
   @Override
-  public boolean isQueueEmpty() {
-    return true;
-  }
-
-  @Override
-  public long cpuMillis() {
-    return new Processes(List.of(process.pid())).cpuMillis();
+  public Processes processes() {
+    return new Processes(List.of(process.pid()));
   }
 
   @Override

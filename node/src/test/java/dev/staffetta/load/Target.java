@@ -1,5 +1,8 @@
 package dev.staffetta.load;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,6 +43,13 @@ record Target(
 
   String login(String account) {
     return loginByLocalPart ? account.substring(0, account.indexOf('@')) : account;
+  }
+
+  /** Writes its accounts as {@code staffetta account import} takes them. */
+  Path accountsFile(Path directory) throws IOException {
+    return Files.write(
+        directory.resolve("accounts.csv"),
+        accounts.stream().map(account -> account + "," + password).toList());
   }
 
   /** user1@example.com … userN@example.com. */

@@ -3,9 +3,12 @@ package dev.staffetta.process;
 import dev.staffetta.wire.FreePorts;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,6 +154,21 @@ public final class ServerProcess implements AutoCloseable {
   /** Sends it a signal: {@code STOP}, {@code CONT}, {@code TERM}. */
   public void signal(String signal) throws IOException, InterruptedException {
     new ProcessBuilder("kill", "-" + signal, Long.toString(pid())).start().waitFor();
+  }
+
+  /** The value of a metric without labels. */
+  public double metric(String name) throws IOException {
+    URLConnection metrics =
+        URI.create("http://127.0.0.1:" + ports().admin() + "/metrics").toURL().openConnection();
+    metrics.setRequestProperty("Authorization", "Bearer " + adminToken());
+    try (InputStream in = metrics.getInputStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(name + " "))
+          .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+          .findFirst()
+          .orElseThrow(() -> new IOException("there is no metric " + name));
+    }
   }
 
   /** The token of the admin API. */

@@ -1,0 +1,41 @@
+package dev.staffetta.load;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The packaged product with its usual settings, one node or several. */
+interface OwnServer extends ComparedServer {
+
+  String PASSWORD = "secret-of-the-load";
+
+  /**
+   * Starts it in an empty directory.
+   *
+   * @param nodes of a local cluster; 0: one server on free ports
+   */
+  static OwnServer start(Path directory, int nodes, List<String> accounts, String javaOptions)
+      throws IOException, InterruptedException {
+    return nodes == 0
+        ? new StaffettaMail(directory, accounts, PASSWORD, javaOptions)
+        : new StaffettaCluster(directory, nodes, accounts, PASSWORD);
+  }
+
+  Processes processes() throws IOException;
+
+  @Override
+  default String name() {
+    return "Staffetta";
+  }
+
+  /** It says that it took a message when that is in its mailboxes. */
+  @Override
+  default boolean isQueueEmpty() {
+    return true;
+  }
+
+  @Override
+  default long cpuMillis() throws IOException {
+    return processes().cpuMillis();
+  }
+}

@@ -1,0 +1,47 @@
+package dev.staffetta.load;
+
+import dev.staffetta.process.ClusterProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The packaged product as {@code staffetta cluster} starts it; clients use all its nodes. */
+final class StaffettaCluster implements OwnServer {
+
+  private final ClusterProcess cluster;
+  private final Target target;
+
+  /** Starts it in an empty directory. */
+  StaffettaCluster(Path directory, int nodes, List<String> accounts, String password)
+      throws IOException, InterruptedException {
+    cluster = new ClusterProcess(directory, nodes);
+    target = new Target(cluster.ports(25), cluster.ports(143), accounts, password, false);
+    try {
+      cluster.start();
+      cluster.administer("", "account", "import", target.accountsFile(directory).toString());
+    } catch (IOException | InterruptedException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public Target target() {
+    return target;
+  }
+
+  @Override
+  public int pop3Port() {
+    return cluster.ports(110).get(0);
+  }
+
+  @Override
+  public Processes processes() throws IOException {
+    return new Processes(cluster.pids());
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    cluster.close();
+  }
+}
