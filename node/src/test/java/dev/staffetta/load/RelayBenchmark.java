@@ -12,6 +12,7 @@ import java.util.function.BiConsumer;
 final class RelayBenchmark {
   private static final Duration ARRIVE_WITHIN = Duration.ofMinutes(20);
   private static final int SAMPLE_MILLIS = 100;
+  private static final int TENTHS = 10;
 
   /** As with the other loads, what a server costs once its code is compiled is measured. */
   private static final int MOST_WARM_UP = 10_000;
@@ -79,12 +80,12 @@ final class RelayBenchmark {
   private Figures measure(RelayServer server, Destinations to) throws Exception {
     out.accept(server.name() + ", memory before", megabytes(server.memoryBytes()));
     int warmUp = Math.min(messages, MOST_WARM_UP);
-    RelayLoad.submit(server, to, warmUp, connections, bodyBytes);
+    RelayLoad.submit(server, to, 0, warmUp, connections, bodyBytes);
     awaitAll(server, to, warmUp);
     to.forgetAll();
     long cpuBefore = server.cpuMillis();
     long began = System.nanoTime();
-    SmtpLoad.Measured submitted = RelayLoad.submit(server, to, messages, connections, bodyBytes);
+    SmtpLoad.Measured submitted = RelayLoad.submit(server, to, 0, messages, connections, bodyBytes);
     long peak = awaitAll(server, to, messages);
     double seconds = (to.lastNanos() - began) / 1e9;
     double cpu = (double) (server.cpuMillis() - cpuBefore) / messages;
@@ -126,9 +127,13 @@ final class RelayBenchmark {
         StaffettaRelay server = new StaffettaRelay(place("waiting"), to, javaOptions)) {
       to.refuse();
       out.accept("memory before", megabytes(server.memoryBytes()));
-      out.accept(
-          "accepted, " + messages + " in all",
-          RelayLoad.submit(server, to, messages, connections, bodyBytes).toString());
+      for (int tenth = 0; tenth < TENTHS; tenth++) {
+        int first = (int) ((long) messages * tenth / TENTHS);
+        int end = (int) ((long) messages * (tenth + 1) / TENTHS);
+        out.accept(
+            "accepted, with " + first + " waiting",
+            RelayLoad.submit(server, to, first, end, connections, bodyBytes).toString());
+      }
       out.accept("memory with " + messages + " waiting", megabytes(server.memoryBytes()));
       looks(server);
       server.process().kill();

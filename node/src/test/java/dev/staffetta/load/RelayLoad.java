@@ -19,11 +19,19 @@ final class RelayLoad {
 
   private RelayLoad() {}
 
-  /** Submits so many, by so many connections, each waiting for one answer before the next. */
+  /**
+   * Submits those from the number {@code first} on and below {@code messages}, by so many
+   * connections, each waiting for one answer before the next.
+   */
   static SmtpLoad.Measured submit(
-      RelayServer server, Destinations destinations, int messages, int connections, int bodyBytes)
+      RelayServer server,
+      Destinations destinations,
+      int first,
+      int messages,
+      int connections,
+      int bodyBytes)
       throws InterruptedException, ExecutionException {
-    AtomicInteger next = new AtomicInteger();
+    AtomicInteger next = new AtomicInteger(first);
     byte[] message = message(bodyBytes);
     ExecutorService threads = Executors.newFixedThreadPool(connections);
     try {
