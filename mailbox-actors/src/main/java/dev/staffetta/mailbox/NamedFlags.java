@@ -28,6 +28,9 @@ final class NamedFlags {
   /** After so many new ones it looks which are in use: at every message, so not each time. */
   private static final int LOOKS_AFTER = 64;
 
+  /** As all mail comes that is delivered. */
+  private static final Given WITHOUT_FLAGS = new Given(FlagSet.NONE, List.of());
+
   private final MailboxState state;
   private final Map<String, String> spellings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final Map<Keywords, Keywords> met = new HashMap<>();
@@ -60,6 +63,9 @@ final class NamedFlags {
    * never refused for its keywords.
    */
   static Given given(MailboxState state, Set<String> names) {
+    if (names.isEmpty()) {
+      return WITHOUT_FLAGS;
+    }
     Set<String> known = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     known.addAll(state.keywords());
     return tried(state, names)

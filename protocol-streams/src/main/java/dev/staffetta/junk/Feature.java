@@ -74,6 +74,6 @@ public record Feature(Kind kind, String text) {
 
   /** For people. */
   public String inWords() {
-    return String.format(Locale.ROOT, kind.words, text);
+    return kind.words.replace("%s", text);
   }
 }

@@ -25,6 +25,7 @@ public final class FeatureReader {
   static final int MOST_TEXT = 512 * 1024;
 
   private final Features features = new Features();
+  private final OriginReader origins = new OriginReader();
   private final FieldReader header;
   private final long headerSize;
   private final TextFeatures text = new TextFeatures(features);
@@ -54,13 +55,14 @@ public final class FeatureReader {
 
   private FeatureReader(MessageSummary message, Optional<Origin> known) {
     HeaderFeatures fields = new HeaderFeatures(features);
-    OriginReader origins = new OriginReader();
     this.header =
         new FieldReader(
+            name -> fields.wants(name) || origins.wants(name),
             (name, value) -> {
               fields.field(name, value);
-              if (known.isEmpty() && !origins.isComplete()) {
-                origins.field(name, value);
+              boolean wasComplete = origins.isComplete();
+              origins.field(name, value);
+              if (known.isEmpty() && !wasComplete) {
                 origin(origins.origin());
               }
             });
@@ -170,6 +172,11 @@ public final class FeatureReader {
     decoder = Optional.empty();
     html = Optional.empty();
     next++;
+  }
+
+  /** Where the message came from, by its header; once that is read. */
+  public Origin origin() {
+    return origins.origin();
   }
 
   /** All that was found; the message has ended, or the rest of it is of no interest. */

@@ -18,7 +18,7 @@ public final class Features {
   /** A long letter has some 3,000; more of one message are not looked at. */
   static final int MOST = 4000;
 
-  private static final int FIRST_ROOM = 1024;
+  private static final int FIRST_ROOM = 512;
 
   /** So that no sender can choose words that all want the same place. */
   private static final int SALT = new SecureRandom().nextInt() | 1;

@@ -3,6 +3,7 @@ package dev.staffetta.junk;
 import dev.staffetta.junk.Feature.Kind;
 import dev.staffetta.mime.EncodedWords;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,18 +65,25 @@ final class HeaderFeatures {
     this.features = features;
   }
 
+  /** Whether a field of this name may still tell anything. */
+  boolean wants(String name) {
+    return name.equals("received") ? servers < MOST_SERVERS : isLookedAt(name);
+  }
+
+  private static boolean isLookedAt(String name) {
+    return name.equals("subject")
+        || TELLING.contains(name)
+        || WORDY.contains(name)
+        || SHAPED.contains(name);
+  }
+
   /** Takes a field: its name, lower-case, and its value, unfolded, a char an octet. */
   void field(String name, String value) {
     if (name.equals("received") && servers < MOST_SERVERS) {
       servers++;
       route(value);
     }
-    boolean isLookedAt =
-        name.equals("subject")
-            || TELLING.contains(name)
-            || WORDY.contains(name)
-            || SHAPED.contains(name);
-    if (!isLookedAt || !seen.add(name)) {
+    if (!isLookedAt(name) || !seen.add(name)) {
       return;
     }
     String beginning = value.length() <= LONGEST_VALUE ? value : value.substring(0, LONGEST_VALUE);
@@ -123,8 +131,21 @@ final class HeaderFeatures {
                 features.add(Feature.of(Kind.ROUTE, word));
               }
             });
-    reader.accept(value.length() <= LONGEST_VALUE ? value : value.substring(0, LONGEST_VALUE));
-    reader.end();
+    String text = value.length() <= LONGEST_VALUE ? value : value.substring(0, LONGEST_VALUE);
+    String lower = text.toLowerCase(Locale.ROOT);
+    if (DOUBTS.stream().anyMatch(lower::contains)) {
+      reader.accept(text);
+      reader.end();
+      return;
+    }
+    // Most of such a field is protocols, ids and the date: only what has a dot is read.
+    for (int dot = text.indexOf('.'); dot >= 0; ) {
+      int space = text.indexOf(' ', dot);
+      int end = space < 0 ? text.length() : space;
+      reader.accept(text.substring(text.lastIndexOf(' ', dot) + 1, end));
+      reader.end();
+      dot = text.indexOf('.', end);
+    }
   }
 
   /** Words of a text, each with something before it. */

@@ -1,7 +1,6 @@
 package dev.staffetta.junk;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -39,12 +38,7 @@ public record JunkVerdict(double evidence, List<Reason> reasons) {
     /** A stranger's words are in it: any characters but controls. */
     @Override
     public String toString() {
-      return String.format(
-          Locale.ROOT,
-          "%s (in %d junk and %d good mails)",
-          feature.inWords(),
-          junkMails,
-          goodMails);
+      return feature.inWords() + " (in " + junkMails + " junk and " + goodMails + " good mails)";
     }
   }
 

@@ -24,6 +24,13 @@ public final class OriginReader {
   private Optional<String> list = Optional.empty();
   private boolean isComplete;
 
+  /** Whether a field of this name may still tell anything. */
+  public boolean wants(String name) {
+    return name.equals("list-id")
+        ? list.isEmpty()
+        : !isComplete && (name.equals("received") || name.equals("authentication-results"));
+  }
+
   /** Takes a field: its name, lower-case, and its value, unfolded. */
   public void field(String name, String value) {
     if (name.equals("list-id") && list.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.staffetta.mime;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Tells the fields of a header with their values, chunk by chunk. Of a field that is longer than
@@ -11,6 +12,7 @@ import java.util.function.BiConsumer;
 public final class FieldReader implements HeaderReader.Listener {
   private static final int LONGEST = 64 * 1024;
 
+  private final Predicate<String> isWanted;
   private final BiConsumer<String, String> fields;
   private final HeaderReader reader = new HeaderReader(this);
   private final ByteArrayOutputStream value = new ByteArrayOutputStream();
@@ -23,6 +25,12 @@ public final class FieldReader implements HeaderReader.Listener {
    *     is no field has no name.
    */
   public FieldReader(BiConsumer<String, String> fields) {
+    this(name -> true, fields);
+  }
+
+  /** The same for some fields, by their names: the others cost next to nothing. */
+  public FieldReader(Predicate<String> isWanted, BiConsumer<String, String> fields) {
+    this.isWanted = isWanted;
     this.fields = fields;
   }
 
@@ -45,7 +53,7 @@ public final class FieldReader implements HeaderReader.Listener {
   @Override
   public void field(String next, byte[] bytes, int from, int to) {
     endField();
-    isInField = true;
+    isInField = isWanted.test(next);
     name = next;
     if (next.isEmpty()) {
       more(bytes, from, to);
@@ -56,7 +64,7 @@ public final class FieldReader implements HeaderReader.Listener {
   @Override
   public void more(byte[] bytes, int from, int to) {
     int at = from;
-    while (at < to && value.size() < LONGEST) {
+    while (isInField && at < to && value.size() < LONGEST) {
       if (isAfterCr && bytes[at] != '\n') {
         value.write('\r');
       }

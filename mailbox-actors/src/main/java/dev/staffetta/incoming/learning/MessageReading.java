@@ -5,6 +5,7 @@ import com.google.common.base.Suppliers;
 import dev.staffetta.incoming.contacts.Correspondence;
 import dev.staffetta.junk.FeatureReader;
 import dev.staffetta.junk.Features;
+import dev.staffetta.junk.Origin;
 import dev.staffetta.junk.OriginReader;
 import dev.staffetta.mime.FieldReader;
 import dev.staffetta.mime.MessageSummary;
@@ -32,6 +33,9 @@ public final class MessageReading {
       Suppliers.memoize(this::readFeatures);
   private final Supplier<CompletionStage<Correspondence>> correspondence =
       Suppliers.memoize(this::readCorrespondence);
+
+  /** Known once the features are, so that the header is not read again for it. */
+  private volatile Optional<Origin> origin = Optional.empty();
 
   /**
    * What there is to be read.
@@ -103,20 +107,30 @@ public final class MessageReading {
     FeatureReader reader = new FeatureReader(message.summary());
     if (message.inMemory().isPresent()) {
       reader.offer(message.inMemory().get());
-      return CompletableFuture.completedStage(reader.finish());
+      return CompletableFuture.completedStage(finished(reader));
     }
     return message
         .bytes()
         .get()
         .takeWhile(chunk -> reader.wantsMore())
         .runWith(Sink.foreach(reader::offer), materializer)
-        .thenApply(done -> reader.finish());
+        .thenApply(done -> finished(reader));
+  }
+
+  private Features finished(FeatureReader reader) {
+    Features found = reader.finish();
+    origin = Optional.of(reader.origin());
+    return found;
   }
 
   private CompletionStage<Correspondence> readCorrespondence() {
     Text message = text.get();
+    if (origin.isPresent()) {
+      return CompletableFuture.completedStage(
+          Correspondence.of(message.summary().envelope(), origin.get()));
+    }
     OriginReader origins = new OriginReader();
-    FieldReader fields = new FieldReader(origins::field);
+    FieldReader fields = new FieldReader(origins::wants, origins::field);
     CompletionStage<?> read =
         message.inMemory().isPresent()
             ? CompletableFuture.completedStage(

@@ -59,6 +59,7 @@ class MessageReadingTest {
         assertThat(features.toCompletableFuture().get(30, TimeUnit.SECONDS).numbers().length())
             .isPositive();
       }
+      reading.correspondence().toCompletableFuture().get(30, TimeUnit.SECONDS);
       assertThat(message.read()).hasValue(1);
     } finally {
       kit.shutdownTestKit();
