@@ -28,6 +28,9 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
   private static final int PIECE_IN_BYTES = 64 * 1024;
 
+  /** After so much it waits for the watch though it need not: others want its thread, too. */
+  private static final int TURN_IN_BYTES = 256 * 1024;
+
   /** Shared by the connections of a thread: an idle one has no buffer. */
   private static final ThreadLocal<ByteBuffer> PIECE =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(PIECE_IN_BYTES));
@@ -70,9 +73,10 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final AsyncCallback<IOException> lost = createAsyncCallback(this::onLost);
     private final AsyncCallback<Done> hasRoom = createAsyncCallback(done -> write());
 
-    /** What the operating system has not taken yet. Of the stage's thread, as is the next. */
+    /** What the operating system has not taken yet. Of the stage's thread, as are the next. */
     private ByteString unsent = ByteString.emptyByteString();
 
+    private int movedInBytes;
     private boolean isEndedInOrder;
 
     Logic() {
@@ -124,8 +128,9 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private void readHere() {
       try {
         ByteBuffer piece = PIECE.get().clear();
-        int count = channel.read(piece);
+        int count = isTurnOver() ? 0 : channel.read(piece);
         if (count > 0) {
+          movedInBytes += count;
           push(fromPeer, copy(piece));
         } else if (count < 0) {
           onInputEnded();
@@ -136,6 +141,12 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       } catch (IOException e) {
         onLost(e);
       }
+    }
+
+    private boolean isTurnOver() {
+      boolean isOver = movedInBytes >= TURN_IN_BYTES;
+      movedInBytes = isOver ? 0 : movedInBytes;
+      return isOver;
     }
 
     /** On the watch's thread; whether that is to look on. */
@@ -181,8 +192,10 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         while (!unsent.isEmpty()) {
           ByteBuffer piece = PIECE.get().clear();
           unsent.copyToBuffer(piece);
-          unsent = unsent.drop(channel.write(piece.flip()));
-          if (piece.hasRemaining()) {
+          int count = channel.write(piece.flip());
+          unsent = unsent.drop(count);
+          movedInBytes += count;
+          if (piece.hasRemaining() || isTurnOver()) {
             watched.once(SelectionKey.OP_WRITE, () -> hasRoom.invoke(Done.getInstance()));
             return;
           }
