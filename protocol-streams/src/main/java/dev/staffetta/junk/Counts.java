@@ -1,8 +1,6 @@
 package dev.staffetta.junk;
 
-import com.google.common.base.Suppliers;
 import java.util.Arrays;
-import java.util.function.Supplier;
 
 /**
  * In how many junk and good mails features were, and when last. Sorted by the features' keys; never
@@ -32,12 +30,13 @@ final class Counts {
   /** Days since 1970. */
   private final char[] days;
 
-  /** Made when it is first needed: most values only lead to the next. */
-  private final Supplier<int[]> starts = Suppliers.memoize(this::findStarts);
+  /** Where the keys of each stretch begin, and behind them where the last ends. */
+  private final int[] starts;
 
   private Counts(long[] entries, char[] days) {
     this.entries = entries;
     this.days = days;
+    this.starts = findStarts();
   }
 
   /** Takes features in the order of their keys. Of one thread. */
@@ -105,13 +104,13 @@ final class Counts {
    * step. So each step is made for all keys before the next, and their waits overlap.
    */
   int[] find(int... wanted) {
-    int[] from = starts.get();
+
     int[] places = new int[wanted.length];
     int[] ends = new int[wanted.length];
     for (int i = 0; i < wanted.length; i++) {
-      int stretch = stretch(wanted[i], from.length - 1);
-      places[i] = from[stretch];
-      ends[i] = from[stretch + 1];
+      int stretch = stretch(wanted[i], starts.length - 1);
+      places[i] = starts[stretch];
+      ends[i] = starts[stretch + 1];
     }
     for (int i = 0; i < wanted.length && size() > 0; i++) {
       // Halves a stretch by arithmetic: a branch would wait for what is read.
@@ -131,7 +130,6 @@ final class Counts {
     return at < to && key(at) == key ? at : -1;
   }
 
-  /** Where the keys of each stretch begin, and behind them where the last ends. */
   private int[] findStarts() {
     int stretches = size() / KEYS_A_STRETCH + 1;
     int[] found = new int[stretches + 1];

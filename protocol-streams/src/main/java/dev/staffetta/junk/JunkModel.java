@@ -1,9 +1,7 @@
 package dev.staffetta.junk;
 
-import com.google.common.base.Suppliers;
 import com.google.common.primitives.ImmutableIntArray;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** What was taught of junk and good mail. A value: a lesson makes another model. */
 public final class JunkModel {
@@ -27,7 +25,9 @@ public final class JunkModel {
   private final int junkMails;
   private final int goodMails;
   private final Counts counts;
-  private final Supplier<JunkModel> forOthers = Suppliers.memoize(() -> withAtMost(MOST_OF_OTHERS));
+
+  /** Made by whoever needs it first; two threads at once make the same. */
+  private volatile Optional<JunkModel> forOthers = Optional.empty();
 
   JunkModel(int junkMails, int goodMails, Counts counts) {
     this.junkMails = junkMails;
@@ -82,7 +82,15 @@ public final class JunkModel {
 
   /** The same together with what others taught, which his own lessons are soon to outweigh. */
   public JunkVerdict judge(Features features, JunkModel others) {
-    return new Judgement(this, others.forOthers.get()).of(features);
+    return new Judgement(this, others.forOthers()).of(features);
+  }
+
+  private JunkModel forOthers() {
+    JunkModel lessened = forOthers.orElseGet(() -> withAtMost(MOST_OF_OTHERS));
+    if (forOthers.isEmpty()) {
+      forOthers = Optional.of(lessened);
+    }
+    return lessened;
   }
 
   /**
