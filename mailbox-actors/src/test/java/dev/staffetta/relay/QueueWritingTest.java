@@ -16,11 +16,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueueWritingTest {
   private static final QueueItem ITEM = (QueueItem) QueueItems.sample(new Random(1));
   private static final QueueChange CHANGE = QueueChange.PAST;
@@ -32,14 +30,14 @@ class QueueWritingTest {
   /** What was given to the queue. */
   private final List<Write<?>> written = new CopyOnWriteArrayList<>();
 
-  @AfterAll
+  @AfterEach
   void end() {
     kit.shutdownTestKit();
   }
 
   /** On an actor's thread, which hears of the end of patience. */
   private void with(Consumer<QueueWriting> steps) {
-    written.clear();
+
     kit.spawn(
         Behaviors.<RelayQueueCommand>setup(
             context -> Behaviors.withTimers(timers -> behavior(steps, context, timers))));

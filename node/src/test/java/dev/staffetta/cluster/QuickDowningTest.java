@@ -142,6 +142,14 @@ class QuickDowningTest {
       }
     }
     await().atMost(PATIENCE).until(() -> members(0).size() == 3 && members(1).size() == 3);
+    // What is heard of a node before it is watched counts as said of an earlier one at its address.
+    await().atMost(PATIENCE).until(() -> watchesThird(0) && watchesThird(1));
+  }
+
+  private boolean watchesThird(int system) {
+    return org.apache.pekko.cluster.Cluster.get(systems.get(system))
+        .failureDetector()
+        .isMonitoring(Cluster.get(systems.get(2)).selfMember().address());
   }
 
   private void answer(int system) {

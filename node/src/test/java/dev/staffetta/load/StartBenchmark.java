@@ -46,7 +46,7 @@ record StartBenchmark(Path data, int nodes, String javaOptions, BiConsumer<Strin
         "memory of a node after a minute",
         format(
             "%d MB resident, %d MB of them its own and not files'",
-            server.residentBytes() / count >> 20, server.anonymousBytes() / count >> 20));
+            (server.residentBytes() / count) >> 20, (server.anonymousBytes() / count) >> 20));
   }
 
   private void work(OwnServer server) throws Exception {

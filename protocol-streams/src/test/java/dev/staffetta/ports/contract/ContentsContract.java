@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.util.ByteString;
 import org.assertj.core.api.Assertions;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** What {@link dev.staffetta.ports.Spool} and {@link dev.staffetta.ports.Contents} do. */
@@ -103,7 +104,12 @@ public interface ContentsContract extends PortsUnderTest {
     ContentId one = view(inbox).messages().find(letter).orElseThrow().content();
     ContentId other = view(inbox).messages().find(note).orElseThrow().content();
     List<ContentId> wanted = List.of(other, ContentId.random(), one, other, one);
-    List<Optional<ByteString>> headers = await(contents().headers(inbox.account(), wanted));
+    // Only the replica here is asked, which may be a moment behind.
+    List<Optional<ByteString>> headers =
+        Awaitility.await()
+            .until(
+                () -> await(contents().headers(inbox.account(), wanted)),
+                had -> had.get(2).isPresent());
     assertThat(headers).hasSize(5);
     assertThat(headers.get(1)).isEmpty();
     assertThat(headers.get(2)).contains(ByteString.fromString(header)).isEqualTo(headers.get(4));
