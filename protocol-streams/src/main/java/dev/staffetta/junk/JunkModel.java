@@ -105,6 +105,8 @@ public final class JunkModel {
         ? Optional.empty()
         : verdict
             .lesson()
+            // With little good mail known it is sure too soon, and would only get surer.
+            .filter(isJunk -> !isJunk || !lacksGood())
             .or(() -> takesForGood(features, verdict) ? Optional.of(false) : Optional.empty());
   }
 
@@ -113,14 +115,14 @@ public final class JunkModel {
    * all was called junk so far the next will be, too, and its lesson be taken back: then only some
    * are tried.
    */
-  public boolean takesForGood(Features features, JunkVerdict verdict) {
+  private boolean takesForGood(Features features, JunkVerdict verdict) {
     return lacksGood()
         && !verdict.isJunk()
         && Math.floorMod(features.lot(), junkMails) < JUNK_A_GOOD * (goodMails + 1);
   }
 
   /** Whether it knows junk, and too little good mail to tell it apart. */
-  boolean lacksGood() {
+  public boolean lacksGood() {
     return junkMails > 0
         && goodMails < Math.min(MOST_GOOD_UNASKED, Math.max(ENOUGH_GOOD, junkMails));
   }

@@ -133,6 +133,16 @@ class JunkModelTest {
   }
 
   @Test
+  void teachesItselfNoJunkWhileItKnowsTooLittleGoodMail() {
+    Features junk = of("pills", "cheap", "now", "new");
+    JunkModel lacking = taught(taught(), 39, false, "the");
+
+    assertThat(lacking.judge(junk).lesson()).contains(true);
+    assertThat(unasked(lacking, junk)).isEmpty();
+    assertThat(unasked(taught(lacking, 1, false, "the"), junk)).contains(true);
+  }
+
+  @Test
   void learnsWhatItIsSureOfAndNotBeyondDoubt() {
     JunkModel model = taught(taught(), 50, false, "the");
     assertThat(unasked(model, of("pills", "cheap", "now", "new"))).contains(true);

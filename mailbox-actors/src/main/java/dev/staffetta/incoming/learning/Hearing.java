@@ -23,6 +23,6 @@ public record Hearing(JunkVerdict verdict, Optional<Boolean> lesson, boolean isE
   static Hearing of(Features features, JunkModel own, JunkModel others) {
     JunkVerdict verdict = own.judge(features, others);
     return new Hearing(
-        verdict, own.unaskedLesson(features, verdict), others.takesForGood(features, verdict));
+        verdict, own.unaskedLesson(features, verdict), !verdict.isJunk() && others.lacksGood());
   }
 }
