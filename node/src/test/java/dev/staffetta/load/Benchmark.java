@@ -114,7 +114,8 @@ public final class Benchmark implements Callable<Integer> {
   @Option(
       names = "--learning",
       description =
-          "instead of the rest: the same as --checks, to readers who taught what junk is, and with learning off")
+          "instead of the rest: the same as --checks, to readers who taught what junk is, and to"
+              + " those who did not")
   private boolean learns;
 
   @Option(

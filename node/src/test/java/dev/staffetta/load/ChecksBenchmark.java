@@ -25,9 +25,9 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * What the checks of incoming mail cost, and what learning does: the same signed mail from another
- * server to two nodes, one of which does without. They are loaded in turns, so that what else the
- * machine does strikes both alike, and who is not loaded is halted: else it would go on compiling
- * what it has learnt.
+ * server with and without, in turns, so that what else the machine does strikes both alike. For the
+ * checks there are two nodes, and who is not loaded is halted: else it would go on compiling what
+ * it has learnt.
  */
 final class ChecksBenchmark {
   private static final String DOMAIN = "client.example.net";
@@ -43,6 +43,8 @@ final class ChecksBenchmark {
   private static final int VARIED = 1009;
 
   private static final int JUNK_ONE_IN = 9;
+  private static final String UNTAUGHT = "example.org";
+  private static final Duration TURN = Duration.ofSeconds(1);
 
   /** Junk that each reader has moved away. */
   private static final int TAUGHT = 50;
@@ -105,31 +107,43 @@ final class ChecksBenchmark {
         ServerProcess plain =
             server("plain", "staffetta.incoming { checks = false, learning.enabled = false }");
         ServerProcess checking = server("checking", asking(zone))) {
-      compare("checks", plain, checking, signed(List.of(SmtpLoad.message(4_000))));
+      compare(plain, checking, signed(List.of(SmtpLoad.message(4_000))));
     }
   }
 
   /**
-   * Both check; one judges each mail by what its reader and his domain taught, and learns on.
+   * One node has readers who taught what junk is, and a domain where nobody did, for which nothing
+   * is judged or learnt. They get the same mail in short turns: a difference of a tenth is less
+   * than that between two processes, or two minutes.
    *
    * @param textBytes of each mail's 4 KB
    */
   void runLearning(int textBytes) throws Exception {
+    List<byte[]> messages =
+        signed(
+            IntStream.range(0, VARIED)
+                .mapToObj(n -> VariedMail.numbered(n, n % JUNK_ONE_IN == 0, textBytes))
+                .toList());
     try (ZoneServer zone = zone(key);
-        ServerProcess plain =
-            server("plain", asking(zone) + "\nstaffetta.incoming.learning.enabled = false");
-        ServerProcess learning = server("learning", asking(zone))) {
-      teach(plain, textBytes);
-      teach(learning, textBytes);
-      compare(
-          "learning",
-          plain,
-          learning,
-          signed(
-              IntStream.range(0, VARIED)
-                  .mapToObj(n -> VariedMail.numbered(n, n % JUNK_ONE_IN == 0, textBytes))
-                  .toList()));
-      print.accept("of the first reader's mail, taken for junk", junkOf(learning));
+        ServerProcess server = server("learning", asking(zone))) {
+      Target taught = target(server);
+      Target untaught =
+          taught.with(
+              accounts.stream()
+                  .map(account -> account.replace("@example.com", "@" + UNTAUGHT))
+                  .toList());
+      server.administer("", "domain", "add", UNTAUGHT);
+      server.administer("", "account", "import", untaught.accountsFile(data).toString());
+      teach(server, textBytes);
+      load(server, taught, messages, warmUp, new Sum());
+      Sum without = new Sum();
+      Sum with = new Sum();
+      for (long turn = 0; turn < ROUNDS * duration.dividedBy(TURN); turn++) {
+        load(server, untaught, messages, TURN, without);
+        load(server, taught, messages, TURN, with);
+      }
+      report("learning", without, with);
+      print.accept("of the first reader's mail, taken for junk", junkOf(server));
     }
   }
 
@@ -163,7 +177,7 @@ final class ChecksBenchmark {
     }
   }
 
-  private void compare(String what, ServerProcess plain, ServerProcess other, List<byte[]> messages)
+  private void compare(ServerProcess plain, ServerProcess other, List<byte[]> messages)
       throws Exception {
     Sum without = new Sum();
     Sum with = new Sum();
@@ -178,6 +192,10 @@ final class ChecksBenchmark {
       load(other, messages, duration, with);
     }
     plain.signal("CONT");
+    report("checks", without, with);
+  }
+
+  private void report(String what, Sum without, Sum with) {
     print.accept("accepted, 4 KB, without " + what, without.toString());
     print.accept("accepted, 4 KB, with " + what, with.toString());
     print.accept(
@@ -232,11 +250,15 @@ final class ChecksBenchmark {
 
   private void load(ServerProcess server, List<byte[]> messages, Duration time, Sum sum)
       throws Exception {
+    load(server, target(server), messages, time, sum);
+  }
+
+  private void load(ServerProcess server, Target to, List<byte[]> messages, Duration time, Sum sum)
+      throws Exception {
     long logBefore = logBytes(server);
     Processes processes = new Processes(List.of(server.pid()));
     long before = processes.cpuMillis();
-    SmtpLoad.Measured measured =
-        SmtpLoad.run(target(server), CONNECTIONS, accounts.size(), messages, time);
+    SmtpLoad.Measured measured = SmtpLoad.run(to, CONNECTIONS, accounts.size(), messages, time);
     sum.mails += measured.latencies().count();
     sum.seconds += measured.elapsed().toNanos() / 1e9;
     sum.cpuMillis += processes.cpuMillis() - before;
