@@ -59,12 +59,22 @@ final class Counts {
       }
     }
 
+    /** Those of others between two places, as they are. */
+    private void addAll(Counts others, int from, int to) {
+      System.arraycopy(others.entries, from, entries, size, to - from);
+      System.arraycopy(others.days, from, days, size, to - from);
+      size += to - from;
+    }
+
     private static char cut(int number) {
       return (char) Math.max(0, Math.min(number, Character.MAX_VALUE));
     }
 
+    /** Nothing is added afterwards. */
     Counts build() {
-      return new Counts(Arrays.copyOf(entries, size), Arrays.copyOf(days, size));
+      return size == entries.length
+          ? new Counts(entries, days)
+          : new Counts(Arrays.copyOf(entries, size), Arrays.copyOf(days, size));
     }
   }
 
@@ -125,9 +135,13 @@ final class Counts {
   }
 
   private int find(int key, int from, int to) {
-    // No entry is that of no mail, so the search tells where the key's would be.
-    int at = -1 - Arrays.binarySearch(entries, from, to, (long) key << Integer.SIZE);
+    int at = placeFor(key, from, to);
     return at < to && key(at) == key ? at : -1;
+  }
+
+  /** Where a key is, or would be: no entry is that of no mail, so the search never finds one. */
+  private int placeFor(int key, int from, int to) {
+    return -1 - Arrays.binarySearch(entries, from, to, (long) key << Integer.SIZE);
   }
 
   private int[] findStarts() {
@@ -167,21 +181,26 @@ final class Counts {
     return combined(others, -1);
   }
 
+  /** The others are few, so all between them is copied as it is. */
   private Counts combined(Counts others, int sign) {
-    Builder all = new Builder(size() + others.size());
-    int i = 0;
-    int j = 0;
-    while (i < size() || j < others.size()) {
-      boolean isOurs = j == others.size() || (i < size() && key(i) <= others.key(j));
-      boolean isTheirs = i == size() || (j < others.size() && others.key(j) <= key(i));
+    int[] keys = new int[others.size()];
+    Arrays.setAll(keys, others::key);
+    int[] known = find(keys);
+    Builder all = new Builder(size() + (int) Arrays.stream(known).filter(at -> at < 0).count());
+    int copied = 0;
+    for (int i = 0; i < keys.length; i++) {
+      boolean isKnown = known[i] >= 0;
+      int stretch = stretch(keys[i], starts.length - 1);
+      int at = isKnown ? known[i] : placeFor(keys[i], starts[stretch], starts[stretch + 1]);
+      all.addAll(this, copied, at);
       all.add(
-          isOurs ? key(i) : others.key(j),
-          (isOurs ? junk(i) : 0) + (isTheirs ? sign * others.junk(j) : 0),
-          (isOurs ? good(i) : 0) + (isTheirs ? sign * others.good(j) : 0),
-          Math.max(isOurs ? day(i) : 0, isTheirs && sign > 0 ? others.day(j) : 0));
-      i += isOurs ? 1 : 0;
-      j += isTheirs ? 1 : 0;
+          keys[i],
+          (isKnown ? junk(at) : 0) + sign * others.junk(i),
+          (isKnown ? good(at) : 0) + sign * others.good(i),
+          Math.max(isKnown ? day(at) : 0, sign > 0 ? others.day(i) : 0));
+      copied = isKnown ? at + 1 : at;
     }
+    all.addAll(this, copied, size());
     return all.build();
   }
 
