@@ -49,6 +49,9 @@ final class StaleWriter implements Scenario {
   /** In which the first node's replicas hear what came meanwhile. */
   private static final Duration CATCHES_UP = Duration.ofMillis(1_500);
 
+  /** In which the first node is sent all that the second has. */
+  private static final Duration MAKES_THE_MAJORITY = Duration.ofMillis(400);
+
   /** An election, and the third to find that it cannot lead. */
   private static final Duration ELECTED_WITHIN = Duration.ofSeconds(15);
 
@@ -127,7 +130,11 @@ final class StaleWriter implements Scenario {
       expected.retainAll(led(meanwhile, second));
       cluster.process(first).signal("CONT");
       Thread.sleep(CATCHES_UP.toMillis());
-      cluster.cutRequests(6 - first - second, first);
+      int third = 6 - first - second;
+      cluster.cutRequests(third, first);
+      // Else entries may gather for the first, and with a shorter log it would not be elected.
+      cluster.cutRequests(second, third);
+      Thread.sleep(MAKES_THE_MAJORITY.toMillis());
       cluster.process(second).signal("STOP");
       regained.addAll(awaitLeads(first, expected));
       asked = stage.recorder().now();
