@@ -1,6 +1,7 @@
 package dev.staffetta.junk;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * In how many junk and good mails features were, and when last. Sorted by the features' keys; never
@@ -10,7 +11,7 @@ final class Counts {
 
   static final Counts NONE = new Builder(0).build();
 
-  /** So that a model takes 1.7 MB at most, and less than 2 where it is stored. */
+  /** So that a model takes 1.8 MB at most, and less than 2 where it is stored. */
   static final int MOST = 160_000;
 
   /** Room that is made at once, so that not every lesson has to make some. */
@@ -22,7 +23,10 @@ final class Counts {
   private static final int LONGEST_LIFE = 50 * DAYS_A_MAIL;
 
   /** About so many lie in one of the equal stretches that all keys are divided into. */
-  private static final int KEYS_A_STRETCH = 6;
+  private static final int KEYS_A_STRETCH = 4;
+
+  /** Steps from this size down reach all but the longest stretches' ends. */
+  private static final int FIRST_STEP = 4;
 
   /** Key, junk mails and good mails, from the high bits down: one read of the memory has all. */
   private final long[] entries;
@@ -115,33 +119,40 @@ final class Counts {
    */
   int[] find(int... wanted) {
 
-    int[] places = new int[wanted.length];
-    int[] ends = new int[wanted.length];
+    int[] places = placesFor(wanted);
     for (int i = 0; i < wanted.length; i++) {
-      int stretch = stretch(wanted[i], starts.length - 1);
-      places[i] = starts[stretch];
-      ends[i] = starts[stretch + 1];
-    }
-    for (int i = 0; i < wanted.length && size() > 0; i++) {
-      // Halves a stretch by arithmetic: a branch would wait for what is read.
-      int middle = Math.min((places[i] + ends[i]) >>> 1, size() - 1);
-      int isAbove = (int) (((long) wanted[i] - key(middle)) >> (Long.SIZE - 1));
-      places[i] += Math.max(0, middle - places[i]) & ~isAbove;
-    }
-    for (int i = 0; i < wanted.length; i++) {
-      places[i] = find(wanted[i], places[i], ends[i]);
+      places[i] = isAt(places[i], wanted[i]) ? places[i] : -1;
     }
     return places;
   }
 
-  private int find(int key, int from, int to) {
-    int at = placeFor(key, from, to);
-    return at < to && key(at) == key ? at : -1;
+  /** Where each key is, or would be. */
+  private int[] placesFor(int[] wanted) {
+    int[] places = new int[wanted.length];
+    for (int i = 0; i < wanted.length; i++) {
+      places[i] = starts[stretch(wanted[i], starts.length - 1)];
+    }
+    for (int step = FIRST_STEP; step > 0 && size() > 0; step /= 2) {
+      for (int i = 0; i < wanted.length; i++) {
+        // By arithmetic: a branch would wait for what is read.
+        int next = Math.min(places[i] + step, size());
+        int isBelow = (int) (((long) key(next - 1) - wanted[i]) >> (Long.SIZE - 1));
+        places[i] += (next - places[i]) & isBelow;
+      }
+    }
+    for (int i = 0; i < wanted.length; i++) {
+      if (places[i] < size() && key(places[i]) < wanted[i]) {
+        // No entry is that of no mail, so this is never found.
+        long entry = (long) wanted[i] << Integer.SIZE;
+        int end = starts[stretch(wanted[i], starts.length - 1) + 1];
+        places[i] = -1 - Arrays.binarySearch(entries, places[i], end, entry);
+      }
+    }
+    return places;
   }
 
-  /** Where a key is, or would be: no entry is that of no mail, so the search never finds one. */
-  private int placeFor(int key, int from, int to) {
-    return -1 - Arrays.binarySearch(entries, from, to, (long) key << Integer.SIZE);
+  private boolean isAt(int place, int key) {
+    return place < size() && key(place) == key;
   }
 
   private int[] findStarts() {
@@ -185,13 +196,13 @@ final class Counts {
   private Counts combined(Counts others, int sign) {
     int[] keys = new int[others.size()];
     Arrays.setAll(keys, others::key);
-    int[] known = find(keys);
-    Builder all = new Builder(size() + (int) Arrays.stream(known).filter(at -> at < 0).count());
+    int[] places = placesFor(keys);
+    long added = IntStream.range(0, keys.length).filter(i -> !isAt(places[i], keys[i])).count();
+    Builder all = new Builder(size() + (int) added);
     int copied = 0;
     for (int i = 0; i < keys.length; i++) {
-      boolean isKnown = known[i] >= 0;
-      int stretch = stretch(keys[i], starts.length - 1);
-      int at = isKnown ? known[i] : placeFor(keys[i], starts[stretch], starts[stretch + 1]);
+      int at = places[i];
+      boolean isKnown = isAt(at, keys[i]);
       all.addAll(this, copied, at);
       all.add(
           keys[i],

@@ -48,21 +48,16 @@ public record Feature(Kind kind, String text) {
 
   /** The number that models know it by; few of those that a model has are alike. */
   int key() {
-    return spread(hashed(FIRST_HASH ^ kind.tag, text));
+    return key(kind, text.toCharArray(), 0, text.length());
   }
 
-  /** That of a phrase of two words, without making its text. */
-  static int keyOfPhrase(String first, String second) {
-    return spread(hashed(hashed(hashed(FIRST_HASH ^ Kind.PHRASE.tag, first), " "), second));
-  }
-
-  /** FNV-1a. */
-  private static int hashed(int before, String text) {
-    int hash = before;
-    for (int i = 0; i < text.length(); i++) {
-      hash = (hash ^ text.charAt(i)) * 0x01000193;
+  /** That of one whose text stands among these characters: FNV-1a. */
+  static int key(Kind kind, char[] text, int from, int to) {
+    int hash = FIRST_HASH ^ kind.tag;
+    for (int i = from; i < to; i++) {
+      hash = (hash ^ text[i]) * 0x01000193;
     }
-    return hash;
+    return spread(hash);
   }
 
   private static int spread(int hashed) {

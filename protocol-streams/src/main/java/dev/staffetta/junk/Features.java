@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 /**
  * What a message has that may tell junk from good, each once. Does not change once it is read.
  *
- * <p>Of some hundreds only the few that decide are ever named, so they are kept as numbers and the
- * words that they are made of.
+ * <p>Of some hundreds only the few that decide are ever named, so they are kept as numbers, and
+ * their texts one behind the other.
  */
 public final class Features {
 
@@ -23,14 +23,17 @@ public final class Features {
   /** So that no sender can choose words that all want the same place. */
   private static final int SALT = new SecureRandom().nextInt() | 1;
 
-  /** In the order in which they came, as are the next three. */
+  private static final int[] NO_WORDS = {};
+
+  /** In the order in which they came, as are the next two. */
   private int[] keys = new int[FIRST_ROOM];
 
   private Kind[] kinds = new Kind[FIRST_ROOM];
-  private String[] texts = new String[FIRST_ROOM];
 
-  /** The second word of a phrase; else empty. */
-  private String[] seconds = new String[FIRST_ROOM];
+  /** Where each one's text begins, and behind them where the last ends. */
+  private int[] starts = new int[FIRST_ROOM + 1];
+
+  private char[] texts = new char[8 * FIRST_ROOM];
 
   /** By a hash of a key: one more than where it is; at most half are taken. */
   private short[] places = new short[2 * FIRST_ROOM];
@@ -41,25 +44,24 @@ public final class Features {
 
   /** Only while the message is read. */
   void add(Feature feature) {
-    if (!feature.text().isEmpty()) {
-      add(feature.key(), feature.kind(), feature.text(), "");
-    }
+    add(feature.kind(), feature.text().toCharArray(), 0, feature.text().length());
   }
 
-  /** The same of two words, one behind the other. */
-  void addPhrase(String first, String second) {
-    add(Feature.keyOfPhrase(first, second), Kind.PHRASE, first, second);
-  }
-
-  private void add(int key, Kind kind, String text, String second) {
+  /** The same of one whose text stands among these characters. */
+  void add(Kind kind, char[] text, int from, int to) {
+    int key = Feature.key(kind, text, from, to);
     int place = placeOf(key);
-    if (places[place] != 0 || isFull()) {
+    if (places[place] != 0 || isFull() || from == to) {
       return;
     }
+    int end = starts[size] + to - from;
+    if (end > texts.length) {
+      texts = Arrays.copyOf(texts, 2 * end);
+    }
+    System.arraycopy(text, from, texts, starts[size], to - from);
     keys[size] = key;
     kinds[size] = kind;
-    texts[size] = text;
-    seconds[size] = second;
+    starts[size + 1] = end;
     places[place] = (short) ++size;
     if (size == keys.length) {
       grow();
@@ -79,8 +81,7 @@ public final class Features {
   private void grow() {
     keys = Arrays.copyOf(keys, 2 * size);
     kinds = Arrays.copyOf(kinds, 2 * size);
-    texts = Arrays.copyOf(texts, 2 * size);
-    seconds = Arrays.copyOf(seconds, 2 * size);
+    starts = Arrays.copyOf(starts, 2 * size + 1);
     places = new short[4 * size];
     for (int i = 0; i < size; i++) {
       places[placeOf(keys[i])] = (short) (i + 1);
@@ -98,8 +99,22 @@ public final class Features {
 
   /** The one that came at this place. */
   Feature get(int at) {
-    return new Feature(
-        kinds[at], seconds[at].isEmpty() ? texts[at] : texts[at] + " " + seconds[at]);
+    return new Feature(kinds[at], new String(texts, starts[at], starts[at + 1] - starts[at]));
+  }
+
+  /** The keys of the words of the text that the one at this place is made of: none, one or two. */
+  int[] words(int at) {
+    if (kinds[at] != Kind.PHRASE) {
+      return kinds[at] == Kind.WORD ? new int[] {keys[at]} : NO_WORDS;
+    }
+    int space = starts[at];
+    while (space < starts[at + 1] && texts[space] != ' ') {
+      space++;
+    }
+    return new int[] {
+      Feature.key(Kind.WORD, texts, starts[at], space),
+      Feature.key(Kind.WORD, texts, space + 1, starts[at + 1])
+    };
   }
 
   /** A number as good as drawn by lot, and the same whenever the message is read. */

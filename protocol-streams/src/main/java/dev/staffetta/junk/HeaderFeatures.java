@@ -3,7 +3,6 @@ package dev.staffetta.junk;
 import dev.staffetta.junk.Feature.Kind;
 import dev.staffetta.mime.EncodedWords;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,12 +43,6 @@ final class HeaderFeatures {
 
   private static final int LONGEST_VALUE = 500;
 
-  /** Fields of servers on the way that are looked at. */
-  private static final int MOST_SERVERS = 10;
-
-  /** What servers write of clients whose names are not true. */
-  private static final Set<String> DOUBTS = Set.of("forged", "unknown", "unverified");
-
   /** How an encoded word begins (RFC 2047, and RFC 2231 for a language behind the charset). */
   private static final Pattern ENCODED =
       Pattern.compile("=\\?([^?*\\s]{1,40})(?:\\*[^?\\s]*)?\\?[BbQq]\\?");
@@ -59,15 +52,16 @@ final class HeaderFeatures {
   /** Of these the first of a name counts, so that no crowd of them hides the text. */
   private final Set<String> seen = new HashSet<>();
 
-  private int servers;
+  private final RouteFeatures route;
 
   HeaderFeatures(Features features) {
     this.features = features;
+    this.route = new RouteFeatures(features);
   }
 
   /** Whether a field of this name may still tell anything. */
   boolean wants(String name) {
-    return name.equals("received") ? servers < MOST_SERVERS : isLookedAt(name);
+    return name.equals("received") ? route.wantsMore() : isLookedAt(name);
   }
 
   private static boolean isLookedAt(String name) {
@@ -79,14 +73,13 @@ final class HeaderFeatures {
 
   /** Takes a field: its name, lower-case, and its value, unfolded, a char an octet. */
   void field(String name, String value) {
-    if (name.equals("received") && servers < MOST_SERVERS) {
-      servers++;
-      route(value);
+    if (name.equals("received")) {
+      route.received(beginning(value));
     }
     if (!isLookedAt(name) || !seen.add(name)) {
       return;
     }
-    String beginning = value.length() <= LONGEST_VALUE ? value : value.substring(0, LONGEST_VALUE);
+    String beginning = beginning(value);
     if (name.equals("subject")) {
       words(Kind.SUBJECT, "", EncodedWords.decode(beginning));
     }
@@ -112,45 +105,16 @@ final class HeaderFeatures {
     }
   }
 
-  /** Names and addresses of a Received field, with the domains and networks that they are in. */
-  private void route(String value) {
-    WordReader reader =
-        new WordReader(
-            word -> {
-              int dot = word.lastIndexOf('.');
-              if (dot > 0) {
-                boolean isAddress = Character.isDigit(word.charAt(dot + 1));
-                features.add(Feature.of(Kind.ROUTE, word));
-                features.add(
-                    Feature.of(
-                        Kind.ROUTE,
-                        isAddress
-                            ? word.substring(0, dot)
-                            : word.substring(word.lastIndexOf('.', dot - 1) + 1)));
-              } else if (DOUBTS.contains(word)) {
-                features.add(Feature.of(Kind.ROUTE, word));
-              }
-            });
-    String text = value.length() <= LONGEST_VALUE ? value : value.substring(0, LONGEST_VALUE);
-    String lower = text.toLowerCase(Locale.ROOT);
-    if (DOUBTS.stream().anyMatch(lower::contains)) {
-      reader.accept(text);
-      reader.end();
-      return;
-    }
-    // Most of such a field is protocols, ids and the date: only what has a dot is read.
-    for (int dot = text.indexOf('.'); dot >= 0; ) {
-      int space = text.indexOf(' ', dot);
-      int end = space < 0 ? text.length() : space;
-      reader.accept(text.substring(text.lastIndexOf(' ', dot) + 1, end));
-      reader.end();
-      dot = text.indexOf('.', end);
-    }
+  private static String beginning(String value) {
+    return value.length() <= LONGEST_VALUE ? value : value.substring(0, LONGEST_VALUE);
   }
 
   /** Words of a text, each with something before it. */
   void words(Kind kind, String prefix, String text) {
-    WordReader reader = new WordReader(word -> features.add(Feature.of(kind, prefix + word)));
+    WordReader reader =
+        new WordReader(
+            (letters, length) ->
+                features.add(Feature.of(kind, prefix + new String(letters, 0, length))));
     reader.accept(text);
     reader.end();
   }

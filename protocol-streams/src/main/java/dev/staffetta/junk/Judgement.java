@@ -1,9 +1,7 @@
 package dev.staffetta.junk;
 
-import dev.staffetta.junk.Feature.Kind;
 import dev.staffetta.junk.JunkVerdict.Reason;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -127,18 +125,18 @@ final class Judgement {
   private static List<Sign> independent(List<Sign> sorted, Features features) {
     List<Sign> chosen = new ArrayList<>();
     List<Sign> companions = new ArrayList<>();
-    Set<String> words = new HashSet<>();
+    Set<Integer> words = new HashSet<>();
     for (Sign sign : sorted) {
       if (chosen.size() == MOST_REASONS) {
         break;
       } else if (comesWithOneOf(sign, chosen)) {
         companions.add(sign);
-      } else if (hasNewWords(features.get(sign.at), words)) {
+      } else if (hasNewWords(features.words(sign.at), words)) {
         chosen.add(sign);
       }
     }
     for (Sign companion : companions) {
-      if (chosen.size() < MOST_REASONS && hasNewWords(features.get(companion.at), words)) {
+      if (chosen.size() < MOST_REASONS && hasNewWords(features.words(companion.at), words)) {
         chosen.add(companion);
       }
     }
@@ -162,11 +160,15 @@ final class Judgement {
   }
 
   /** Whether a feature has none of these words; its own are among them from then on. */
-  private static boolean hasNewWords(Feature feature, Set<String> words) {
-    if (feature.kind() != Kind.WORD && feature.kind() != Kind.PHRASE) {
-      return true;
+  private static boolean hasNewWords(int[] itsWords, Set<Integer> words) {
+    for (int word : itsWords) {
+      if (words.contains(word)) {
+        return false;
+      }
     }
-    List<String> itsWords = List.of(feature.text().split(" "));
-    return Collections.disjoint(words, itsWords) && words.addAll(itsWords);
+    for (int word : itsWords) {
+      words.add(word);
+    }
+    return true;
   }
 }

@@ -1,6 +1,5 @@
 package dev.staffetta.junk;
 
-import com.google.common.base.CharMatcher;
 import dev.staffetta.junk.Feature.Kind;
 import java.util.Locale;
 
@@ -19,8 +18,11 @@ final class TextFeatures implements HtmlReader.Listener {
   private final WordReader words = new WordReader(this::word);
   private final WordReader hiddenWords;
 
-  /** The word before; empty: there is none. */
-  private String before = "";
+  /** The word before and a space, with room for the next behind them. */
+  private final char[] phrase = new char[Feature.LONGEST];
+
+  /** Where the next begins there; 0: there was none before, or one that is too long. */
+  private int second;
 
   private int looks;
 
@@ -31,17 +33,31 @@ final class TextFeatures implements HtmlReader.Listener {
 
   TextFeatures(Features features) {
     this.features = features;
-    this.hiddenWords = new WordReader(word -> features.add(new Feature(Kind.HIDDEN, word)));
+    this.hiddenWords =
+        new WordReader((letters, length) -> features.add(Kind.HIDDEN, letters, 0, length));
   }
 
-  private void word(String word) {
+  private void word(char[] letters, int length) {
     wordCount++;
-    otherWords += CharMatcher.ascii().matchesAllOf(word) ? 0 : 1;
-    features.add(new Feature(Kind.WORD, word));
-    if (!before.isEmpty() && before.length() + word.length() < Feature.LONGEST) {
-      features.addPhrase(before, word);
+    otherWords += isAscii(letters, length) ? 0 : 1;
+    features.add(Kind.WORD, letters, 0, length);
+    if (second > 0 && second + length <= phrase.length) {
+      System.arraycopy(letters, 0, phrase, second, length);
+      features.add(Kind.PHRASE, phrase, 0, second + length);
     }
-    before = word;
+    second = length < phrase.length ? length + 1 : 0;
+    if (second > 0) {
+      System.arraycopy(letters, 0, phrase, 0, length);
+      phrase[length] = ' ';
+    }
+  }
+
+  private static boolean isAscii(char[] letters, int length) {
+    int all = 0;
+    for (int i = 0; i < length; i++) {
+      all |= letters[i];
+    }
+    return all < 0x80;
   }
 
   void text(String text) {
@@ -96,7 +112,7 @@ final class TextFeatures implements HtmlReader.Listener {
   void end() {
     words.end();
     hiddenWords.end();
-    before = "";
+    second = 0;
     // Whatever charset it claims: who reads no such script gets no such mail.
     if (otherWords >= ENOUGH_WORDS && otherWords * 3 > wordCount) {
       features.add(new Feature(Kind.FORM, "letters other than a to z"));

@@ -1,5 +1,6 @@
 package dev.staffetta.junk;
 
+import com.google.common.base.Ascii;
 import java.text.Normalizer;
 import java.util.Locale;
 
@@ -11,7 +12,10 @@ import java.util.Locale;
 final class WordReader {
   /** Told of each word, lower-case, in order. */
   interface Listener {
-    void word(String word);
+    /**
+     * @param letters begin with the word; not to be kept
+     */
+    void word(char[] letters, int length);
   }
 
   /** What is longer is no word of a language; its beginning would tell nothing. */
@@ -39,13 +43,17 @@ final class WordReader {
   }
 
   void accept(String text) {
-    for (int i = 0; i < text.length(); i++) {
+    accept(text, 0, text.length());
+  }
+
+  void accept(String text, int from, int to) {
+    for (int i = from; i < to; i++) {
       accept(text.charAt(i));
     }
   }
 
   void accept(char c) {
-    if (c >= 'a' && c <= 'z' && joint == 0 && length < LONGEST) {
+    if (((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) && joint == 0 && length < LONGEST) {
       // Most of any text.
       word[length++] = c;
       ideograph = 0;
@@ -85,7 +93,7 @@ final class WordReader {
       end();
       ideograph = c;
       if (before != 0) {
-        listener.word("" + before + c);
+        listener.word(new char[] {before, c}, 2);
       }
       return;
     }
@@ -110,12 +118,23 @@ final class WordReader {
         || (c >= 0x1780 && c <= 0x17ff);
   }
 
+  private void tell() {
+    if (isAscii) {
+      for (int i = 0; i < length; i++) {
+        word[i] = Ascii.toLowerCase(word[i]);
+      }
+      listener.word(word, length);
+    } else {
+      String plain = Normalizer.normalize(new String(word, 0, length), Normalizer.Form.NFKC);
+      char[] letters = plain.toLowerCase(Locale.ROOT).toCharArray();
+      listener.word(letters, letters.length);
+    }
+  }
+
   /** The text has ended, or a word in it. */
   void end() {
     if (length >= SHORTEST && !isTooLong) {
-      String written = new String(word, 0, length);
-      String plain = isAscii ? written : Normalizer.normalize(written, Normalizer.Form.NFKC);
-      listener.word(plain.toLowerCase(Locale.ROOT));
+      tell();
     }
     length = 0;
     isAscii = true;

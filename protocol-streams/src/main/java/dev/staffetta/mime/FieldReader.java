@@ -1,7 +1,7 @@
 package dev.staffetta.mime;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -11,11 +11,13 @@ import java.util.function.Predicate;
  */
 public final class FieldReader implements HeaderReader.Listener {
   private static final int LONGEST = 64 * 1024;
+  private static final byte[] CR = {'\r'};
 
   private final Predicate<String> isWanted;
   private final BiConsumer<String, String> fields;
   private final HeaderReader reader = new HeaderReader(this);
-  private final ByteArrayOutputStream value = new ByteArrayOutputStream();
+  private byte[] value = new byte[256];
+  private int length;
   private String name = "";
   private boolean isInField;
   private boolean isAfterCr;
@@ -64,15 +66,23 @@ public final class FieldReader implements HeaderReader.Listener {
   @Override
   public void more(byte[] bytes, int from, int to) {
     int at = from;
-    while (isInField && at < to && value.size() < LONGEST) {
+    while (isInField && at < to && length < LONGEST) {
       if (isAfterCr && bytes[at] != '\n') {
-        value.write('\r');
+        keep(CR, 0, 1);
       }
       int end = OctetSearch.first('\r', '\n', bytes, at, to);
       isAfterCr = end == at && bytes[at] == '\r';
-      value.write(bytes, at, Math.min(end - at, LONGEST - value.size()));
+      keep(bytes, at, Math.min(end - at, LONGEST - length));
       at = Math.max(end, at + 1);
     }
+  }
+
+  private void keep(byte[] bytes, int from, int count) {
+    if (length + count > value.length) {
+      value = Arrays.copyOf(value, 2 * (length + count));
+    }
+    System.arraycopy(bytes, from, value, length, count);
+    length += count;
   }
 
   @Override
@@ -84,8 +94,8 @@ public final class FieldReader implements HeaderReader.Listener {
     if (isInField) {
       isInField = false;
       isAfterCr = false;
-      fields.accept(name, value.toString(StandardCharsets.ISO_8859_1).strip());
-      value.reset();
+      fields.accept(name, new String(value, 0, length, StandardCharsets.ISO_8859_1).strip());
+      length = 0;
     }
   }
 }

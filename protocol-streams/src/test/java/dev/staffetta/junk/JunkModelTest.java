@@ -240,7 +240,8 @@ class JunkModelTest {
   void knowsFeaturesByNumbersThatNeverChange() {
     assertThat(new Feature(Kind.WORD, "pills").key()).isEqualTo(859_409_441);
     assertThat(new Feature(Kind.PHRASE, "cheap pills").key()).isEqualTo(-726_870_571);
-    assertThat(Feature.keyOfPhrase("cheap", "pills")).isEqualTo(-726_870_571);
+    assertThat(Feature.key(Kind.PHRASE, "no cheap pills!".toCharArray(), 3, 14))
+        .isEqualTo(-726_870_571);
   }
 
   /** Of chi-squared tables: 2 sum, 2 count degrees of freedom. */

@@ -38,7 +38,7 @@ final class ReaderMemory
   /** A snapshot has up to a megabyte, a lesson a kilobyte. */
   private static final int SNAPSHOT_EVERY = 500;
 
-  /** In memory it takes up to 1.7 MB: who gets no mail needs none. */
+  /** In memory it takes up to 1.8 MB: who gets no mail needs none. */
   private static final Duration IDLE = Duration.ofMinutes(2);
 
   /** Before a message that could not be read is tried again. */

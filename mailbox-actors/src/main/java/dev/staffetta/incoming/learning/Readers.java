@@ -53,7 +53,7 @@ public final class Readers {
   /** Whoever taught nothing is not asked at each mail. */
   private static final Duration KNOWN_EMPTY = Duration.ofSeconds(10);
 
-  /** On a node: each takes up to 1.7 MB, and one letter to all may want all of them. */
+  /** On a node: each takes up to 1.8 MB, and one letter to all may want all of them. */
   private static final int MOST_MEMORIES = 100;
 
   private static final int MOST_KNOWN_EMPTY = 10_000;

@@ -1,0 +1,84 @@
+package dev.staffetta.junk;
+
+import dev.staffetta.junk.Feature.Kind;
+import java.util.List;
+
+/**
+ * Finds in Received fields the names and addresses of the servers on a message's way, with the
+ * domains and networks that they are in. Used by one thread, for one header.
+ */
+final class RouteFeatures {
+  /** Fields that are looked at. */
+  private static final int MOST_SERVERS = 10;
+
+  /** What servers write of clients whose names are not true. */
+  private static final List<String> DOUBTS = List.of("forged", "unknown", "unverified");
+
+  private final Features features;
+  private final WordReader words = new WordReader(this::word);
+  private int servers;
+
+  RouteFeatures(Features features) {
+    this.features = features;
+  }
+
+  boolean wantsMore() {
+    return servers < MOST_SERVERS;
+  }
+
+  /** Takes a field's value. Most of it is protocols, ids and the date, and is not read as words. */
+  void received(String value) {
+    if (!wantsMore()) {
+      return;
+    }
+    servers++;
+    int at = 0;
+    while (at < value.length()) {
+      char c = value.charAt(at);
+      if (c == '.' || (((c | 0x20) == 'f' || (c | 0x20) == 'u') && beginsDoubt(value, at))) {
+        int space = value.indexOf(' ', at);
+        int end = space < 0 ? value.length() : space;
+        words.accept(value, value.lastIndexOf(' ', at) + 1, end);
+        words.end();
+        at = end;
+      }
+      at++;
+    }
+  }
+
+  private static boolean beginsDoubt(String value, int at) {
+    for (String doubt : DOUBTS) {
+      if (value.regionMatches(true, at, doubt, 0, doubt.length())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void word(char[] letters, int length) {
+    int dot = lastDot(letters, length);
+    if (dot > 0) {
+      add(letters, 0, length);
+      if (dot + 1 < length && Character.isDigit(letters[dot + 1])) {
+        add(letters, 0, dot);
+      } else {
+        add(letters, lastDot(letters, dot) + 1, length);
+      }
+    } else if (DOUBTS.contains(new String(letters, 0, length))) {
+      add(letters, 0, length);
+    }
+  }
+
+  /** Before that place; -1: there is none. */
+  private static int lastDot(char[] letters, int before) {
+    int at = before - 1;
+    while (at >= 0 && letters[at] != '.') {
+      at--;
+    }
+    return at;
+  }
+
+  private void add(char[] letters, int from, int to) {
+    features.add(Kind.ROUTE, letters, from, Math.min(to, from + Feature.LONGEST));
+  }
+}
