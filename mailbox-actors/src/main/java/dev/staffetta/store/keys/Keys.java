@@ -64,6 +64,13 @@ public final class Keys {
 
   private Keys() {}
 
+  /**
+   * Whether a pair is one of the few numbers that an entity or an account is asked for all along.
+   */
+  public static boolean isCounter(byte[] key) {
+    return key.length > 0 && (key[0] == HIGHEST || key[0] == USED || key[0] == QUOTA);
+  }
+
   /** Where the state machine keeps how far it has got. */
   public static byte[] applied() {
     return new byte[] {APPLIED};

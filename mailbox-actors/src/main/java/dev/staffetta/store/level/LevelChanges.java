@@ -1,12 +1,19 @@
 package dev.staffetta.store.level;
 
 import com.google.common.primitives.ImmutableIntArray;
+import dev.staffetta.store.keys.Keys;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import org.iq80.leveldb.WriteBatch;
 
 /** The changes of one entry on their way into LevelDB. */
 public final class LevelChanges {
   private final WriteBatch batch;
   private final ImmutableIntArray.Builder sizes = ImmutableIntArray.builder();
+
+  private final Map<ByteBuffer, Optional<byte[]>> counters = new HashMap<>();
 
   LevelChanges(WriteBatch batch) {
     this.batch = batch;
@@ -15,11 +22,22 @@ public final class LevelChanges {
   public void put(byte[] key, byte[] value) {
     batch.put(key, value);
     sizes.add(key.length + value.length);
+    if (Keys.isCounter(key)) {
+      counters.put(ByteBuffer.wrap(key.clone()), Optional.of(value.clone()));
+    }
   }
 
   public void delete(byte[] key) {
     batch.delete(key);
     sizes.add(key.length);
+    if (Keys.isCounter(key)) {
+      counters.put(ByteBuffer.wrap(key.clone()), Optional.empty());
+    }
+  }
+
+  /** What becomes of the counters among them; empty: deleted. */
+  Map<ByteBuffer, Optional<byte[]>> counters() {
+    return counters;
   }
 
   /** To be closed. */

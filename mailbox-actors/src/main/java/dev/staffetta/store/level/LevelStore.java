@@ -72,6 +72,7 @@ public final class LevelStore implements Reader, AutoCloseable {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private final LevelMemory memory = new LevelMemory();
+  private final RecentCounters counters = new RecentCounters();
 
   /** Of the writing thread, as is the next. */
   private long currentLog;
@@ -144,12 +145,16 @@ public final class LevelStore implements Reader, AutoCloseable {
   public Optional<byte[]> get(byte[] key) {
     gate.enter();
     try {
-      return Optional.ofNullable(db.get(key, new ReadOptions().verifyChecksums(true)));
+      return Keys.isCounter(key) ? counters.get(key, () -> read(key)) : read(key);
     } catch (RuntimeException e) {
       throw judged(e);
     } finally {
       gate.leave();
     }
+  }
+
+  private Optional<byte[]> read(byte[] key) {
+    return Optional.ofNullable(db.get(key, new ReadOptions().verifyChecksums(true)));
   }
 
   @Override
@@ -200,9 +205,10 @@ public final class LevelStore implements Reader, AutoCloseable {
   /** Applies changes, and in the same batch says which entry they were. */
   public void apply(TermIndex entry, LevelChanges changes) {
     gate.enter();
-    try (WriteBatch batch = changes.batch()) {
+    WriteBatch batch = changes.batch();
+    try (batch) {
       changes.put(Keys.applied(), appliedValue(entry));
-      write(batch, changes.sizes());
+      write(changes);
     } catch (IOException e) {
       throw new StoreException("cannot write to " + directory, e);
     } catch (RuntimeException e) {
@@ -214,12 +220,12 @@ public final class LevelStore implements Reader, AutoCloseable {
 
   /** Writes pairs that are another replica's, among them which entry it applied last. */
   public void load(List<SnapshotPair> pairs) throws IOException {
+    LevelChanges changes = newChanges();
     gate.enter();
-    try (WriteBatch batch = db.createWriteBatch()) {
-      for (SnapshotPair pair : pairs) {
-        batch.put(pair.getKey().toByteArray(), pair.getValue().toByteArray());
-      }
-      db.write(batch, new WriteOptions().sync(false));
+    try (WriteBatch batch = changes.batch()) {
+      pairs.forEach(
+          pair -> changes.put(pair.getKey().toByteArray(), pair.getValue().toByteArray()));
+      counters.write(changes.counters(), () -> db.write(batch, new WriteOptions().sync(false)));
     } finally {
       gate.leave();
     }
@@ -234,10 +240,12 @@ public final class LevelStore implements Reader, AutoCloseable {
    * <p>LevelDB begins another log at the start of a write, when what it holds in memory has
    * outgrown its buffer. From when that may be so until it was seen to happen, writes are synced.
    */
-  private void write(WriteBatch batch, ImmutableIntArray sizes) throws IOException {
+  private void write(LevelChanges changes) throws IOException {
+    ImmutableIntArray sizes = changes.sizes();
     memory.add(sizes);
     synced = memory.bytes() > writeBufferBytes;
-    db.write(batch, new WriteOptions().sync(synced));
+    counters.write(
+        changes.counters(), () -> db.write(changes.batch(), new WriteOptions().sync(synced)));
     if (!synced) {
       return;
     }
