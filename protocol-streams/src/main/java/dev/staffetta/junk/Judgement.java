@@ -91,7 +91,7 @@ final class Judgement {
   private List<Sign> signs(int[] keys) {
     int[] ours = own.find(keys);
     int[] theirs = others.find(keys);
-    List<Sign> signs = new ArrayList<>();
+    List<Sign> signs = new ArrayList<>(keys.length);
     for (int at = 0; at < keys.length; at++) {
       int junk =
           (ours[at] < 0 ? 0 : own.junk(ours[at])) + (theirs[at] < 0 ? 0 : others.junk(theirs[at]));

@@ -32,27 +32,24 @@ final class RouteFeatures {
       return;
     }
     servers++;
-    int at = 0;
-    while (at < value.length()) {
-      char c = value.charAt(at);
-      if (c == '.' || (((c | 0x20) == 'f' || (c | 0x20) == 'u') && beginsDoubt(value, at))) {
-        int space = value.indexOf(' ', at);
-        int end = space < 0 ? value.length() : space;
-        words.accept(value, value.lastIndexOf(' ', at) + 1, end);
-        words.end();
-        at = end;
-      }
-      at++;
+    if (mayDoubt(value)) {
+      words.accept(value);
+      words.end();
+      return;
+    }
+    int dot = value.indexOf('.');
+    while (dot >= 0) {
+      int space = value.indexOf(' ', dot);
+      int end = space < 0 ? value.length() : space;
+      words.accept(value, value.lastIndexOf(' ', dot) + 1, end);
+      words.end();
+      dot = value.indexOf('.', end);
     }
   }
 
-  private static boolean beginsDoubt(String value, int at) {
-    for (String doubt : DOUBTS) {
-      if (value.regionMatches(true, at, doubt, 0, doubt.length())) {
-        return true;
-      }
-    }
-    return false;
+  /** The first letter may be of either case. */
+  private static boolean mayDoubt(String value) {
+    return value.contains("orged") || value.contains("nknown") || value.contains("nverified");
   }
 
   private void word(char[] letters, int length) {
