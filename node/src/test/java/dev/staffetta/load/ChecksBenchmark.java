@@ -13,6 +13,7 @@ import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
@@ -39,8 +40,8 @@ final class ChecksBenchmark {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** So many different mails come in turns; a prime, so that each reader gets all. */
-  private static final int VARIED = 1009;
+  /** So many different mails come in turns; a prime, so that a reader gets all before one again. */
+  private static final int VARIED = 4001;
 
   private static final int JUNK_ONE_IN = 9;
   private static final String UNTAUGHT = "example.org";
@@ -135,15 +136,44 @@ final class ChecksBenchmark {
       server.administer("", "domain", "add", UNTAUGHT);
       server.administer("", "account", "import", untaught.accountsFile(data).toString());
       teach(server, textBytes);
-      load(server, taught, messages, warmUp, new Sum());
+      Turns turns = new Turns(server, untaught, taught, messages);
+      turns.take(warmUp.dividedBy(2), new Sum(), new Sum());
       Sum without = new Sum();
       Sum with = new Sum();
-      for (long turn = 0; turn < ROUNDS * duration.dividedBy(TURN); turn++) {
-        load(server, untaught, messages, TURN, without);
-        load(server, taught, messages, TURN, with);
-      }
+      turns.take(duration.multipliedBy(ROUNDS), without, with);
       report("learning", without, with);
       print.accept("of the first reader's mail, taken for junk", junkOf(server));
+    }
+  }
+
+  /** Two domains get mail in turns, each going on where it was. */
+  private final class Turns {
+    private final ServerProcess server;
+    private final List<Target> domains;
+    private final List<byte[]> messages;
+    private final long[] sent = new long[2];
+
+    Turns(ServerProcess server, Target one, Target other, List<byte[]> messages) {
+      this.server = server;
+      this.domains = List.of(one, other);
+      this.messages = messages;
+    }
+
+    void take(Duration each, Sum ofOne, Sum ofOther) throws Exception {
+      for (long turn = 0; turn < each.dividedBy(TURN); turn++) {
+        take(0, ofOne);
+        take(1, ofOther);
+      }
+    }
+
+    private void take(int domain, Sum sum) throws Exception {
+      List<byte[]> next = new ArrayList<>(messages);
+      // By whole rounds of the readers, as each turn begins with the first.
+      Collections.rotate(
+          next, -(int) (sent[domain] / accounts.size() * accounts.size() % next.size()));
+      long before = sum.mails;
+      load(server, domains.get(domain), next, TURN, sum);
+      sent[domain] += sum.mails - before;
     }
   }
 

@@ -62,7 +62,7 @@ public final class FeatureReader {
               fields.field(name, value);
               boolean wasComplete = origins.isComplete();
               origins.field(name, value);
-              if (known.isEmpty() && !wasComplete) {
+              if (known.isEmpty() && !wasComplete && origins.isComplete()) {
                 origin(origins.origin());
               }
             });

@@ -10,6 +10,7 @@ import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.MailAddress;
 import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.AtHand;
 import dev.staffetta.sharding.Places;
 import dev.staffetta.sharding.Shards;
 import java.time.Duration;
@@ -60,6 +61,7 @@ public final class ContactBook {
   private final Cache<String, Integer> told =
       CacheBuilder.newBuilder().expireAfterWrite(TOLD).maximumSize(MOST_TOLD).build();
 
+  private final AtHand<Contacts> atHand = new AtHand<>(System::nanoTime);
   private final AtomicInteger open = new AtomicInteger();
 
   private final RecentNews recent =
@@ -72,12 +74,13 @@ public final class ContactBook {
 
   /** Makes this node ready to remember them. */
   public static ContactBook start(Shards shards, Places places) {
+    ContactBook book = new ContactBook(shards);
     shards.start(
         TYPE,
         ContactsCommand.Signal.STOP,
         MOST_LISTS,
-        entity -> ContactList.create(entity.getEntityId(), places.of(entity)));
-    return new ContactBook(shards);
+        entity -> ContactList.create(entity.getEntityId(), places.of(entity), book.atHand));
+    return book;
   }
 
   /** An account's owner sent a mail. */
@@ -164,6 +167,15 @@ public final class ContactBook {
                 log.info("{}: its contacts are not up to date: {}", owner, failure.toString());
               }
             });
+  }
+
+  /** As {@link #knows}, for what is not refused by it: the answer may be some seconds old. */
+  public CompletionStage<Boolean> knewLately(AccountId owner, Correspondence mail) {
+    return atHand
+        .of(owner.address())
+        .map(contacts -> contacts.knows(mail.authors(), mail.answered(), mail.forwarders()))
+        .map(CompletableFuture::completedStage)
+        .orElseGet(() -> knows(owner, mail));
   }
 
   /**

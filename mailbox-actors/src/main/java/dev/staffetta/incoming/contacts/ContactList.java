@@ -2,6 +2,7 @@ package dev.staffetta.incoming.contacts;
 
 import dev.staffetta.incoming.contacts.ContactsCommand.Signal;
 import dev.staffetta.incoming.contacts.ContactsCommand.StoreSaid;
+import dev.staffetta.sharding.AtHand;
 import dev.staffetta.sharding.Place;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Duration;
@@ -19,17 +20,27 @@ final class ContactList extends StoredEntity<ContactsCommand, ContactsChange, Co
 
   private static final Duration IDLE = Duration.ofMinutes(2);
 
-  static Behavior<ContactsCommand> create(String account, Place<ContactsCommand> place) {
-    return start(ContactsCommand.class, start -> new ContactList(account, start, place));
+  private final String account;
+  private final AtHand<Contacts> atHand;
+
+  static Behavior<ContactsCommand> create(
+      String account, Place<ContactsCommand> place, AtHand<Contacts> atHand) {
+    return start(ContactsCommand.class, start -> new ContactList(account, start, place, atHand));
   }
 
-  private ContactList(String account, Start<ContactsCommand> start, Place<ContactsCommand> place) {
+  private ContactList(
+      String account,
+      Start<ContactsCommand> start,
+      Place<ContactsCommand> place,
+      AtHand<Contacts> atHand) {
     super(
         ContactBook.TYPE.name() + "|" + account,
         start,
         place,
         new OwnWords<>(StoreSaid::new, Signal.FLUSH, Signal.STOP),
         SNAPSHOT_EVERY);
+    this.account = account;
+    this.atHand = atHand;
     start.context().setReceiveTimeout(IDLE, Signal.IDLE);
   }
 
@@ -41,6 +52,21 @@ final class ContactList extends StoredEntity<ContactsCommand, ContactsChange, Co
   @Override
   protected Done circumstances(long lastChange) {
     return Done.getInstance();
+  }
+
+  @Override
+  protected void written(Contacts contacts) {
+    atHand.show(account, this, contacts);
+  }
+
+  @Override
+  protected void confirmed(Contacts contacts) {
+    atHand.show(account, this, contacts);
+  }
+
+  @Override
+  protected void ended() {
+    atHand.withdraw(account, this);
   }
 
   @Override

@@ -7,9 +7,11 @@ import dev.staffetta.incoming.learning.ReaderMemoryCommand.Signal;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.StoreSaid;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.Teach;
 import dev.staffetta.junk.Features;
+import dev.staffetta.junk.JunkModel;
 import dev.staffetta.junk.Lesson;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.AtHand;
 import dev.staffetta.sharding.Place;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Clock;
@@ -49,7 +51,7 @@ final class ReaderMemory
   private final String account;
   private final Start<ReaderMemoryCommand> start;
   private final Pupil pupil;
-  private final ModelsAtHand atHand;
+  private final AtHand<JunkModel> atHand;
   private final Clock clock;
 
   /** Whether a message is being read. Used, as is the next, on the actor's thread only. */
@@ -68,7 +70,7 @@ final class ReaderMemory
       String account,
       Place<ReaderMemoryCommand> place,
       Pupil pupil,
-      ModelsAtHand atHand,
+      AtHand<JunkModel> atHand,
       Clock clock) {
     return start(
         ReaderMemoryCommand.class,
@@ -80,7 +82,7 @@ final class ReaderMemory
       Start<ReaderMemoryCommand> start,
       Place<ReaderMemoryCommand> place,
       Pupil pupil,
-      ModelsAtHand atHand,
+      AtHand<JunkModel> atHand,
       Clock clock) {
     super(
         Readers.TYPE.name() + "|" + account,

@@ -17,6 +17,7 @@ import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.Contents;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sharding.AtHand;
 import dev.staffetta.sharding.Places;
 import dev.staffetta.sharding.Shards;
 import java.time.Clock;
@@ -66,7 +67,7 @@ public final class Readers {
   private final Materializer materializer;
   private final Clock clock;
   private final Notes notes;
-  private final ModelsAtHand atHand = new ModelsAtHand(System::nanoTime);
+  private final AtHand<JunkModel> atHand = new AtHand<>(System::nanoTime);
 
   /** Apart from what readers say, so that it never crowds that out. */
   private final Notes unasked;
@@ -183,7 +184,7 @@ public final class Readers {
   CompletionStage<Boolean> isOwn(AccountId reader, MessageReading message) {
     return message
         .correspondence()
-        .thenCompose(mail -> contacts.knows(reader, mail.withoutForwarders()));
+        .thenCompose(mail -> contacts.knewLately(reader, mail.withoutForwarders()));
   }
 
   /** What a reader's lessons say of a message; fails when nobody answers. */
