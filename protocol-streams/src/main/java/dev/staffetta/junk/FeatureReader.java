@@ -1,5 +1,6 @@
 package dev.staffetta.junk;
 
+import java.util.TreeSet;
 import dev.staffetta.junk.Feature.Kind;
 import dev.staffetta.mime.Address;
 import dev.staffetta.mime.BodyPart;
@@ -78,9 +79,7 @@ public final class FeatureReader {
 
   private void origin(Origin origin) {
     origin.client().ifPresent(this::networks);
-    origin.verifiedDomains().stream()
-        .sorted()
-        .forEach(domain -> features.add(Feature.of(Kind.VERIFIED, domain)));
+    new TreeSet<>(origin.verifiedDomains()).forEach(domain -> features.add(Feature.of(Kind.VERIFIED, domain)));
   }
 
   /** The client's own address, and what a provider usually has around it. */

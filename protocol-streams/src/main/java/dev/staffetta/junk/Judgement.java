@@ -125,7 +125,7 @@ final class Judgement {
   private static List<Sign> independent(List<Sign> sorted, Features features) {
     List<Sign> chosen = new ArrayList<>();
     List<Sign> companions = new ArrayList<>();
-    Set<Integer> words = new HashSet<>();
+    Set<Integer> words = new HashSet<>(8 * MOST_REASONS);
     for (Sign sign : sorted) {
       if (chosen.size() == MOST_REASONS) {
         break;

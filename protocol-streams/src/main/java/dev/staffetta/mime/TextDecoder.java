@@ -51,7 +51,7 @@ public final class TextDecoder {
     return new TextDecoder(
         TransferDecoder.of(part.encoding()),
         charset.flatMap(Charsets::named),
-        TransferDecoder.isKnown(part.encoding()) && charset.stream().allMatch(Charsets::isKnown));
+        TransferDecoder.isKnown(part.encoding()) && charset.map(Charsets::isKnown).orElse(true));
   }
 
   /**

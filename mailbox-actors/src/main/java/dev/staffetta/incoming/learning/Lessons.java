@@ -92,7 +92,7 @@ record Lessons(
         new Lessons(
             model,
             judged.plus(content, isJunk),
-            order.minus(content).plus(content),
+            (judged.containsKey(content) ? order.minus(content) : order).plus(content),
             isUnread.isPresent() ? unread.plus(content, isUnread.get()) : unread.minus(content));
     return more.order.size() > MOST_JUDGED ? more.without(more.order.get(0)) : more;
   }
