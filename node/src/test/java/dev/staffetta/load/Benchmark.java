@@ -280,8 +280,13 @@ public final class Benchmark implements Callable<Integer> {
       process.kill();
       print("start to greeting, after kill -9", milliseconds(process::start));
       server = new Processes(List.of(process.pid()));
+      long heapBefore = process.liveHeapBytes();
+      print("memory", megabytes(server.residentBytes()));
       ImapLoad.read(target, largest(target)).forEach(line -> print("  after the restart", line));
       print("memory", megabytes(server.residentBytes()));
+      print(
+          "  of the heap, held since the restart",
+          ((process.liveHeapBytes() - heapBefore) >> 20) + " MB");
     }
   }
 
@@ -306,8 +311,12 @@ public final class Benchmark implements Callable<Integer> {
       acceptAll(target);
     }
     String large = largest(target);
-    print("appended to one mailbox, to " + messages, ImapLoad.fill(target, large, messages, 8));
+    print(
+        "appended to one mailbox, to " + messages,
+        ImapLoad.fill(target, large, messages, isOnlyLargeMailbox ? 64 : 8));
     ImapLoad.read(target, large).forEach(line -> print("  " + messages + " messages", line));
+    print("  until the server rests", milliseconds(server::awaitRest));
+    ImapLoad.search(target, large).forEach(line -> print("  then", line));
     if (!isOnlyLargeMailbox) {
       idle(target);
     }

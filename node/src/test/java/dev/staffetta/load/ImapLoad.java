@@ -75,22 +75,35 @@ final class ImapLoad {
     return latencies;
   }
 
-  /** Times commands on a mailbox, one connection, each once after the other; a line a command. */
+  /** Times what clients do with a mailbox, each once after the other; a line a command. */
   static List<String> read(Target target, String account) throws IOException {
+    return time(
+        target,
+        account,
+        List.of(
+            "SELECT INBOX",
+            "FETCH 1:* (FLAGS)",
+            "UID FETCH 1:* (FLAGS)",
+            "FETCH 1:* (UID RFC822.SIZE INTERNALDATE FLAGS)",
+            "FETCH 1:* (ENVELOPE)",
+            "FETCH 1:1000 (BODY.PEEK[])",
+            "SEARCH UNSEEN",
+            "SEARCH SUBJECT nothing",
+            "STORE 1:1000 +FLAGS.SILENT (\\Seen)",
+            "SELECT INBOX"));
+  }
+
+  /** The same of two more searches. */
+  static List<String> search(Target target, String account) throws IOException {
+    return time(
+        target, account, List.of("SELECT INBOX", "SEARCH SUBJECT other", "SEARCH SUBJECT third"));
+  }
+
+  private static List<String> time(Target target, String account, List<String> commands)
+      throws IOException {
     List<String> lines = new ArrayList<>();
     try (ImapClient imap = connect(target, account, 0)) {
-      for (String command :
-          List.of(
-              "SELECT INBOX",
-              "FETCH 1:* (FLAGS)",
-              "UID FETCH 1:* (FLAGS)",
-              "FETCH 1:* (UID RFC822.SIZE INTERNALDATE FLAGS)",
-              "FETCH 1:* (ENVELOPE)",
-              "FETCH 1:1000 (BODY.PEEK[])",
-              "SEARCH UNSEEN",
-              "SEARCH SUBJECT nothing",
-              "STORE 1:1000 +FLAGS.SILENT (\\Seen)",
-              "SELECT INBOX")) {
+      for (String command : commands) {
         long before = System.nanoTime();
         imap.ok(command);
         lines.add(

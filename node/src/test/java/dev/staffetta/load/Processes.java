@@ -21,6 +21,12 @@ record Processes(List<Long> pids) {
    */
   private static final int USER_TICKS = 11;
 
+  /** Of a processor, for each process: less is no work. */
+  private static final double RESTING = 0.15;
+
+  private static final int LOOK_MILLIS = 5_000;
+  private static final int MOST_LOOKS = 120;
+
   Processes {
     pids = List.copyOf(pids);
   }
@@ -61,6 +67,17 @@ record Processes(List<Long> pids) {
   /** Processor time of all so far, in milliseconds; 0 when no process is known. */
   long cpuMillis() {
     return cpuMillis(2);
+  }
+
+  /** Waits until they have done what they do in the background, ten minutes at most. */
+  void awaitRest() throws InterruptedException {
+    for (int look = 0; look < MOST_LOOKS; look++) {
+      long before = cpuMillis();
+      Thread.sleep(LOOK_MILLIS);
+      if (cpuMillis() - before < RESTING * LOOK_MILLIS * pids.size()) {
+        return;
+      }
+    }
   }
 
   /** The same and what their children had used that have ended. */

@@ -1,5 +1,6 @@
 package dev.staffetta.load;
 
+import com.google.common.collect.Comparators;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,6 +19,9 @@ import java.util.function.ToDoubleFunction;
 final class ServerComparison {
   private static final int ROUNDS = 3;
 
+  /** At most: they have caches to fill, and nothing to compile. */
+  private static final Duration OTHERS_WARM_UP = Duration.ofSeconds(5);
+
   private static final String LINE = "%-38s %22s %22s   %-18s %s";
 
   private final Path data;
@@ -31,7 +35,7 @@ final class ServerComparison {
   /**
    * @param data absolute, empty
    * @param nodes of a local cluster; 0: one server
-   * @param warmUp for how long each server does a row's work before it is measured
+   * @param warmUp for how long Staffetta does a row's work before it is measured
    * @param duration of each of the rounds
    */
   ServerComparison(
@@ -79,7 +83,8 @@ final class ServerComparison {
     List<ClientWork.Done> others = new ArrayList<>();
     for (ComparedServer server : List.of(staffetta, beside)) {
       row.work().prepare(server);
-      row.work().run(server, warmUp);
+      row.work()
+          .run(server, server == staffetta ? warmUp : Comparators.min(warmUp, OTHERS_WARM_UP));
     }
     for (int round = 0; round < ROUNDS; round++) {
       own.add(row.work().run(staffetta, duration));

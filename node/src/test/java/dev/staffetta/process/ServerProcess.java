@@ -1,5 +1,6 @@
 package dev.staffetta.process;
 
+import com.google.common.base.Splitter;
 import dev.staffetta.wire.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -92,6 +93,22 @@ public final class ServerProcess implements AutoCloseable {
 
   public long pid() {
     return process.pid();
+  }
+
+  /** What its heap holds after a collection; the last line of the histogram is the sum. */
+  public long liveHeapBytes() throws IOException {
+    Process jcmd =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                Long.toString(pid()),
+                "GC.class_histogram")
+            .redirectErrorStream(true)
+            .start();
+    String histogram =
+        new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    String sum = histogram.substring(histogram.lastIndexOf('\n') + 1);
+    return Long.parseLong(
+        Splitter.on(' ').omitEmptyStrings().trimResults().splitToList(sum).get(2));
   }
 
   public Path log() {

@@ -1,7 +1,6 @@
 package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Splitter;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.wire.FreePorts;
@@ -251,9 +250,9 @@ final class WebBenchmark {
   private void streams() throws Exception {
     List<InputStream> open = new ArrayList<>();
     open(20, open);
-    long before = liveBytes();
+    long before = server.liveHeapBytes();
     open(STREAMS, open);
-    long each = (liveBytes() - before) / STREAMS;
+    long each = (server.liveHeapBytes() - before) / STREAMS;
     print("memory a stream of changes: %d bytes, of %d by HTTP/1.1", each, STREAMS);
     for (InputStream stream : open) {
       stream.close();
@@ -276,22 +275,6 @@ final class WebBenchmark {
       }
       to.add(stream.body());
     }
-  }
-
-  /** After a collection; the last line of the histogram is the sum. */
-  private long liveBytes() throws IOException {
-    Process jcmd =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(server.pid()),
-                "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    String histogram =
-        new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    String sum = histogram.substring(histogram.lastIndexOf('\n') + 1);
-    return Long.parseLong(
-        Splitter.on(' ').omitEmptyStrings().trimResults().splitToList(sum).get(2));
   }
 
   private static void print(String format, Object... arguments) {

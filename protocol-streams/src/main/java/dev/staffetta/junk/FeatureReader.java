@@ -1,6 +1,5 @@
 package dev.staffetta.junk;
 
-import java.util.TreeSet;
 import dev.staffetta.junk.Feature.Kind;
 import dev.staffetta.mime.Address;
 import dev.staffetta.mime.BodyPart;
@@ -12,6 +11,7 @@ import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -79,7 +79,8 @@ public final class FeatureReader {
 
   private void origin(Origin origin) {
     origin.client().ifPresent(this::networks);
-    new TreeSet<>(origin.verifiedDomains()).forEach(domain -> features.add(Feature.of(Kind.VERIFIED, domain)));
+    new TreeSet<>(origin.verifiedDomains())
+        .forEach(domain -> features.add(Feature.of(Kind.VERIFIED, domain)));
   }
 
   /** The client's own address, and what a provider usually has around it. */
