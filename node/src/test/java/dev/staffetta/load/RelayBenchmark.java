@@ -14,6 +14,9 @@ final class RelayBenchmark {
   private static final int SAMPLE_MILLIS = 100;
   private static final int TENTHS = 10;
 
+  /** The benchmark holds what a command prints. */
+  private static final int MOST_LISTED = 100_000;
+
   /** As with the other loads, what a server costs once its code is compiled is measured. */
   private static final int MOST_WARM_UP = 10_000;
 
@@ -172,8 +175,8 @@ final class RelayBenchmark {
 
   /** As an operator does, with the time of the command's own start. */
   private void looks(StaffettaRelay server) throws Exception {
-    String all = Integer.toString(messages + 1);
-    look(server, "  queue list, all", "queue", "list", "--limit", all);
+    String all = Integer.toString(Math.min(messages, MOST_LISTED) + 1);
+    look(server, "  queue list --limit " + all, "queue", "list", "--limit", all);
     look(server, "  queue list", "queue", "list");
     look(server, "  queue list --domain", "queue", "list", "--domain", "d0.test", "--limit", all);
     look(server, "  status", "status");
