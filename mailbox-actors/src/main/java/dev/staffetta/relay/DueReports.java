@@ -22,6 +22,9 @@ final class DueReports {
   private final QueueWriting writing;
   private final QueueDestinations destinations;
 
+  /** Items whose reports were begun, and have not been answered. */
+  private int underWay;
+
   DueReports(QueueWork work, QueueWriting writing, QueueDestinations destinations) {
     this.work = work;
     this.writing = writing;
@@ -50,7 +53,12 @@ final class DueReports {
     then.run();
   }
 
+  int underWay() {
+    return underWay;
+  }
+
   void send(QueueItem item) {
+    underWay++;
     CompletionStage<Optional<MessageSummary>> summary =
         work.means()
             .delivery()
@@ -118,6 +126,8 @@ final class DueReports {
   }
 
   void onReported(Reported reported) {
+    underWay--;
+    destinations.pumpSoon();
     QueueItem item = reported.item();
     if (!reported.isDone()) {
       work.meters().notReported();

@@ -44,6 +44,9 @@ final class QueueConnections {
   /** Items that were given to a connection, and what became of them is not written. */
   private int underWay;
 
+  /** Items that were put off, and that is not written. */
+  private int puttingOff;
+
   private long settlesUntilNanos = System.nanoTime() - BETWEEN_SETTLINGS.toNanos();
   private final List<CompletableFuture<Void>> settling = new ArrayList<>();
 
@@ -246,10 +249,18 @@ final class QueueConnections {
   }
 
   void putOff(QueueItem item, NoWay no, boolean isDestinationAtFault) {
+    puttingOff++;
     reports.change(
         item,
         work.progress().failed(item, no.reply(), no.host(), isDestinationAtFault, work.now()),
-        () -> {});
+        () -> {
+          puttingOff--;
+          destinations.pumpSoon();
+        });
+  }
+
+  int puttingOff() {
+    return puttingOff;
   }
 
   void onCrowded(Crowded crowded) {

@@ -5,6 +5,7 @@ import dev.staffetta.relay.RelayQueueCommand.Signal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,12 @@ import java.util.Set;
 final class QueueRound {
   private static final Duration LONGEST_SLEEP = Duration.ofHours(1);
   private static final Duration SHORTEST_SLEEP = Duration.ofMillis(100);
+
+  /**
+   * Items that are being put off or given up, at which no more are read for that: reading is
+   * quicker than writing, and new mail would wait behind all that is due.
+   */
+  static final int MOST_PUT_OFF = 2 * Destination.PAGE;
 
   private final QueueWork work;
   private final QueueDestinations destinations;
@@ -34,10 +41,15 @@ final class QueueRound {
     long now = work.millis();
     long next = Long.MAX_VALUE;
     List<String> served = new ArrayList<>();
-    for (Destination to : destinations.all()) {
+    Collection<Destination> all = destinations.all();
+    int room = roomToPutOff(all);
+    for (Destination to : all) {
       to.hasPutOff(now);
-      if (to.failure.isPresent() || to.isOpen(now)) {
+      if (to.failure.isEmpty() && to.isOpen(now)) {
         load(to, now);
+      } else if (to.failure.isPresent() && room > 0 && load(to, now)) {
+        room -= Destination.PAGE;
+        served.add(to.name);
       }
       if (to.isOpen(now)) {
         connections.serveIdle(to);
@@ -48,7 +60,7 @@ final class QueueRound {
       long wakes = wakes(to, now);
       next = Math.min(next, to.isTlsAtFault ? wakes : Math.max(wakes, to.restsUntilMillis));
     }
-    // Those that got a connection come last next time.
+    // Those that got a connection, or a page put off, come last next time.
     destinations.served(served);
     if (next < Long.MAX_VALUE) {
       work.timers()
@@ -61,6 +73,14 @@ final class QueueRound {
     }
   }
 
+  private int roomToPutOff(Collection<Destination> all) {
+    int room = MOST_PUT_OFF - connections.puttingOff() - reports.underWay();
+    for (Destination to : all) {
+      room -= to.isLoading && to.failure.isPresent() ? Destination.PAGE : 0;
+    }
+    return room;
+  }
+
   /** When there is something to do for a destination, if nothing comes before. */
   private static long wakes(Destination to, long now) {
     long rateMillis = to.rate.waitMillis(now);
@@ -70,9 +90,10 @@ final class QueueRound {
     return Math.min(to.nextDueMillis, to.probeAtMillis);
   }
 
-  private void load(Destination to, long now) {
+  /** Whether it has begun to read. */
+  private boolean load(Destination to, long now) {
     if (to.isLoading || to.ready.size() >= Destination.PAGE) {
-      return;
+      return false;
     }
     boolean isDue =
         to.loadedTo.isPresent()
@@ -81,7 +102,7 @@ final class QueueRound {
     boolean isProbe =
         !isDue && now >= to.probeAtMillis && to.ready.isEmpty() && to.connections.isEmpty();
     if (!isDue && !isProbe) {
-      return;
+      return false;
     }
     to.isLoading = true;
     if (now >= to.probeAtMillis) {
@@ -111,6 +132,7 @@ final class QueueRound {
                         isProbe ? Optional.empty() : due.last(),
                         false)
                     : new Loaded(to.name, List.of(), now, Optional.empty(), true));
+    return true;
   }
 
   void onLoaded(Loaded loaded) {

@@ -1,0 +1,53 @@
+package dev.staffetta.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** However much becomes due at once for destinations that fail, little of it is in memory. */
+class QueueBacklogTest {
+  private static final int DESTINATIONS = 2;
+  private static final int WAITING = 8 * Destination.PAGE;
+
+  /**
+   * Each destination has a page ready before it is known to fail, and a last page may overshoot.
+   */
+  private static final int MOST_IN_WORK =
+      QueueRound.MOST_PUT_OFF + (DESTINATIONS + 1) * Destination.PAGE;
+
+  @Test
+  void mailIsGivenUpNoFasterThanItsSendersAreTold(@TempDir Path directory) throws Exception {
+    try (QueueFixture queues = new QueueFixture(directory)) {
+      IntStream.range(0, DESTINATIONS).forEach(i -> queues.servers.refuse("d" + i + ".example"));
+      ActorRef<RelayQueueCommand> first = queues.start();
+      for (int i = 0; i < WAITING; i++) {
+        assertThat(queues.send(first, "bob@d" + i % DESTINATIONS + ".example")).isTrue();
+      }
+      queues.end(first);
+      queues.clock.pass(Duration.ofDays(30));
+
+      ActorRef<RelayQueueCommand> queue = queues.start();
+      queues.eventually(
+          () -> assertThat(queues.reports).hasSizeGreaterThanOrEqualTo(QueueRound.MOST_PUT_OFF));
+      // Each takes the queue round its destinations, and is written behind all that was before.
+      for (int i = 1; i <= WAITING / Destination.PAGE; i++) {
+        int sent = i;
+        assertThat(queues.send(queue, "carol@other.example")).isTrue();
+        queues.eventually(() -> assertThat(queues.servers.answered).hasSize(sent));
+      }
+      assertThat(queues.reports.size()).isLessThanOrEqualTo(MOST_IN_WORK);
+
+      queues.eventually(
+          () -> {
+            queues.reports.forEach(report -> report.sent().complete(null));
+            assertThat(queues.items()).isEmpty();
+          });
+      assertThat(queues.reports).hasSize(WAITING);
+    }
+  }
+}
