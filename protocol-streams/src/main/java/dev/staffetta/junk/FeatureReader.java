@@ -8,7 +8,6 @@ import dev.staffetta.mime.FieldReader;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.mime.TextDecoder;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -127,7 +126,7 @@ public final class FeatureReader {
     int at = 0;
     if (position < headerSize) {
       at = (int) Math.min(bytes.length, headerSize - position);
-      header.offer(Arrays.copyOf(bytes, at));
+      header.offer(bytes, at);
       position += at;
     }
     while (at < bytes.length && wantsMore()) {

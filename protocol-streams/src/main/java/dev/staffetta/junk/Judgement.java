@@ -2,9 +2,11 @@ package dev.staffetta.junk;
 
 import dev.staffetta.junk.JunkVerdict.Reason;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -41,9 +43,6 @@ final class Judgement {
   /** By this share of its mails the numbers of two that come together may differ. */
   private static final double APART = 0.1;
 
-  private static final Comparator<Sign> STRONGEST =
-      (one, other) -> Double.compare(other.strength(), one.strength());
-
   private final Counts own;
   private final Counts others;
 
@@ -55,9 +54,16 @@ final class Judgement {
    *
    * @param at its place among them
    */
-  private record Sign(int at, double probability, int junk, int good) {
+  private record Sign(int at, double probability, int junk, int good) implements Comparable<Sign> {
     double strength() {
       return Math.abs(probability - 0.5);
+    }
+
+    /** The strongest first. */
+    @Override
+    public int compareTo(Sign other) {
+      int byStrength = Double.compare(other.strength(), strength());
+      return byStrength != 0 ? byStrength : Integer.compare(at, other.at);
     }
   }
 
@@ -73,8 +79,8 @@ final class Judgement {
     if (junkMails < FEWEST_MAILS || goodMails < FEWEST_MAILS) {
       return JunkVerdict.UNKNOWN;
     }
-    List<Sign> signs = signs(features.keys());
-    signs.sort(STRONGEST);
+    // Few of them are needed, so they are not sorted.
+    Queue<Sign> signs = new PriorityQueue<>(signs(features.keys()));
     List<Reason> reasons = new ArrayList<>();
     double junk = 0;
     double good = 0;
@@ -122,14 +128,13 @@ final class Judgement {
    * a stronger one says little new, as all that a mailing list adds to each of its mails: it is
    * taken where room is left.
    */
-  private static List<Sign> independent(List<Sign> sorted, Features features) {
+  private static List<Sign> independent(Queue<Sign> signs, Features features) {
     List<Sign> chosen = new ArrayList<>();
     List<Sign> companions = new ArrayList<>();
     Set<Integer> words = new HashSet<>(8 * MOST_REASONS);
-    for (Sign sign : sorted) {
-      if (chosen.size() == MOST_REASONS) {
-        break;
-      } else if (comesWithOneOf(sign, chosen)) {
+    while (chosen.size() < MOST_REASONS && !signs.isEmpty()) {
+      Sign sign = signs.remove();
+      if (comesWithOneOf(sign, chosen)) {
         companions.add(sign);
       } else if (hasNewWords(features.words(sign.at), words)) {
         chosen.add(sign);
@@ -140,7 +145,7 @@ final class Judgement {
         chosen.add(companion);
       }
     }
-    chosen.sort(STRONGEST);
+    Collections.sort(chosen);
     return chosen;
   }
 

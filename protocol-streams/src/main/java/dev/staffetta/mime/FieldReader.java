@@ -38,7 +38,12 @@ public final class FieldReader implements HeaderReader.Listener {
 
   /** The next bytes of the header. */
   public void offer(byte[] bytes) {
-    reader.offer(bytes, 0, bytes.length);
+    offer(bytes, bytes.length);
+  }
+
+  /** The same of the first so many. */
+  public void offer(byte[] bytes, int count) {
+    reader.offer(bytes, 0, count);
   }
 
   /** Whether all fields were told. */
