@@ -45,7 +45,12 @@ final class ChecksBenchmark {
 
   private static final int JUNK_ONE_IN = 9;
   private static final String UNTAUGHT = "example.org";
-  private static final Duration TURN = Duration.ofSeconds(1);
+
+  /** Shorter than a compaction of LevelDB, which else strikes one domain alone. */
+  private static final Duration TURN = Duration.ofMillis(250);
+
+  /** Longer than a node answers with the metrics that it has gathered before. */
+  private static final Duration TURN_FOR_LOG = Duration.ofSeconds(1);
 
   /** Junk that each reader has moved away. */
   private static final int TAUGHT = 50;
@@ -79,8 +84,7 @@ final class ChecksBenchmark {
 
     @Override
     public String toString() {
-      return String.format(
-          Locale.ROOT, "%.0f/s   processor %.2f ms each   log %d bytes each", rate(), cpu(), log());
+      return String.format(Locale.ROOT, "%.0f/s   processor %.2f ms each", rate(), cpu());
     }
   }
 
@@ -137,11 +141,15 @@ final class ChecksBenchmark {
       server.administer("", "account", "import", untaught.accountsFile(data).toString());
       teach(server, textBytes);
       Turns turns = new Turns(server, untaught, taught, messages);
-      turns.take(warmUp.dividedBy(2), new Sum(), new Sum());
+      // The log is counted while the node warms up: at first there is most to be learnt.
+      Sum firstWithout = new Sum();
+      Sum firstWith = new Sum();
+      turns.take(warmUp.dividedBy(2), TURN_FOR_LOG, firstWithout, firstWith);
       Sum without = new Sum();
       Sum with = new Sum();
-      turns.take(duration.multipliedBy(ROUNDS), without, with);
+      turns.take(duration.multipliedBy(ROUNDS), TURN, without, with);
       report("learning", without, with);
+      reportLog("learning", firstWithout, firstWith);
       print.accept("of the first reader's mail, taken for junk", junkOf(server));
     }
   }
@@ -159,20 +167,24 @@ final class ChecksBenchmark {
       this.messages = messages;
     }
 
-    void take(Duration each, Sum ofOne, Sum ofOther) throws Exception {
-      for (long turn = 0; turn < each.dividedBy(TURN); turn++) {
-        take(0, ofOne);
-        take(1, ofOther);
+    void take(Duration each, Duration turn, Sum ofOne, Sum ofOther) throws Exception {
+      for (long i = 0; i < each.dividedBy(turn); i++) {
+        take(0, turn, ofOne);
+        take(1, turn, ofOther);
       }
     }
 
-    private void take(int domain, Sum sum) throws Exception {
+    private void take(int domain, Duration turn, Sum sum) throws Exception {
       List<byte[]> next = new ArrayList<>(messages);
       // By whole rounds of the readers, as each turn begins with the first.
       Collections.rotate(
           next, -(int) (sent[domain] / accounts.size() * accounts.size() % next.size()));
       long before = sum.mails;
-      load(server, domains.get(domain), next, TURN, sum);
+      if (turn.equals(TURN_FOR_LOG)) {
+        load(server, domains.get(domain), next, turn, sum);
+      } else {
+        send(server, domains.get(domain), next, turn, sum);
+      }
       sent[domain] += sum.mails - before;
     }
   }
@@ -223,6 +235,7 @@ final class ChecksBenchmark {
     }
     plain.signal("CONT");
     report("checks", without, with);
+    reportLog("checks", without, with);
   }
 
   private void report(String what, Sum without, Sum with) {
@@ -232,10 +245,15 @@ final class ChecksBenchmark {
         "with " + what,
         String.format(
             Locale.ROOT,
-            "%.2f times as many, %.2f ms of processor and %d bytes of log more each",
+            "%.2f times as many, %.2f ms of processor more each",
             with.rate() / without.rate(),
-            with.cpu() - without.cpu(),
-            with.log() - without.log()));
+            with.cpu() - without.cpu()));
+  }
+
+  private void reportLog(String what, Sum without, Sum with) {
+    print.accept(
+        "log with " + what,
+        with.log() + " bytes each, " + (with.log() - without.log()) + " more than without");
   }
 
   private ServerProcess server(String name, String settings) throws Exception {
@@ -286,13 +304,18 @@ final class ChecksBenchmark {
   private void load(ServerProcess server, Target to, List<byte[]> messages, Duration time, Sum sum)
       throws Exception {
     long logBefore = logBytes(server);
+    send(server, to, messages, time, sum);
+    sum.logBytes += logBytes(server) - logBefore;
+  }
+
+  private void send(ServerProcess server, Target to, List<byte[]> messages, Duration time, Sum sum)
+      throws Exception {
     Processes processes = new Processes(List.of(server.pid()));
     long before = processes.cpuMillis();
     SmtpLoad.Measured measured = SmtpLoad.run(to, CONNECTIONS, accounts.size(), messages, time);
     sum.mails += measured.latencies().count();
     sum.seconds += measured.elapsed().toNanos() / 1e9;
     sum.cpuMillis += processes.cpuMillis() - before;
-    sum.logBytes += logBytes(server) - logBefore;
   }
 
   private static ZoneServer zone(KeyPair key) {
