@@ -12,9 +12,7 @@ import java.util.Locale;
 final class WordReader {
   /** Told of each word, lower-case, in order. */
   interface Listener {
-    /**
-     * @param letters begin with the word; not to be kept
-     */
+    /** The word is at the start of these letters, which are not to be kept. */
     void word(char[] letters, int length);
   }
 
