@@ -220,9 +220,9 @@ public final class LevelStore implements Reader, AutoCloseable {
 
   /** Writes pairs that are another replica's, among them which entry it applied last. */
   public void load(List<SnapshotPair> pairs) throws IOException {
-    LevelChanges changes = newChanges();
     gate.enter();
-    try (WriteBatch batch = changes.batch()) {
+    try (WriteBatch batch = db.createWriteBatch()) {
+      LevelChanges changes = new LevelChanges(batch);
       pairs.forEach(
           pair -> changes.put(pair.getKey().toByteArray(), pair.getValue().toByteArray()));
       counters.write(changes.counters(), () -> db.write(batch, new WriteOptions().sync(false)));
