@@ -5,7 +5,6 @@ import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.relay.RelayQueueCommand.Accept;
 import dev.staffetta.relay.RelayQueueCommand.Checked;
-import dev.staffetta.relay.RelayQueueCommand.Counted;
 import dev.staffetta.relay.RelayQueueCommand.Crowded;
 import dev.staffetta.relay.RelayQueueCommand.Ended;
 import dev.staffetta.relay.RelayQueueCommand.GetSizes;
@@ -23,6 +22,7 @@ import dev.staffetta.relay.RelayQueueCommand.Sent;
 import dev.staffetta.relay.RelayQueueCommand.Settle;
 import dev.staffetta.relay.RelayQueueCommand.Signal;
 import dev.staffetta.relay.RelayQueueCommand.StoreSaid;
+import dev.staffetta.relay.RelayQueueCommand.Surveyed;
 import dev.staffetta.relay.RelayQueueCommand.ToChange;
 import dev.staffetta.relay.RelayQueueCommand.Trace;
 import dev.staffetta.relay.RelayQueueCommand.Untouched;
@@ -65,7 +65,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
   private static final int OLD_AT_ONCE = 50;
   private static final int SNAPSHOT_EVERY = 500;
   private static final int BATCH_BYTES = 512 * 1024;
-  private static final Duration COUNT_PAUSE = Duration.ofSeconds(1);
+  private static final Duration SURVEY_PAUSE = Duration.ofSeconds(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(10);
 
   private final Place<RelayQueueCommand> place;
@@ -84,8 +84,8 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
   /** For what is being accepted. */
   private final WaitingRoom room = new WaitingRoom();
 
-  private final List<Question<?>> beforeCount = new ArrayList<>();
-  private boolean isCounted;
+  private final List<Question<?>> beforeSurvey = new ArrayList<>();
+  private boolean isSurveyed;
 
   private final CommandHandler<RelayQueueCommand, QueueChange, QueueState> others;
 
@@ -170,7 +170,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
         .onCommand(Accept.class, command -> did(() -> onAccept(command)))
         .onCommand(Checked.class, command -> did(() -> onChecked(command)))
         .onCommand(Wake.class, command -> did(destinations::pumpSoon))
-        .onCommand(Counted.class, command -> did(() -> onCounted(command)))
+        .onCommand(Surveyed.class, command -> did(() -> onSurveyed(command)))
         .onCommand(Loaded.class, command -> did(() -> round.onLoaded(command)))
         .onCommand(Ready.class, command -> did(() -> connections.onReady(command)))
         .onCommand(Sent.class, command -> did(() -> connections.onSent(command)))
@@ -208,41 +208,40 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
     switch (signal) {
       case PUMP -> pump();
       case SWEEP -> sweep();
-      case COUNT -> count();
-      case COUNT_AGAIN -> work.timers().startSingleTimer(Signal.COUNT, Signal.COUNT, COUNT_PAUSE);
+      case SURVEY -> survey();
+      case SURVEY_AGAIN ->
+          work.timers().startSingleTimer(Signal.SURVEY, Signal.SURVEY, SURVEY_PAUSE);
       case WRITE -> writing.onPatienceEnded();
       case FLUSH, STOP -> throw new IllegalStateException("every entity's own: " + signal);
     }
   }
 
   private void start() {
-    count();
+    survey();
     work.timers().startTimerWithFixedDelay(Signal.SWEEP, Signal.SWEEP, SWEEP_INTERVAL);
   }
 
-  private void count() {
+  private void survey() {
     work.context()
         .pipeToSelf(
-            work.read(WaitingMail::counts),
-            (counts, failure) -> failure == null ? new Counted(counts) : Signal.COUNT_AGAIN);
+            work.read(WaitingMail::firstDue),
+            (firstDue, failure) -> failure == null ? new Surveyed(firstDue) : Signal.SURVEY_AGAIN);
   }
 
-  private void onCounted(Counted counted) {
-    counted.counts().forEach((name, count) -> start(destinations.get(name), count.nextDueMillis));
-    long waiting = counted.counts().values().stream().mapToLong(c -> c.waiting).sum();
-    if (waiting > 0) {
-      log.info(
-          "{}: {} messages wait for {} destinations", work.id(), waiting, counted.counts().size());
+  private void onSurveyed(Surveyed found) {
+    found.firstDue().forEach((name, millis) -> start(destinations.get(name), millis));
+    if (!found.firstDue().isEmpty()) {
+      log.info("{}: messages wait for {} destinations", work.id(), found.firstDue().size());
     }
-    isCounted = true;
-    for (Question<?> question : beforeCount) {
+    isSurveyed = true;
+    for (Question<?> question : beforeSurvey) {
       if (question instanceof Accept accept) {
         take(accept);
       } else if (question instanceof Operate operate) {
         onOperate(operate);
       }
     }
-    beforeCount.clear();
+    beforeSurvey.clear();
     destinations.pumpSoon();
   }
 
@@ -254,7 +253,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   private void pump() {
     destinations.pumping();
-    if (isCounted) {
+    if (isSurveyed) {
       round.pump();
     }
   }
@@ -263,7 +262,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
   protected void ended() {
     work.means().running().ended(work.id(), work.context().getSelf());
     destinations.giveBackConnections();
-    beforeCount.forEach(RelayQueue::refuse);
+    beforeSurvey.forEach(RelayQueue::refuse);
     accepting.values().forEach(all -> all.forEach(RelayQueue::refuse));
   }
 
@@ -275,10 +274,10 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   private void onAccept(Accept accept) {
     if (room.enter(accept)) {
-      if (isCounted) {
+      if (isSurveyed) {
         take(accept);
       } else {
-        beforeCount.add(accept);
+        beforeSurvey.add(accept);
       }
     }
   }
@@ -302,12 +301,12 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
             (isKnown, failure) -> new Checked(accept, failure == null && isKnown, failure != null));
   }
 
-  /** Not before, since nothing may change while it is counted. */
+  /** Not before, since nothing may change while it is surveyed. */
   private void onOperate(Operate operate) {
-    if (isCounted) {
+    if (isSurveyed) {
       administration.onOperate(operate);
     } else {
-      beforeCount.add(operate);
+      beforeSurvey.add(operate);
     }
   }
 

@@ -125,8 +125,8 @@ sealed interface RelayQueueCommand extends EntityMessage {
   record Checked(Accept accept, boolean isKnown, boolean isFailed)
       implements RelayQueueCommand, ToItself {}
 
-  /** What waits, by destination. */
-  record Counted(Map<String, WaitingMail.Count> counts) implements RelayQueueCommand, ToItself {}
+  /** When the first item of each destination is due, in milliseconds. */
+  record Surveyed(Map<String, Long> firstDue) implements RelayQueueCommand, ToItself {}
 
   /**
    * Some items of a destination that are due.
@@ -266,8 +266,8 @@ sealed interface RelayQueueCommand extends EntityMessage {
     FLUSH,
     PUMP,
     SWEEP,
-    COUNT,
-    COUNT_AGAIN,
+    SURVEY,
+    SURVEY_AGAIN,
     WRITE,
     STOP
   }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +22,14 @@ import java.util.TreeMap;
 record WaitingMail(Reader reader) {
   private static final int AT_ONCE = 10_000;
 
+  /** To step over so many keys costs about what it does to search for the one behind them. */
+  static final int STEPPED_OVER = 32;
+
   /** What waits for a destination; changed by {@link #counts} only. */
-  static final class Count {
+  private static final class Count {
     long waiting;
     long recipients;
     long held;
-    long nextDueMillis = Long.MAX_VALUE;
     long oldestMillis = Long.MAX_VALUE;
   }
 
@@ -59,8 +62,35 @@ record WaitingMail(Reader reader) {
         || reader.get(QueueKeys.finished(id)).isPresent();
   }
 
+  /** When each destination's first item is due. How many wait behind it costs next to nothing. */
+  Map<String, Long> firstDue() {
+    Map<String, Long> first = new HashMap<>();
+    Optional<KeyRange> rest = Optional.of(QueueKeys.allDue());
+    while (rest.isPresent()) {
+      rest = addFirstDue(rest.get(), first);
+    }
+    return first;
+  }
+
+  /** Of one stretch; returns what is left behind it. */
+  private Optional<KeyRange> addFirstDue(KeyRange range, Map<String, Long> first) {
+    try (Scan scan = reader.scan(range)) {
+      int behindFirst = 0;
+      for (int seen = 0; scan.hasNext(); seen++) {
+        byte[] key = scan.next().key();
+        String destination = QueueKeys.destinationOfDue(key);
+        boolean isFirst = first.putIfAbsent(destination, QueueKeys.millisOfDue(key)) == null;
+        behindFirst = isFirst ? 0 : behindFirst + 1;
+        if (behindFirst >= STEPPED_OVER || seen >= AT_ONCE) {
+          return Optional.of(new KeyRange(QueueKeys.allDue(destination).to(), range.to()));
+        }
+      }
+      return Optional.empty();
+    }
+  }
+
   /** By destination; one look at each key, in stretches that hold nothing back for long. */
-  Map<String, Count> counts() {
+  private Map<String, Count> counts() {
     Map<String, Count> counts = new TreeMap<>();
     KeyRange range = QueueKeys.allDue();
     while (true) {
@@ -74,7 +104,7 @@ record WaitingMail(Reader reader) {
           long due = QueueKeys.millisOfDue(last);
           count.waiting++;
           count.held += due == QueueKeys.HELD ? 1 : 0;
-          count.nextDueMillis = Math.min(count.nextDueMillis, due);
+
           ByteBuffer value = ByteBuffer.wrap(pair.value());
           count.oldestMillis = Math.min(count.oldestMillis, value.getLong());
           count.recipients += value.getInt();
