@@ -93,6 +93,15 @@ final class QueueKeys {
     return KeyRange.beginningWith(text(MESSAGE, name, 0).array());
   }
 
+  /** Of all contents from one to another, and of Message-IDs that begin like theirs. */
+  static KeyRange ofContents(ContentId from, ContentId to) {
+    return new KeyRange(ofMessage(from.toString()).from(), ofMessage(to.toString()).from());
+  }
+
+  static String nameOfMessage(byte[] key) {
+    return new String(key, 1, key.length - 1 - 1 - ID_BYTES, StandardCharsets.UTF_8);
+  }
+
   static byte[] ofDestination(String destination, ContentId id) {
     return id(text(OF_DESTINATION, destination, ID_BYTES), id);
   }

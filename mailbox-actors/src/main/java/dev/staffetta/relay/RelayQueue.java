@@ -86,6 +86,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   private final List<Question<?>> beforeSurvey = new ArrayList<>();
   private boolean isSurveyed;
+  private NewContents newContents = NewContents.unknown();
 
   private final CommandHandler<RelayQueueCommand, QueueChange, QueueState> others;
 
@@ -222,13 +223,15 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
   }
 
   private void survey() {
+    Instant now = work.now();
     work.context()
         .pipeToSelf(
-            work.read(WaitingMail::firstDue),
-            (firstDue, failure) -> failure == null ? new Surveyed(firstDue) : Signal.SURVEY_AGAIN);
+            work.read(mail -> new Surveyed(mail.firstDue(), mail.newContents(now))),
+            (found, failure) -> failure == null ? found : Signal.SURVEY_AGAIN);
   }
 
   private void onSurveyed(Surveyed found) {
+    newContents = found.contents();
     found.firstDue().forEach((name, millis) -> start(destinations.get(name), millis));
     if (!found.firstDue().isEmpty()) {
       log.info("{}: messages wait for {} destinations", work.id(), found.firstDue().size());
@@ -295,6 +298,10 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
       return;
     }
     accepting.put(item, new ArrayList<>(List.of(accept)));
+    if (newContents.offer(accept.item().content())) {
+      onChecked(new Checked(accept, false, false));
+      return;
+    }
     work.context()
         .pipeToSelf(
             work.read(mail -> mail.isKnown(item)),

@@ -125,8 +125,13 @@ sealed interface RelayQueueCommand extends EntityMessage {
   record Checked(Accept accept, boolean isKnown, boolean isFailed)
       implements RelayQueueCommand, ToItself {}
 
-  /** When the first item of each destination is due, in milliseconds. */
-  record Surveyed(Map<String, Long> firstDue) implements RelayQueueCommand, ToItself {}
+  /**
+   * What a queue has to know of its keys to begin.
+   *
+   * @param firstDue when the first item of each destination is due, in milliseconds
+   */
+  record Surveyed(Map<String, Long> firstDue, NewContents contents)
+      implements RelayQueueCommand, ToItself {}
 
   /**
    * Some items of a destination that are due.

@@ -62,6 +62,22 @@ record WaitingMail(Reader reader) {
         || reader.get(QueueKeys.finished(id)).isPresent();
   }
 
+  /** What tells of contents that are made from now on; other nodes' clocks may be ahead. */
+  NewContents newContents(Instant now) {
+    ContentId after = ContentId.firstOf(now);
+    ContentId before = ContentId.firstOf(now.plus(NewContents.AHEAD));
+    List<ContentId> had = new ArrayList<>();
+    try (Scan scan = reader.scan(QueueKeys.ofContents(after, before))) {
+      for (int seen = 0; scan.hasNext(); seen++) {
+        if (seen >= NewContents.MOST) {
+          return NewContents.unknown();
+        }
+        RelayQueueCommand.id(QueueKeys.nameOfMessage(scan.next().key())).ifPresent(had::add);
+      }
+    }
+    return new NewContents(after, before, had);
+  }
+
   /** When each destination's first item is due. How many wait behind it costs next to nothing. */
   Map<String, Long> firstDue() {
     Map<String, Long> first = new HashMap<>();

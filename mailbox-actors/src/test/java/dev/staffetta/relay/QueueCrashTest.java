@@ -2,6 +2,7 @@ package dev.staffetta.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.QueueFixture.Sending;
 import dev.staffetta.relay.RelayQueueCommand.Operated;
 import dev.staffetta.sharding.Answer;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is left when a queue ends between any two of its writes, and when there are two of it. */
 class QueueCrashTest {
@@ -95,6 +98,30 @@ class QueueCrashTest {
     queues.end(first);
     queues.start();
     queues.eventually(() -> assertThat(queues.reports).hasSize(2));
+  }
+
+  /** Its sender did not hear that it was taken; the next node's clock may show any time. */
+  @ParameterizedTest
+  @ValueSource(ints = {-60, 0, 60})
+  void aMessageThatIsOfferedAgainIsSentOnce(int clockMinutes) {
+    ActorRef<RelayQueueCommand> first = queues.start();
+    assertThat(queues.send(first, "carol@two.example")).isTrue();
+    SpooledMessage message = queues.message();
+    assertThat(queues.send(first, "bob@one.example", message)).isTrue();
+    queues.eventually(() -> assertThat(queues.items()).isEmpty());
+    assertThat(queues.send(first, "bob@one.example", message)).isTrue();
+    queues.end(first);
+
+    queues.clock.pass(Duration.ofMinutes(clockMinutes));
+    ActorRef<RelayQueueCommand> second = queues.start();
+    assertThat(queues.send(second, "bob@one.example", message)).isTrue();
+    assertThat(queues.send(second, "dave@three.example", message)).isTrue();
+    queues.eventually(() -> assertThat(queues.items()).isEmpty());
+    assertThat(queues.servers.answered)
+        .containsExactlyInAnyOrder(
+            "DELIVERED carol@two.example",
+            "DELIVERED bob@one.example",
+            "DELIVERED dave@three.example");
   }
 
   /** Else the next queue, on another node, would send again what its server has taken. */

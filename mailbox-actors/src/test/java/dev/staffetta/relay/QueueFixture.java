@@ -157,9 +157,17 @@ final class QueueFixture implements AutoCloseable {
 
   /** From Alice; whether it was accepted. */
   boolean send(ActorRef<RelayQueueCommand> queue, String recipient) {
+    return send(queue, recipient, message());
+  }
+
+  SpooledMessage message() {
     Spool.Writer writer = spool.open();
     Stores.await(writer.append(ByteString.fromString("Subject: s\r\n\r\nHi\r\n")));
-    SpooledMessage message = Stores.await(writer.finish());
+    return Stores.await(writer.finish());
+  }
+
+  /** The same with a message that may have been sent before. */
+  boolean send(ActorRef<RelayQueueCommand> queue, String recipient, SpooledMessage message) {
     Optional<SmallContent> small = Stores.await(contents.write(RelayQueue.owner(ID), message));
     QueueItem item =
         QueueItem.accepted(

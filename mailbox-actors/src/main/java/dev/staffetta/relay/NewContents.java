@@ -1,0 +1,50 @@
+package dev.staffetta.relay;
+
+import dev.staffetta.ports.ContentId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Tells without the store that a queue was never offered a content, as is true of nearly all.
+ *
+ * <p>Ids begin with their time, so it is enough to know all that were offered of a range that ends
+ * in the future and whose beginning moves on. Of an id outside it nothing is said: a wrong clock
+ * costs a look into the store, and never has a message queued twice.
+ */
+final class NewContents {
+  /** Many more than are on their way to one queue at a time. */
+  static final int MOST = 1024;
+
+  /** Short beside all times that ids can have, over which the derived ones are spread. */
+  static final Duration AHEAD = Duration.ofDays(365);
+
+  private final NavigableSet<ContentId> offered;
+  private final ContentId before;
+  private ContentId after;
+
+  /** Of the ids between two, of which the queue has these and no others. */
+  NewContents(ContentId after, ContentId before, Collection<ContentId> offered) {
+    this.after = after;
+    this.before = before;
+    this.offered = new TreeSet<>(offered);
+  }
+
+  /** One that is certain of nothing. */
+  static NewContents unknown() {
+    ContentId any = new ContentId(0, 0);
+    return new NewContents(any, any, List.of());
+  }
+
+  /** Whether a content is offered for the first time, for certain. */
+  boolean offer(ContentId content) {
+    boolean isNew =
+        content.compareTo(after) > 0 && content.compareTo(before) < 0 && offered.add(content);
+    if (offered.size() > MOST) {
+      after = offered.pollFirst();
+    }
+    return isNew;
+  }
+}
