@@ -199,20 +199,26 @@ public final class Benchmark implements Callable<Integer> {
       new StartBenchmark(data().toAbsolutePath(), nodes, javaOptions, Benchmark::print).run();
       return 0;
     }
-    if (checks || learns) {
-      ChecksBenchmark benchmark =
-          new ChecksBenchmark(
+    if (checks) {
+      new ChecksBenchmark(
               data().toAbsolutePath(),
               Target.numbered(accountCount),
               Duration.ofSeconds(warmUpSeconds),
               Duration.ofSeconds(seconds),
               javaOptions,
-              Benchmark::print);
-      if (checks) {
-        benchmark.runChecks();
-      } else {
-        benchmark.runLearning(bodyBytes);
-      }
+              Benchmark::print)
+          .run();
+      return 0;
+    }
+    if (learns) {
+      new LearningBenchmark(
+              data().toAbsolutePath(),
+              nodes,
+              Target.numbered(accountCount),
+              bodyBytes,
+              javaOptions,
+              Benchmark::print)
+          .run(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
       return 0;
     }
     if (relays || waits) {
@@ -293,7 +299,7 @@ public final class Benchmark implements Callable<Integer> {
   private void measureCluster(Path data) throws Exception {
     long before = System.nanoTime();
     try (OwnServer cluster =
-        new StaffettaCluster(data, nodes, Target.numbered(accountCount), password)) {
+        new StaffettaCluster(data, nodes, Target.numbered(accountCount), password, javaOptions)) {
       print("start until it has its accounts", (System.nanoTime() - before) / 1_000_000 + " ms");
       server = cluster.processes();
       print("memory after start, all nodes", megabytes(server.residentBytes()));

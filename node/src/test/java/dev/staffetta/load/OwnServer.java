@@ -18,10 +18,16 @@ interface OwnServer extends ComparedServer {
       throws IOException, InterruptedException {
     return nodes == 0
         ? new StaffettaMail(directory, accounts, PASSWORD, javaOptions)
-        : new StaffettaCluster(directory, nodes, accounts, PASSWORD);
+        : new StaffettaCluster(directory, nodes, accounts, PASSWORD, javaOptions);
   }
 
   Processes processes() throws IOException;
+
+  /** Runs a command of administration, which must succeed. */
+  void administer(String... arguments) throws IOException, InterruptedException;
+
+  /** The sum over its nodes of a metric without labels. */
+  double metric(String name) throws IOException;
 
   @Override
   default String name() {

@@ -12,9 +12,10 @@ final class StaffettaCluster implements OwnServer {
   private final Target target;
 
   /** Starts it in an empty directory. */
-  StaffettaCluster(Path directory, int nodes, List<String> accounts, String password)
+  StaffettaCluster(
+      Path directory, int nodes, List<String> accounts, String password, String javaOptions)
       throws IOException, InterruptedException {
-    cluster = new ClusterProcess(directory, nodes);
+    cluster = new ClusterProcess(directory, nodes, javaOptions);
     target = new Target(cluster.ports(25), cluster.ports(143), accounts, password, false);
     try {
       cluster.start();
@@ -38,6 +39,16 @@ final class StaffettaCluster implements OwnServer {
   @Override
   public Processes processes() throws IOException {
     return new Processes(cluster.pids());
+  }
+
+  @Override
+  public void administer(String... arguments) throws IOException, InterruptedException {
+    cluster.administer("", arguments);
+  }
+
+  @Override
+  public double metric(String name) throws IOException {
+    return cluster.metric(name);
   }
 
   @Override

@@ -48,6 +48,16 @@ final class StaffettaMail implements OwnServer {
   }
 
   @Override
+  public void administer(String... arguments) throws IOException, InterruptedException {
+    process.administer("", arguments);
+  }
+
+  @Override
+  public double metric(String name) throws IOException {
+    return process.metric(name);
+  }
+
+  @Override
   public void close() throws InterruptedException {
     process.close();
   }

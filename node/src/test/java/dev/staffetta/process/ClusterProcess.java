@@ -21,10 +21,17 @@ public final class ClusterProcess implements AutoCloseable {
 
   private final Path data;
   private final int nodes;
+  private final String javaOptions;
   private Process process;
 
   /** A cluster whose data is in {@code data}; not started. */
   public ClusterProcess(Path data, int nodes) {
+    this(data, nodes, "");
+  }
+
+  /** The same, whose nodes get these options; empty: what they get by themselves. */
+  public ClusterProcess(Path data, int nodes, String javaOptions) {
+    this.javaOptions = javaOptions;
     this.data = data;
     this.nodes = nodes;
   }
@@ -46,8 +53,13 @@ public final class ClusterProcess implements AutoCloseable {
   /** Starts it and waits until {@code staffetta status} says that all is well. */
   public void start() throws IOException, InterruptedException {
     Files.createDirectories(data);
+    ProcessBuilder cluster =
+        command("cluster", "--nodes", Integer.toString(nodes), "--data", data.toString());
+    if (!javaOptions.isBlank()) {
+      cluster.environment().put("STAFFETTA_JAVA_OPTIONS", javaOptions);
+    }
     process =
-        command("cluster", "--nodes", Integer.toString(nodes), "--data", data.toString())
+        cluster
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
             .start();
@@ -71,6 +83,16 @@ public final class ClusterProcess implements AutoCloseable {
       throw new IOException(String.join(" ", arguments) + " failed: " + outcome.output());
     }
     return outcome.output();
+  }
+
+  /** The sum over all nodes of a metric without labels. */
+  public double metric(String name) throws IOException {
+    String token = Files.readString(data.resolve("admin-token")).trim();
+    double sum = 0;
+    for (int port : ports(80)) {
+      sum += Metrics.value(port, token, name);
+    }
+    return sum;
   }
 
   private record Outcome(int code, String output) {}

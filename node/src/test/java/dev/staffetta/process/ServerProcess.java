@@ -4,12 +4,9 @@ import com.google.common.base.Splitter;
 import dev.staffetta.wire.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,17 +172,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** The value of a metric without labels. */
   public double metric(String name) throws IOException {
-    URLConnection metrics =
-        URI.create("http://127.0.0.1:" + ports().admin() + "/metrics").toURL().openConnection();
-    metrics.setRequestProperty("Authorization", "Bearer " + adminToken());
-    try (InputStream in = metrics.getInputStream()) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> line.startsWith(name + " "))
-          .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-          .findFirst()
-          .orElseThrow(() -> new IOException("there is no metric " + name));
-    }
+    return Metrics.value(ports().admin(), adminToken(), name);
   }
 
   /** The token of the admin API. */

@@ -1,0 +1,144 @@
+package dev.staffetta.load;
+
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.relay.route.ZoneServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * What learning costs. One server has readers who taught what junk is, and a domain where nobody
+ * did, for which nothing is judged or learnt. They get the same mail in short turns: a difference
+ * of a tenth is less than that between two processes, or two minutes.
+ *
+ * @param nodes of a local cluster; 0: one server on free ports
+ * @param textBytes of each mail's 4 KB
+ */
+record LearningBenchmark(
+    Path data,
+    int nodes,
+    List<String> accounts,
+    int textBytes,
+    String javaOptions,
+    BiConsumer<String, String> print) {
+  private static final int ROUNDS = 4;
+
+  /** So many different mails come in turns; a prime, so that a reader gets all before one again. */
+  private static final int VARIED = 4001;
+
+  private static final int JUNK_ONE_IN = 9;
+  private static final String UNTAUGHT = "example.org";
+
+  /** Shorter than a compaction of LevelDB, which else strikes one domain alone. */
+  private static final Duration TURN = Duration.ofMillis(250);
+
+  /** Longer than a node answers with the metrics that it has gathered before. */
+  private static final Duration TURN_FOR_LOG = Duration.ofSeconds(1);
+
+  /** Junk that each reader has moved away. */
+  private static final int TAUGHT = 50;
+
+  void run(Duration warmUp, Duration duration) throws Exception {
+    SigningDomain sender = new SigningDomain();
+    List<byte[]> messages =
+        sender.signed(
+            IntStream.range(0, VARIED)
+                .mapToObj(n -> VariedMail.numbered(n, n % JUNK_ONE_IN == 0, textBytes))
+                .toList());
+    try (ZoneServer zone = sender.zone();
+        OwnServer server =
+            OwnServer.start(
+                Files.createDirectories(data),
+                nodes,
+                accounts,
+                javaOptions + " -Dstaffetta.relay.dns.servers.0=" + zone.setting())) {
+      Target taught = server.target();
+      Target untaught =
+          taught.with(
+              accounts.stream()
+                  .map(account -> account.replace("@example.com", "@" + UNTAUGHT))
+                  .toList());
+      server.administer("domain", "add", UNTAUGHT);
+      server.administer("account", "import", untaught.accountsFile(data).toString());
+      teach(taught, textBytes);
+      Turns turns = new Turns(server, untaught, taught, messages);
+      // The log is counted while the node warms up: at first there is most to be learnt.
+      Accepted firstWithout = new Accepted();
+      Accepted firstWith = new Accepted();
+      turns.take(warmUp.dividedBy(2), TURN_FOR_LOG, firstWithout, firstWith);
+      Accepted without = new Accepted();
+      Accepted with = new Accepted();
+      turns.take(duration.multipliedBy(ROUNDS), TURN, without, with);
+      with.reportBeside(without, "learning", print);
+      firstWith.reportLogBeside(firstWithout, "learning", print);
+      print.accept("of the first reader's mail, taken for junk", junkOf(taught));
+    }
+  }
+
+  /** Two domains get mail in turns, each going on where it was. */
+  private static final class Turns {
+    private final OwnServer server;
+    private final List<Target> domains;
+    private final List<byte[]> messages;
+    private final long[] sent = new long[2];
+
+    Turns(OwnServer server, Target one, Target other, List<byte[]> messages) {
+      this.server = server;
+      this.domains = List.of(one, other);
+      this.messages = messages;
+    }
+
+    void take(Duration each, Duration turn, Accepted ofOne, Accepted ofOther) throws Exception {
+      for (long i = 0; i < each.dividedBy(turn); i++) {
+        take(0, turn, ofOne);
+        take(1, turn, ofOther);
+      }
+    }
+
+    private void take(int domain, Duration turn, Accepted sum) throws Exception {
+      Target to = domains.get(domain);
+      int readers = to.accounts().size();
+      List<byte[]> next = new ArrayList<>(messages);
+      // By whole rounds of the readers, as each turn begins with the first.
+      Collections.rotate(next, -(int) (sent[domain] / readers * readers % next.size()));
+      boolean countsLog = turn.equals(TURN_FOR_LOG);
+      double logBefore = countsLog ? server.metric(Accepted.LOG_BYTES) : 0;
+      sent[domain] += sum.send(server.processes(), to, next, turn);
+      if (countsLog) {
+        sum.logged(server.metric(Accepted.LOG_BYTES) - logBefore);
+      }
+    }
+  }
+
+  /** Each reader moves junk away, as most do; what is good the filter finds out by itself. */
+  private static void teach(Target readers, int textBytes) throws IOException {
+    int number = VARIED;
+    for (String account : readers.accounts()) {
+      try (ImapClient imap = ImapLoad.connect(readers, account, 0)) {
+        for (int i = 0; i < TAUGHT; i++) {
+          imap.append("INBOX", "", VariedMail.numbered(number++, true, textBytes));
+        }
+        imap.ok("SELECT INBOX");
+        imap.ok("MOVE 1:* Junk");
+      }
+    }
+  }
+
+  private static String junkOf(Target readers) throws IOException {
+    try (ImapClient imap = ImapLoad.connect(readers, readers.accounts().get(0), 0)) {
+      int junk = ImapLoad.count(imap, "Junk") - TAUGHT;
+      return junk
+          + " of "
+          + (junk + ImapLoad.count(imap, "INBOX"))
+          + "; one in "
+          + JUNK_ONE_IN
+          + " is";
+    }
+  }
+}
