@@ -1,17 +1,12 @@
 package dev.staffetta.journal;
 
 import com.google.common.collect.MapMaker;
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.staffetta.journal.proto.Payload;
-import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.Keys;
 import dev.staffetta.store.keys.Reader;
 import dev.staffetta.store.keys.WriteBatch;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -125,7 +120,16 @@ public final class StoreSnapshots extends SnapshotStore {
       }
       try {
         return Optional.of(
-            SelectedSnapshot.create(metadata, assemble(reader, persistenceId, root.getValue())));
+            SelectedSnapshot.create(
+                metadata,
+                SnapshotRead.assemble(
+                    payloads,
+                    reader,
+                    persistenceId,
+                    root.getValue(),
+                    (segment, address) ->
+                        known.put(
+                            segment, new SnapshotWrite.KnownSegment(persistenceId, address)))));
       } catch (RuntimeException e) {
         log.error("Snapshot {} of {} cannot be read", root.getKey(), persistenceId, e);
         failure = Optional.of(e);
@@ -135,36 +139,6 @@ public final class StoreSnapshots extends SnapshotStore {
       throw failure.get();
     }
     return Optional.empty();
-  }
-
-  private Object assemble(Reader reader, String persistenceId, StoredSnapshot stored) {
-    Object root = payloads.read(stored.getRoot());
-    if (!stored.getSegmented()) {
-      return root;
-    }
-    List<Object> segments = new ArrayList<>(stored.getSegmentsCount());
-    for (SegmentAddress address : stored.getSegmentsList()) {
-      Object segment = payloads.read(segment(reader, persistenceId, address));
-      known.put(segment, new SnapshotWrite.KnownSegment(persistenceId, address));
-      segments.add(segment);
-    }
-    return ((SegmentedSnapshot.Root) root).withSegments(segments);
-  }
-
-  private static Payload segment(Reader reader, String persistenceId, SegmentAddress address) {
-    byte[] stored =
-        reader
-            .get(Keys.segment(persistenceId, address.getGeneration(), address.getNumber()))
-            .orElseThrow(() -> new IllegalStateException("segment " + address + " is not there"));
-    try {
-      return Payload.parseFrom(stored);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException(name(address) + " cannot be read", e);
-    }
-  }
-
-  private static String name(SegmentAddress address) {
-    return "segment " + address.getGeneration() + "/" + address.getNumber();
   }
 
   private SnapshotMetadata metadata(String persistenceId, long number, StoredSnapshot stored) {
