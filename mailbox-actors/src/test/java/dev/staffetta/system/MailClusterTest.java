@@ -65,7 +65,21 @@ class MailClusterTest {
       assertThat(accounts(cluster.node(3), "d0.example")).hasSize(2);
       JunkLessons.untilJudged(cluster.node(3).mail(), reader, JunkLessons.junk(100), true);
       JunkLessons.untilJudged(cluster.node(3).mail(), reader, JunkLessons.good(100), false);
+      for (Running node : cluster.all()) {
+        requireJudgedUnderLoad(node.mail(), reader);
+      }
     }
+  }
+
+  /** So much mail that a node which does not have the reader's memory makes a copy of it. */
+  private static void requireJudgedUnderLoad(MailSystem mail, AccountId reader) {
+    int each = 20;
+    int before = JunkLessons.count(mail, JunkLessons.junkOf(mail, reader));
+    for (int i = 0; i < each; i++) {
+      JunkLessons.deliver(mail, reader, JunkLessons.junk(200 + i));
+      JunkLessons.deliver(mail, reader, JunkLessons.good(200 + i));
+    }
+    assertThat(JunkLessons.count(mail, JunkLessons.junkOf(mail, reader))).isEqualTo(before + each);
   }
 
   private static void requireAll(MailCluster cluster, List<String> domains) {

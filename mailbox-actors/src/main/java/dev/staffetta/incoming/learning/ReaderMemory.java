@@ -77,6 +77,10 @@ final class ReaderMemory
         start -> new ReaderMemory(account, start, place, pupil, atHand, clock));
   }
 
+  static String persistenceId(String account) {
+    return Readers.TYPE.name() + "|" + account;
+  }
+
   private ReaderMemory(
       String account,
       Start<ReaderMemoryCommand> start,
@@ -85,7 +89,7 @@ final class ReaderMemory
       AtHand<JunkModel> atHand,
       Clock clock) {
     super(
-        Readers.TYPE.name() + "|" + account,
+        persistenceId(account),
         start,
         place,
         new OwnWords<>(StoreSaid::new, Signal.FLUSH, Signal.STOP),

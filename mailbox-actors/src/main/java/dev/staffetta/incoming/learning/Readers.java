@@ -68,6 +68,7 @@ public final class Readers {
   private final Clock clock;
   private final Notes notes;
   private final AtHand<JunkModel> atHand = new AtHand<>(System::nanoTime);
+  private final BusyModels busy;
 
   /** Apart from what readers say, so that it never crowds that out. */
   private final Notes unasked;
@@ -90,6 +91,7 @@ public final class Readers {
     this.others = others;
     this.materializer = materializer;
     this.clock = clock;
+    this.busy = new BusyModels(new ReplicaLessons(materializer.system()), System::nanoTime);
     this.notes = new Notes(Notes.PATIENCE);
     this.unasked = new Notes(Notes.PATIENCE);
   }
@@ -263,6 +265,12 @@ public final class Readers {
     if (isEmpty(memory)) {
       return CompletableFuture.completedStage(JunkModel.EMPTY);
     }
+    return busy.of(memory)
+        .map(CompletableFuture::completedStage)
+        .orElseGet(() -> ask(memory, features));
+  }
+
+  private CompletionStage<JunkModel> ask(String memory, Features features) {
     return shards
         .<ReaderMemoryCommand, JunkModel>ask(
             shards.entity(TYPE, memory), replyTo -> new Recall(features.numbers(), replyTo))
