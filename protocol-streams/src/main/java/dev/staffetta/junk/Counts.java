@@ -126,6 +126,20 @@ final class Counts {
     return places;
   }
 
+  /** Adds in how many junk and good mails each of some features was. */
+  void count(int[] wanted, int[] junk, int[] good) {
+    if (size() == 0) {
+      return;
+    }
+    int[] places = placesFor(wanted);
+    for (int i = 0; i < wanted.length; i++) {
+      if (isAt(places[i], wanted[i])) {
+        junk[i] += junk(places[i]);
+        good[i] += good(places[i]);
+      }
+    }
+  }
+
   /** Where each key is, or would be. */
   private int[] placesFor(int[] wanted) {
     int[] places = new int[wanted.length];

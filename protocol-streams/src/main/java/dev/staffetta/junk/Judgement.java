@@ -43,8 +43,8 @@ final class Judgement {
   /** By this share of its mails the numbers of two that come together may differ. */
   private static final double APART = 0.1;
 
-  private final Counts own;
-  private final Counts others;
+  private final JunkModel own;
+  private final JunkModel others;
 
   private final int junkMails;
   private final int goodMails;
@@ -68,8 +68,8 @@ final class Judgement {
   }
 
   Judgement(JunkModel own, JunkModel others) {
-    this.own = own.counts();
-    this.others = others.counts();
+    this.own = own;
+    this.others = others;
 
     this.junkMails = own.junkMails() + others.junkMails();
     this.goodMails = own.goodMails() + others.goodMails();
@@ -95,17 +95,15 @@ final class Judgement {
 
   /** Those of a message's features that tell anything. */
   private List<Sign> signs(int[] keys) {
-    int[] ours = own.find(keys);
-    int[] theirs = others.find(keys);
+    int[] junk = new int[keys.length];
+    int[] good = new int[keys.length];
+    own.count(keys, junk, good);
+    others.count(keys, junk, good);
     List<Sign> signs = new ArrayList<>(keys.length);
     for (int at = 0; at < keys.length; at++) {
-      int junk =
-          (ours[at] < 0 ? 0 : own.junk(ours[at])) + (theirs[at] < 0 ? 0 : others.junk(theirs[at]));
-      int good =
-          (ours[at] < 0 ? 0 : own.good(ours[at])) + (theirs[at] < 0 ? 0 : others.good(theirs[at]));
-      double probability = junk + good == 0 ? 0.5 : probability(junk, good);
+      double probability = junk[at] + good[at] == 0 ? 0.5 : probability(junk[at], good[at]);
       if (Math.abs(probability - 0.5) > LEAST_DIFFERENCE) {
-        signs.add(new Sign(at, probability, junk, good));
+        signs.add(new Sign(at, probability, junk[at], good[at]));
       }
     }
     return signs;

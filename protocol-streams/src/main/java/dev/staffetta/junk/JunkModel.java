@@ -22,14 +22,25 @@ public final class JunkModel {
   /** With more junk than this for each good mail, new mail is hardly likely to be good. */
   private static final int JUNK_A_GOOD = 20;
 
+  /** Features of some twenty lessons; no more than an eighth of the others are kept apart. */
+  private static final int MOST_RECENT = 4096;
+
   private final int junkMails;
   private final int goodMails;
   private final Counts counts;
+
+  /** To be added to those: a lesson would else copy all that was ever taught. */
+  private final Counts recent;
 
   /** Made by whoever needs it first; two threads at once make the same. */
   private volatile Optional<JunkModel> forOthers = Optional.empty();
 
   JunkModel(int junkMails, int goodMails, Counts counts) {
+    this(junkMails, goodMails, counts, Counts.NONE);
+  }
+
+  private JunkModel(int junkMails, int goodMails, Counts counts, Counts recent) {
+    this.recent = recent;
     this.junkMails = junkMails;
     this.goodMails = goodMails;
     this.counts = counts;
@@ -48,8 +59,15 @@ public final class JunkModel {
     return junkMails + goodMails == 0;
   }
 
+  /** All in one, which may have to be made. */
   Counts counts() {
-    return counts;
+    return recent.size() == 0 ? counts : counts.plus(recent);
+  }
+
+  /** Adds in how many junk and good mails each of some features was. */
+  void count(int[] keys, int[] junk, int[] good) {
+    counts.count(keys, junk, good);
+    recent.count(keys, junk, good);
   }
 
   /** This model after another lesson. */
@@ -57,22 +75,32 @@ public final class JunkModel {
     Counts one =
         Counts.ofOne(lesson.features().toArray(), lesson.isJunk(), (int) lesson.day().toEpochDay());
     int mails = lesson.isTakenBack() ? -1 : 1;
-    return new JunkModel(
-            Math.max(0, junkMails + (lesson.isJunk() ? mails : 0)),
-            Math.max(0, goodMails + (lesson.isJunk() ? 0 : mails)),
-            lesson.isTakenBack() ? counts.minus(one) : counts.plus(one))
-        .withAtMost(MOST_MAILS);
+    int junk = Math.max(0, junkMails + (lesson.isJunk() ? mails : 0));
+    int good = Math.max(0, goodMails + (lesson.isJunk() ? 0 : mails));
+    if (lesson.isTakenBack()) {
+      return new JunkModel(junk, good, counts().minus(one));
+    }
+    JunkModel taught = new JunkModel(junk, good, counts, recent.plus(one));
+    // What is forgotten, and when, must not hang on how the lessons lie.
+    int room = Math.min(Counts.MOST - counts.size(), Math.min(MOST_RECENT, counts.size() / 8));
+    boolean isMuch = taught.recent.size() > room;
+    return (isMuch ? taught.inOne() : taught).withAtMost(MOST_MAILS);
+  }
+
+  private JunkModel inOne() {
+    return new JunkModel(junkMails, goodMails, counts());
   }
 
   /** The same as if it was taught by at most so many junk mails, and so many good ones. */
   private JunkModel withAtMost(int mails) {
     int by = (Math.max(junkMails, goodMails) + mails - 1) / mails;
-    return by <= 1 ? this : new JunkModel(junkMails / by, goodMails / by, counts.divided(by));
+    return by <= 1 ? this : new JunkModel(junkMails / by, goodMails / by, counts().divided(by));
   }
 
   /** What of it has to do with these features: enough to judge a message that has them. */
   public JunkModel about(ImmutableIntArray features) {
-    return new JunkModel(junkMails, goodMails, counts.of(features.toArray()));
+    int[] keys = features.toArray();
+    return new JunkModel(junkMails, goodMails, counts.of(keys), recent.of(keys));
   }
 
   /** What it says of a message. */

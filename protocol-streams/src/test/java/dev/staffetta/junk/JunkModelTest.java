@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.staffetta.junk.Feature.Kind;
 import java.time.LocalDate;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -168,6 +169,32 @@ class JunkModelTest {
     Lesson wrong = Lesson.of(of("meeting", "new"), true, DAY);
     JunkModel model = taught().after(wrong).after(wrong.takenBack());
     assertThat(model.toBytes()).isEqualTo(taught().toBytes());
+  }
+
+  /** The stored form has all in one, however the lessons lie in memory. */
+  @Test
+  void judgesAsItsStoredFormDoesAfterEachLesson() {
+    Random dice = new Random(1);
+    JunkModel model = JunkModel.EMPTY;
+    JunkModel stored = JunkModel.EMPTY;
+    for (int i = 0; i < 400; i++) {
+      boolean isJunk = dice.nextBoolean();
+      Features features =
+          of(
+              dice.ints(30, 0, 3_000)
+                  .mapToObj(n -> (isJunk && n % 3 == 0 ? "j" : "w") + n)
+                  .toArray(String[]::new));
+      JunkVerdict verdict = stored.judge(features, stored);
+      assertThat(model.judge(features, model)).isEqualTo(verdict);
+      assertThat(model.about(features.numbers()).judge(features, model)).isEqualTo(verdict);
+
+      Lesson lesson = Lesson.of(features, isJunk, DAY.plusDays(i));
+      for (Lesson next : i % 25 == 0 ? List.of(lesson, lesson.takenBack()) : List.of(lesson)) {
+        model = model.after(next);
+        stored = JunkModel.fromBytes(stored.after(next).toBytes());
+      }
+    }
+    assertThat(model.toBytes()).isEqualTo(stored.toBytes());
   }
 
   @Test
