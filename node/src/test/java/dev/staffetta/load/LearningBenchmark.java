@@ -2,6 +2,7 @@ package dev.staffetta.load;
 
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.relay.route.ZoneServer;
+import dev.staffetta.store.keys.PartitionHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,9 @@ record LearningBenchmark(
     String javaOptions,
     BiConsumer<String, String> print) {
   private static final int ROUNDS = 4;
+
+  /** As a node has them unless it is told otherwise. */
+  private static final int PARTITIONS = 9;
 
   /** So many different mails come in turns; a prime, so that a reader gets all before one again. */
   private static final int VARIED = 4001;
@@ -59,11 +63,7 @@ record LearningBenchmark(
                 accounts,
                 javaOptions + " -Dstaffetta.relay.dns.servers.0=" + zone.setting())) {
       Target taught = server.target();
-      Target untaught =
-          taught.with(
-              accounts.stream()
-                  .map(account -> account.replace("@example.com", "@" + UNTAUGHT))
-                  .toList());
+      Target untaught = taught.with(twins());
       server.administer("domain", "add", UNTAUGHT);
       server.administer("account", "import", untaught.accountsFile(data).toString());
       teach(taught, textBytes);
@@ -79,6 +79,27 @@ record LearningBenchmark(
       firstWith.reportLogBeside(firstWithout, "learning", print);
       print.accept("of the first reader's mail, taken for junk", junkOf(taught));
     }
+  }
+
+  /**
+   * For each reader an account of the other domain in his partition: how accounts lie decides how
+   * many mails share an entry of the log, and that alone makes two domains differ by some
+   * hundredths.
+   */
+  private List<String> twins() {
+    List<String> twins = new ArrayList<>();
+    for (String reader : accounts) {
+      twins.add(
+          IntStream.iterate(1, n -> n + 1)
+              .mapToObj(n -> "user" + n + "@" + UNTAUGHT)
+              .filter(twin -> !twins.contains(twin))
+              .filter(
+                  twin ->
+                      PartitionHash.of(twin, PARTITIONS) == PartitionHash.of(reader, PARTITIONS))
+              .findFirst()
+              .orElseThrow());
+    }
+    return twins;
   }
 
   /** Two domains get mail in turns, each going on where it was. */
