@@ -4,10 +4,8 @@ import dev.staffetta.jmap.blob.Blobs;
 import dev.staffetta.jmap.mail.MailBlob;
 import dev.staffetta.ports.AccountId;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ResponseEntity;
@@ -21,8 +19,6 @@ import org.apache.pekko.http.javadsl.server.Route;
  * right on this server.
  */
 final class JmapDownload extends JmapPath {
-  private static final ContentType UNKNOWN = ContentTypes.APPLICATION_OCTET_STREAM;
-
   JmapDownload(WebContext context) {
     super(context);
   }
@@ -59,16 +55,7 @@ final class JmapDownload extends JmapPath {
                                                 login.account(),
                                                 blobId,
                                                 name,
-                                                contentType(type)))))));
-  }
-
-  /** As the client wants to be told, if it is a type at all. */
-  private static ContentType contentType(Optional<String> type) {
-    try {
-      return type.map(ContentTypes::parse).orElse(UNKNOWN);
-    } catch (IllegalArgumentException e) {
-      return UNKNOWN;
-    }
+                                                DownloadType.of(type)))))));
   }
 
   private CompletionStage<HttpResponse> bytes(

@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.config.Service;
 import dev.staffetta.node.TestNode;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -255,7 +257,38 @@ final class WebListenerTest {
     HttpResponse<String> whole = client.send(client.request(url));
     assertThat(whole.statusCode()).isEqualTo(200);
     assertThat(whole.body()).isEqualTo(page);
-    assertThat(whole.headers().firstValue("Content-Type").orElse("")).startsWith("text/html");
+    assertThat(whole.headers().firstValue("Content-Type").orElse(""))
+        .isEqualTo("application/octet-stream");
+    for (String active :
+        List.of(
+            "text/javascript",
+            "Application/X-JavaScript",
+            "text/css",
+            "image/svg%2Bxml",
+            "text/xml",
+            "application/xhtml%2Bxml",
+            "text/xsl",
+            "application/wasm",
+            "multipart/x-mixed-replace;boundary=b",
+            "text/plain;a=%22,text/html;%22")) {
+      assertThat(downloadedType(client, url.replace("text/html", active)))
+          .as(active)
+          .isEqualTo("application/octet-stream");
+    }
+    for (String ordinary :
+        List.of(
+            "text/plain",
+            "text/plain; charset=UTF-8",
+            "text/calendar",
+            "image/png",
+            "application/pdf",
+            "application/json",
+            "message/rfc822",
+            "application/x-unheard-of",
+            "application/vnd.openxmlformats-officedocument.wordprocessingml.document")) {
+      String accept = URLEncoder.encode(ordinary, StandardCharsets.UTF_8);
+      assertThat(downloadedType(client, url.replace("text/html", accept))).isEqualTo(ordinary);
+    }
     assertThat(whole.headers().firstValue("Content-Disposition"))
         .contains("attachment; filename*=UTF-8''a%22%0D%0AX%3A%20%C3%BC.html");
     assertThat(whole.headers().firstValue("Content-Security-Policy").orElse(""))
@@ -265,6 +298,10 @@ final class WebListenerTest {
     assertThat(part.statusCode()).isEqualTo(206);
     assertThat(part.body()).isEqualTo(page.substring(200_000, 200_025));
     assertThat(client.send(client.request(url.replace(blob, "B0"))).statusCode()).isEqualTo(404);
+  }
+
+  private static String downloadedType(WebClient client, String url) throws Exception {
+    return client.send(client.request(url)).headers().firstValue("Content-Type").orElseThrow();
   }
 
   @ParameterizedTest
