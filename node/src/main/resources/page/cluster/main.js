@@ -25,7 +25,7 @@ const ROOMS = {
 
 const PAUSE = 3000;
 
-const room = () => /** @type {keyof typeof ROOMS} */ (location.hash.slice(2).split('/')[0] in ROOMS ? location.hash.slice(2).split('/')[0] : 'nodes');
+const room = () => /** @type {keyof typeof ROOMS} */ (Object.hasOwn(ROOMS, location.hash.slice(2).split('/')[0]) ? location.hash.slice(2).split('/')[0] : 'nodes');
 
 let next = 0;
 

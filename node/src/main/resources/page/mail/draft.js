@@ -3,7 +3,7 @@ import {change, state} from '../parts/state.js';
 import {allWritten, clean, nameOf, read, written} from './addresses.js';
 import {folderFor} from './folders.js';
 import {cleaned} from './letter.js';
-import {SUBMISSION, ask, call, capability, set, userName} from './jmap.js';
+import {SUBMISSION, ask, call, capability, from, set, userName} from './jmap.js';
 import {wholeMails} from './mails.js';
 import {Unreachable} from './reach.js';
 import {escaped, isPlain} from './text.js';
@@ -27,6 +27,7 @@ import {longTime, t} from './texts.js';
  * @property {{id: string, keyword: string}=} answered what it answers or forwards
  * @property {string=} draft id of the saved draft
  * @property {string=} identity
+ * @property {boolean=} isPrefilled it came from a URL and the user has not edited it: it is not autosaved
  */
 
 const KEPT = 'staffetta-letter';
@@ -59,7 +60,7 @@ function open(/** @type {Letter} */ letter) {
 
 /** A change of it, kept at once. */
 export function edit(/** @type {Partial<Letter>} */ changes) {
-  Object.assign(state.letter, changes);
+  Object.assign(state.letter, changes, {isPrefilled: undefined});
   change({isSaved: false});
   clearTimeout(keeping);
   clearTimeout(saving);
@@ -70,9 +71,12 @@ export function edit(/** @type {Partial<Letter>} */ changes) {
 export const keep = (letter = state.letter) => (letter ? localStorage.setItem(KEPT, JSON.stringify({...letter, owner: userName()})) : localStorage.removeItem(KEPT));
 
 /** Goes on with what was being written when the page ended, unless somebody else wrote it. */
-export function goOn() {
+export async function goOn() {
   const {owner = userName(), ...letter} = JSON.parse(localStorage.getItem(KEPT) ?? '{}');
-  if (letter.id && owner === userName()) {
+  if (letter.isPrefilled && owner === userName()) {
+    const html = (await cleaned(letter.html, false, () => '')).querySelector('body')?.innerHTML ?? '';
+    open({...letter, id: newId(), html, draft: undefined});
+  } else if (letter.id && owner === userName()) {
     open(letter);
     saving = setTimeout(save, SAVE_AFTER);
   }
@@ -153,8 +157,12 @@ async function put(letter) {
 
 /** Its drafts, where an answer was lost. */
 async function earlier(/** @type {Letter} */ letter) {
-  const [{ids}] = await call(['Email/query', {filter: {operator: 'AND', conditions: [{inMailbox: (await folderFor('drafts')).id}, {header: ['Message-ID', letter.id]}]}}]);
-  return ids;
+  const [, {list}] = await call(
+    ['Email/query', {filter: {operator: 'AND', conditions: [{inMailbox: (await folderFor('drafts')).id}, {header: ['Message-ID', letter.id]}]}}],
+    ['Email/get', {'#ids': from(0, 'Email/query', '/ids'), properties: ['messageId']}],
+  );
+  // The filter matches substrings.
+  return list.filter((/** @type {any} */ mail) => mail.messageId?.[0] === letter.id).map((/** @type {any} */ mail) => mail.id);
 }
 
 /** Closes the window; what is written stays among the drafts. Done when it is there. */

@@ -3,9 +3,8 @@ import {begin} from '../parts/dialog.js';
 import {iconButton} from '../parts/icons.js';
 import {attach} from './attach.js';
 import {edit, send} from './draft.js';
-import {downloadPath} from './jmap.js';
+import {imageUrl} from './images.js';
 import {FRAME, SANDBOX} from './letter.js';
-import {reach} from './reach.js';
 import {textOf} from './text.js';
 import {t} from './texts.js';
 
@@ -59,7 +58,7 @@ function showPictures(/** @type {HTMLElement} */ body, /** @type {any[]} */ file
     const file = files.find((each) => each.cid === cid);
     if (cid && file) {
       image.dataset.cid = cid;
-      reach(downloadPath(file)).then(async (response) => (image.src = URL.createObjectURL(await response.blob())), () => {});
+      imageUrl(file).then((url) => (image.src = url), () => {});
     }
   }
 }

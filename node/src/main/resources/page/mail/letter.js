@@ -2,8 +2,7 @@ import {html} from '../parts/html.js';
 import {change, state} from '../parts/state.js';
 import {decoded} from '../parts/text.js';
 import {write} from './draft.js';
-import {downloadPath} from './jmap.js';
-import {reach} from './reach.js';
+import {imageUrl} from './images.js';
 import {t} from './texts.js';
 
 /**
@@ -141,9 +140,7 @@ async function fill(/** @type {HTMLIFrameElement} */ frame, /** @type {any} */ m
   for (const image of page.images) {
     const part = wanted.get(image.src);
     if (part) {
-      reach(downloadPath(part)).then(async (response) => {
-        image.src = URL.createObjectURL(new Blob([await response.arrayBuffer()], {type: /^image\//.test(part.type) ? part.type : 'image/png'}));
-      }, () => image.remove());
+      imageUrl(part).then((url) => (image.src = url), () => image.remove());
     }
   }
 }

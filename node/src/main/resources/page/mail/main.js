@@ -3,12 +3,12 @@ import {html} from '../parts/html.js';
 import {icon} from '../parts/icons.js';
 import {noticeView} from '../parts/notice.js';
 import {change, show, state} from '../parts/state.js';
-import {decoded} from '../parts/text.js';
 import {nameOf, clean} from './addresses.js';
 import {composeView} from './compose.js';
 import {conversationView, sawThread} from './conversation.js';
 import {doorView} from './door.js';
 import {goOn, keep, loadIdentities, write} from './draft.js';
+import {moveToNode, takeCarriedDraft} from './failover.js';
 import {folderOf, foldersView, loadFolders} from './folders.js';
 import {connect, listen} from './jmap.js';
 import {pressed} from './keys.js';
@@ -156,26 +156,13 @@ const keepOpen = () => state.isIn && keep();
 /** The page goes to another node, which takes what is being written from the address. */
 function leave(/** @type {any} */ {detail}) {
   keepOpen();
-  const letter = localStorage.getItem('staffetta-letter') ?? '';
-  localStorage.removeItem('staffetta-letter');
-  state.letter = null;
-  location.href = `${detail}/#/carry/${encodeURIComponent(letter)}/${encodeURIComponent(location.hash)}`;
-}
-
-function take() {
-  const [kind, letter, place] = location.hash.slice(2).split('/').map(decoded);
-  if (kind === 'carry') {
-    if (letter && !localStorage.getItem('staffetta-letter')) {
-      localStorage.setItem('staffetta-letter', letter);
-    }
-    history.replaceState(null, '', place || '#');
-  }
+  moveToNode(detail);
 }
 
 const wide = matchMedia('(min-width: 62rem)');
 const measure = () => change({isWide: wide.matches});
 
-take();
+takeCarriedDraft();
 await loadTexts();
 measure();
 show((all) => {

@@ -139,6 +139,26 @@ final class Pages implements BeforeAllCallback {
     browser().see(".list h1", "Inbox");
   }
 
+  /**
+   * Calls a JMAP method as the user who is logged in.
+   *
+   * @param arguments a JavaScript object
+   * @param answer what is read of the response, such as {@code list[0].id}
+   */
+  Object jmap(String method, String arguments, String answer) {
+    return browser()
+        .runLong(
+            """
+            const done = arguments[0];
+            const modules = performance.getEntriesByType('resource').map(each => each.name);
+            import(modules.find(name => name.endsWith('/jmap.js')))
+              .then(({call}) => call(['%s', %s]))
+              .then(([response]) => response.%s)
+              .then(done, failure => done(String(failure)));
+            """
+                .formatted(method, arguments, answer));
+  }
+
   /** Begins a letter in the page. */
   void write(String to, String subject, String text) {
     browser().click(".folders .write");

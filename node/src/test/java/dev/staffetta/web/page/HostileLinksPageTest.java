@@ -1,0 +1,125 @@
+package dev.staffetta.web.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Links and attachments are written by anybody: webmail shows them, and they do nothing. */
+@EnabledIf("dev.staffetta.web.page.Browser#isThere")
+class HostileLinksPageTest {
+  @RegisterExtension static final Pages PAGES = new Pages(1);
+
+  private static Browser browser() {
+    return PAGES.browser();
+  }
+
+  /** Loads webmail as from a link on another site. */
+  private static void follow(String letter, String place) {
+    String origin = browser().url().replaceFirst("/#.*", "");
+    browser().open("about:blank");
+    browser().open(origin + "/#/carry/" + encoded(letter) + "/" + encoded(place));
+    browser().see(".compose header", "Planted");
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  private static String letter(String fields) {
+    return """
+        {"to": "", "cc": "", "bcc": "", "subject": "Planted", "text": "", "files": [], %s}
+        """
+        .formatted(fields);
+  }
+
+  private static Object subjects() {
+    return PAGES.jmap(
+        "Email/get", "{ids: null, properties: ['subject']}", "list.map(one => one.subject).sort()");
+  }
+
+  @Test
+  void aLinkDestroysNoMessageEvenIfItsTextIsEditedAndSaved() throws Exception {
+    String reader = PAGES.account("linked");
+    PAGES.deliver(reader, "Subject: Precious", "Keep me.");
+    PAGES.logIn(1, reader);
+    Object id = PAGES.jmap("Email/query", "{}", "ids[0]");
+    follow(letter("\"id\": \"x@y\", \"html\": \"\", \"draft\": \"" + id + "\""), "");
+    browser().write("input[name=subject]", "Planted, edited");
+    browser().see(".compose [role=status]", "Saved");
+    assertThat(subjects()).isEqualTo(List.of("Planted, edited", "Precious"));
+  }
+
+  @Test
+  void aLinkDestroysNoDrafts() {
+    PAGES.logIn(1, PAGES.account("drafting"));
+    PAGES.write("", "Half done", "So far.");
+    browser().click(".compose header button");
+    browser().waitUntil("the draft", () -> subjects().equals(List.of("Half done")));
+    follow(letter("\"id\": \"@\", \"html\": \"\", \"isUncertain\": true"), "");
+    browser().click(".compose header button");
+    browser().waitUntil("the new draft", () -> subjects().toString().contains("Planted"));
+    assertThat(subjects()).isEqualTo(List.of("Half done", "Planted"));
+  }
+
+  @Test
+  void aLinkOnlyPrefillsTheFormWithSanitizedText() {
+    PAGES.logIn(1, PAGES.account("prefilled"));
+    follow(
+        letter("\"id\": \"x@y\", \"html\": \"<b>Hello</b><form><input></form>\""), "/jmap/session");
+    browser().inFrame(".editor", () -> browser().see("b", "Hello"));
+    browser().inFrame(".editor", () -> assertThat(browser().all("form, input")).isEmpty());
+    assertThat(browser().run("return location.pathname")).isEqualTo("/");
+
+    // Nor does a reload make it the user's own. The timer is due after that of the autosave.
+    browser().run("window.isOld = true; location.reload()");
+    browser().waitUntil("the reload", () -> browser().run("return !window.isOld").equals(true));
+    browser().see(".compose header", "Planted");
+    browser().runLong("setTimeout(arguments[0], 3000)");
+    assertThat(subjects()).isEqualTo(List.of());
+  }
+
+  @Test
+  void anSvgImageIsShownButHasNoUrlOfOurOrigin() throws Exception {
+    String reader = PAGES.account("pictured");
+    String svg =
+        "<svg xmlns='http://www.w3.org/2000/svg' width='7' height='7'>"
+            + "<script>localStorage.owned = 1</script></svg>";
+    PAGES.deliver(
+        reader,
+        "Subject: Drawing\nMIME-Version: 1.0\nContent-Type: multipart/related; boundary=b",
+        """
+        --b
+        Content-Type: text/html
+
+        <p>Look</p><img src="cid:drawing">
+        --b
+        Content-Type: image/svg+xml
+        Content-ID: <drawing>
+        Content-Transfer-Encoding: base64
+
+        %s
+        --b--
+        """
+            .formatted(Base64.getEncoder().encodeToString(svg.getBytes(StandardCharsets.UTF_8))));
+    PAGES.logIn(1, reader);
+    browser().click(".row a", "Drawing");
+    assertThat(urlOfImageIn(".letter")).startsWith("data:");
+    browser().click("footer button", "Forward");
+    assertThat(urlOfImageIn(".editor")).startsWith("data:");
+  }
+
+  private static String urlOfImageIn(String frame) {
+    String image = "return document.querySelector(arguments[0]).contentDocument.images[0]";
+    browser()
+        .waitUntil(
+            "the image in " + frame,
+            () -> browser().run(image + ".naturalWidth", frame).equals(7L));
+    return (String) browser().run(image + ".src", frame);
+  }
+}
