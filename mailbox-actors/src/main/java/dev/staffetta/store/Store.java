@@ -275,6 +275,17 @@ public final class Store implements AutoCloseable {
     return partitions.get(partition).getAtLeader(keys);
   }
 
+  /**
+   * Finds the first key that begins with each prefix, at the leader like {@link #getAtLeader}.
+   *
+   * @return the keys in the order of the prefixes; an empty list if the leader runs a release that
+   *     does not know this query
+   */
+  public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(
+      int partition, List<byte[]> prefixes) {
+    return partitions.get(partition).firstKeysAtLeader(prefixes);
+  }
+
   /** There is room on the disk for so many bytes of partitions that are to come. */
   public long roomBytes() {
     return replicas.roomBytes();

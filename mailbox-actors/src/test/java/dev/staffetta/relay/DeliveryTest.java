@@ -149,5 +149,11 @@ class DeliveryTest {
         AccountId account, List<ContentId> contents) {
       return CompletableFuture.failedStage(new IllegalStateException("not now"));
     }
+
+    @Override
+    public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+        AccountId account, ContentId content) {
+      return CompletableFuture.failedStage(new IllegalStateException("not now"));
+    }
   }
 }

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -23,12 +23,13 @@ public record ContentId(long high, long low) implements Comparable<ContentId> {
   private static final long MOST_AHEAD = 1000L << Short.SIZE;
 
   private static final AtomicLong LAST = new AtomicLong();
+  private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** A new id that nobody else has. */
+  /** A new id that nobody else has, and that cannot be guessed from earlier ones. */
   public static ContentId random() {
     long time = System.currentTimeMillis() << Short.SIZE;
     long high = LAST.updateAndGet(last -> follower(last, time));
-    return new ContentId(high, ThreadLocalRandom.current().nextLong());
+    return new ContentId(high, RANDOM.nextLong());
   }
 
   /** What comes after an id's time and count, at a time. */

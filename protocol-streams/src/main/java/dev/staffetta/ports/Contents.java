@@ -14,6 +14,9 @@ import org.apache.pekko.util.ByteString;
 /**
  * The bytes of messages, and what was learnt of them at delivery. They never change, so any replica
  * may answer.
+ *
+ * <p>An id that a client supplied goes through {@link #summaryIfOwned} first. The other methods
+ * trust their callers to have taken the id from one of the account's mailboxes.
  */
 public interface Contents {
   /** The longest stretch that {@link #readSmall} gives, in bytes. */
@@ -128,4 +131,11 @@ public interface Contents {
    */
   CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
       AccountId account, List<ContentId> contents);
+
+  /**
+   * The summary of a content that belongs to the account: a message in one of its mailboxes, or
+   * something that it uploaded or expunged within the grace time. Empty for any other, whether it
+   * exists or not.
+   */
+  CompletionStage<Optional<MessageSummary>> summaryIfOwned(AccountId account, ContentId content);
 }

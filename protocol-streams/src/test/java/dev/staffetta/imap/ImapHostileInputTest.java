@@ -202,5 +202,11 @@ class ImapHostileInputTest {
         AccountId account, List<ContentId> ids) {
       return contents.summariesOfExisting(account, ids);
     }
+
+    @Override
+    public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+        AccountId account, ContentId content) {
+      return contents.summaryIfOwned(account, content);
+    }
   }
 }

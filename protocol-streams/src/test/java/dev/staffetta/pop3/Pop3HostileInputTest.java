@@ -15,6 +15,7 @@ import dev.staffetta.wire.LocalServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import net.jqwik.api.Arbitraries;
@@ -140,6 +141,12 @@ class Pop3HostileInputTest {
     public CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
         AccountId account, List<ContentId> contents) {
       throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+        AccountId account, ContentId content) {
+      return CompletableFuture.completedStage(Optional.empty());
     }
   }
 }

@@ -54,4 +54,10 @@ public record IndexedContents(Contents contents, TextIndex texts) implements Con
       AccountId account, List<ContentId> some) {
     return contents.summariesOfExisting(account, some);
   }
+
+  @Override
+  public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+      AccountId account, ContentId content) {
+    return contents.summaryIfOwned(account, content);
+  }
 }

@@ -70,6 +70,12 @@ public final class ContentChanges {
   public void release(Reference reference, String persistenceId) {
     batch.delete(Keys.reference(reference.content(), persistenceId, reference.number()));
     sweepLater(reference.content());
+    ContentOwners.accountOf(persistenceId).ifPresent(account -> hold(reference.content(), account));
+  }
+
+  /** Lets an account read a content until its next sweep, which the same batch must schedule. */
+  void hold(ContentId content, String account) {
+    batch.put(Keys.holder(content, account), new byte[0]);
   }
 
   /** Writes one chunk of a content that is written in several batches. */

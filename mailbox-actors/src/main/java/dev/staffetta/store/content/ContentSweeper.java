@@ -125,7 +125,8 @@ public final class ContentSweeper implements AutoCloseable {
     if (newestDue.isPresent()) {
       batch.requireEquals(newest, due);
     }
-    if (!isReferred(reader, content)) {
+    keys(reader, Keys.holders(content)).forEach(batch::delete);
+    if (reader.firstKey(Keys.references(content)).isEmpty()) {
       batch.requireNoneBeginningWith(Keys.references(content));
       batch.delete(Keys.content(content)).delete(Keys.header(content));
       chunks(reader, content).forEach(batch::delete);
@@ -148,12 +149,6 @@ public final class ContentSweeper implements AutoCloseable {
         });
   }
 
-  private static boolean isReferred(Reader reader, ContentId content) {
-    try (Scan scan = reader.scan(KeyRange.beginningWith(Keys.references(content)))) {
-      return scan.hasNext();
-    }
-  }
-
   private static List<byte[]> chunks(Reader reader, ContentId content) {
     Optional<byte[]> head = reader.get(Keys.content(content));
     if (head.isPresent()) {
@@ -169,11 +164,15 @@ public final class ContentSweeper implements AutoCloseable {
       }
     }
     // An upload that did not come to its end: nothing says how many there are.
-    List<byte[]> chunks = new ArrayList<>();
-    try (Scan scan = reader.scan(Keys.chunks(content))) {
-      scan.forEachRemaining(pair -> chunks.add(pair.key()));
+    return keys(reader, Keys.chunks(content));
+  }
+
+  private static List<byte[]> keys(Reader reader, KeyRange range) {
+    List<byte[]> keys = new ArrayList<>();
+    try (Scan scan = reader.scan(range)) {
+      scan.forEachRemaining(pair -> keys.add(pair.key()));
     }
-    return chunks;
+    return keys;
   }
 
   private static List<byte[]> firstKeys(Reader reader, KeyRange range) {

@@ -1,5 +1,6 @@
 package dev.staffetta.store.content;
 
+import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.store.Store;
@@ -8,6 +9,7 @@ import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Materializer;
@@ -31,9 +33,21 @@ final class ContentUpload {
   private final int partition;
   private final SpooledMessage message;
   private final Duration grace;
+  private final Optional<AccountId> holder;
 
+  /**
+   * Prepares the upload.
+   *
+   * @param holder the account that may read it before any mailbox refers to it
+   */
   ContentUpload(
-      Store store, ContentValues values, int partition, SpooledMessage message, Duration grace) {
+      Store store,
+      ContentValues values,
+      int partition,
+      SpooledMessage message,
+      Duration grace,
+      Optional<AccountId> holder) {
+    this.holder = holder;
     this.store = store;
     this.values = values;
     this.partition = partition;
@@ -54,7 +68,7 @@ final class ContentUpload {
     WriteBatch.Builder batch = WriteBatch.builder();
     batch.requirePresent(Keys.content(message.content()));
     changes(batch).sweepLater(message.content());
-    return store.writeAtLeader(partition, batch.build());
+    return commit(batch);
   }
 
   private CompletionStage<Void> write(Materializer materializer) {
@@ -111,6 +125,11 @@ final class ContentUpload {
     WriteBatch.Builder batch = WriteBatch.builder();
     batch.requirePresent(Keys.newestSweep(message.content()));
     changes(batch).finish(message.content(), size, message.summary().toBytes());
+    return commit(batch);
+  }
+
+  private CompletionStage<Void> commit(WriteBatch.Builder batch) {
+    holder.ifPresent(account -> changes(batch).hold(message.content(), account.address()));
     return store.writeAtLeader(partition, batch.build());
   }
 

@@ -42,12 +42,14 @@ public final class StoredContents implements Contents {
 
   private final Store store;
   private final ContentValues values;
+  private final ContentOwners owners;
   private final StoreSettings.Contents settings;
   private final Materializer materializer;
 
   public StoredContents(Store store, StoreSettings.Contents settings, Materializer materializer) {
     this.store = store;
     this.values = new ContentValues(store);
+    this.owners = new ContentOwners(store, values);
     this.settings = settings;
     this.materializer = materializer;
   }
@@ -67,7 +69,8 @@ public final class StoredContents implements Contents {
                   Optional.of(
                       new SmallContent(message.content(), message.summary(), bytes.compact())));
     }
-    return new ContentUpload(store, values, partition(account), message, settings.grace())
+    return new ContentUpload(
+            store, values, partition(account), message, settings.grace(), Optional.empty())
         .run(materializer)
         .thenApply(done -> Optional.empty());
   }
@@ -85,7 +88,8 @@ public final class StoredContents implements Contents {
     if (upload.size() <= settings.inlineBytes()) {
       return whole(upload).thenCompose(bytes -> keepSmall(account, upload, bytes, grace));
     }
-    return new ContentUpload(store, values, partition(account), upload, grace).run(materializer);
+    return new ContentUpload(store, values, partition(account), upload, grace, Optional.of(account))
+        .run(materializer);
   }
 
   /** In one write, as it would be with an event. */
@@ -94,6 +98,7 @@ public final class StoredContents implements Contents {
     WriteBatch.Builder batch = WriteBatch.builder();
     ContentChanges changes = new ContentChanges(batch, Instant.now(), grace);
     changes.sweepLater(upload.content());
+    changes.hold(upload.content(), account.address());
     changes.write(new SmallContent(upload.content(), upload.summary(), bytes.compact()));
     return store.writeAtLeader(partition(account), batch.build());
   }
@@ -264,6 +269,19 @@ public final class StoredContents implements Contents {
                                         there
                                             .get(Keys.content(content))
                                             .map(stored -> StoredHeads.parsed(content, stored)))));
+  }
+
+  @Override
+  public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+      AccountId account, ContentId content) {
+    return owners
+        .isOwner(partition(account), account, content)
+        .thenCompose(
+            isOwner ->
+                isOwner
+                    ? summariesOfExisting(account, List.of(content))
+                        .thenApply(found -> found.get(0))
+                    : CompletableFuture.completedStage(Optional.empty()));
   }
 
   private Source<ByteString, NotUsed> chunks(

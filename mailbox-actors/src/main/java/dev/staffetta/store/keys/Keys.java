@@ -24,6 +24,8 @@ import java.time.Instant;
  * 33  milliseconds since 1970 (8)  content id (16)      look then whether something refers to it
  * 34  content id (16)                                   the newest such time, 8 bytes
  * 35  content id (16)                                   its header once more, where the rest is longer
+ * 36  content id (16)  account 0                        the account uploaded it or expunged it, and may
+ *                                                       read it until it is swept
  * 40 to 4f                                              what waits to be sent (dev.staffetta.relay)
  * 50  persistence id 0                                  this account's password has a quick hash still
  * 60  account 0                                         octets of all its messages, 8 bytes
@@ -51,6 +53,7 @@ public final class Keys {
   private static final byte SWEEP = 0x33;
   private static final byte NEWEST_SWEEP = 0x34;
   private static final byte HEADER = 0x35;
+  private static final byte HOLDER = 0x36;
   private static final byte QUICK_PASSWORD = 0x50;
   private static final byte USED = 0x60;
   private static final byte QUOTA = 0x61;
@@ -174,6 +177,23 @@ public final class Keys {
   /** What the references to a content begin with. */
   public static byte[] references(ContentId content) {
     return content(REFERENCE, content, 0).array();
+  }
+
+  /** The prefix of the references to a content by entities whose persistence ids begin so. */
+  public static byte[] references(ContentId content, String persistenceIdPrefix) {
+    byte[] owner = utf8(persistenceIdPrefix);
+    return content(REFERENCE, content, owner.length).put(owner).array();
+  }
+
+  /** Says that an account may read a content without a reference to it; empty value. */
+  public static byte[] holder(ContentId content, String account) {
+    byte[] bytes = utf8(account);
+    return content(HOLDER, content, bytes.length + 1).put(bytes).put((byte) 0).array();
+  }
+
+  /** All such keys of a content. */
+  public static KeyRange holders(ContentId content) {
+    return KeyRange.beginningWith(content(HOLDER, content, 0).array());
   }
 
   /** What refers to this content, and to all with higher ids. */

@@ -12,4 +12,11 @@ public interface Reader {
    * and soon: it keeps what is deleted meanwhile on the disk.
    */
   Scan scan(KeyRange range);
+
+  /** The first key that begins with {@code prefix}. */
+  default Optional<byte[]> firstKey(byte[] prefix) {
+    try (Scan scan = scan(KeyRange.beginningWith(prefix))) {
+      return scan.hasNext() ? Optional.of(scan.next().key()) : Optional.empty();
+    }
+  }
 }

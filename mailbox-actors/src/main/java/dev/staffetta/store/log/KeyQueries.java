@@ -29,6 +29,13 @@ public final class KeyQueries {
     return message(query.build().toByteArray());
   }
 
+  /** Asks for the first key that begins with each prefix. */
+  public static Message firstKeys(List<byte[]> prefixes) {
+    KeyQuery.Builder query = KeyQuery.newBuilder();
+    prefixes.forEach(prefix -> query.addPrefixes(UnsafeByteOperations.unsafeWrap(prefix)));
+    return message(query.build().toByteArray());
+  }
+
   /** Answers from a replica, on an executor that may block; nothing asked, nothing answered. */
   static CompletableFuture<Message> answer(Message question, Reader replica, Executor readers) {
     if (question.getContent().isEmpty()) {
@@ -45,8 +52,8 @@ public final class KeyQueries {
     KeyAnswer.Builder answer = KeyAnswer.newBuilder();
     long bytes = 0;
     try {
-      for (ByteString key :
-          KeyQuery.parseFrom(question.getContent().asReadOnlyByteBuffer()).getKeysList()) {
+      KeyQuery query = KeyQuery.parseFrom(question.getContent().asReadOnlyByteBuffer());
+      for (ByteString key : query.getKeysList()) {
         KeyAnswer.Value.Builder value = KeyAnswer.Value.newBuilder();
         Optional<byte[]> found = replica.get(key.toByteArray());
         found.ifPresent(v -> value.setValue(UnsafeByteOperations.unsafeWrap(v)));
@@ -56,6 +63,12 @@ public final class KeyQueries {
               "more than " + MAX_ANSWER_BYTES + " bytes were asked for at once");
         }
         answer.addValues(value);
+      }
+      for (ByteString prefix : query.getPrefixesList()) {
+        KeyAnswer.Value.Builder value = answer.addValuesBuilder();
+        replica
+            .firstKey(prefix.toByteArray())
+            .ifPresent(key -> value.setValue(UnsafeByteOperations.unsafeWrap(key)));
       }
     } catch (InvalidProtocolBufferException e) {
       throw new StoreException("a question for keys cannot be read", e);

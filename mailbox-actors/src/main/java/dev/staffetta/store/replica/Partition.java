@@ -225,6 +225,10 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
     return atLeader.ask(KeyQueries.question(keys)).thenApply(KeyQueries::values);
   }
 
+  public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(List<byte[]> prefixes) {
+    return atLeader.ask(KeyQueries.firstKeys(prefixes)).thenApply(KeyQueries::values);
+  }
+
   public CompletionStage<Void> barrier() {
     return replica.isEmpty()
         ? CompletableFuture.failedFuture(unavailable("it has no replica here"))

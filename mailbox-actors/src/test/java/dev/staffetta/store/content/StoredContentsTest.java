@@ -323,6 +323,21 @@ class StoredContentsTest {
   }
 
   @Test
+  void anExpungedContentIsOwnedForTheGraceTimeEvenIfAnotherAccountKeepsIt() {
+    Spooled message = Spooled.of(300_000, 10_000);
+    await(contents.write(ALICE, message));
+    Reference reference = new Reference(message.content(), 1);
+    write(changes -> changes.refer(reference, "Mailbox|" + ALICE + "/1"));
+    write(changes -> changes.refer(reference, "Mailbox|" + ALICE + ".example/1"));
+    write(changes -> changes.release(reference, "Mailbox|" + ALICE + "/1"));
+    assertThat(await(contents.summaryIfOwned(ALICE, message.content()))).isPresent();
+    startSweeping();
+    sweepOnceMore();
+    assertThat(isThere(message.content())).isTrue();
+    assertThat(await(contents.summaryIfOwned(ALICE, message.content()))).isEmpty();
+  }
+
+  @Test
   void whatACrashLeftOfAnUploadIsSwept() {
     ContentId content = ContentId.random();
     write(changes -> changes.sweepLater(content));
@@ -398,6 +413,7 @@ class StoredContentsTest {
 
   private static int keysOf(ContentId content) {
     int count = isThere(content) ? 1 : 0;
+    count += store.reader(partition).firstKey(Keys.holders(content).from()).isPresent() ? 1 : 0;
     count += store.reader(partition).get(Keys.newestSweep(content)).isPresent() ? 1 : 0;
     count += store.reader(partition).get(Keys.header(content)).isPresent() ? 1 : 0;
     try (var scan = store.reader(partition).scan(Keys.chunks(content))) {

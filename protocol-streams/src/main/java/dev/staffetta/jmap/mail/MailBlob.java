@@ -8,7 +8,6 @@ import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.Contents;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
@@ -26,6 +25,9 @@ import org.apache.pekko.util.ByteString;
 public record MailBlob(ContentId mail, Optional<String> partId) {
   /** Of a message that is encoded within another one, in bytes: it is whole in memory. */
   private static final long LARGEST_ENCODED = 16L * 1024 * 1024;
+
+  /** RFC 8620 1.2. Also what keeps the pattern's recursion shallow. */
+  private static final int MAX_ID_LENGTH = 255;
 
   private static final Pattern ID =
       Pattern.compile("B([0-9a-f]{16})([0-9a-f]{16})((?:_[1-9][0-9]{0,4})*)");
@@ -52,7 +54,7 @@ public record MailBlob(ContentId mail, Optional<String> partId) {
   /** The blob of an id; empty: it is none of a mail. */
   public static Optional<MailBlob> of(String blobId) {
     Matcher matcher = ID.matcher(blobId);
-    if (!matcher.matches()) {
+    if (blobId.length() > MAX_ID_LENGTH || !matcher.matches()) {
       return Optional.empty();
     }
     String part = matcher.group(3);
@@ -64,12 +66,11 @@ public record MailBlob(ContentId mail, Optional<String> partId) {
             part.isEmpty() ? Optional.empty() : Optional.of(part.substring(1).replace('_', '.'))));
   }
 
-  /** Opens it; empty: there is no such mail or part. */
+  /** Opens it; empty: the account has no such mail or part. */
   public CompletionStage<Optional<Opened>> open(Contents contents, AccountId account) {
     return contents
-        .summariesOfExisting(account, List.of(mail))
-        .thenApply(
-            summaries -> summaries.get(0).flatMap(summary -> open(contents, account, summary)));
+        .summaryIfOwned(account, mail)
+        .thenApply(found -> found.flatMap(summary -> open(contents, account, summary)));
   }
 
   private Optional<Opened> open(Contents contents, AccountId account, MessageSummary summary) {

@@ -7,9 +7,11 @@ import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.Contents;
 import dev.staffetta.ports.MailboxId;
+import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.UidSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +81,38 @@ public interface ContentsContract extends PortsUnderTest {
       assertThat(read(account, upload.content(), 0, size + 1)).isEqualTo(bytes);
       assertThat(await(contents().summaries(account, List.of(upload.content()))).get(0).size())
           .isEqualTo(size);
+    }
+  }
+
+  /** With so many other accounts, some share the owner's partition. */
+  @Test
+  default void onlyTheOwnerGetsAContentByItsId() {
+    AccountId owner = newAccount();
+    MailboxId inbox = MailboxId.inboxOf(owner);
+    List<ContentId> owned = new ArrayList<>();
+    for (int size : new int[] {10, 300_000}) {
+      SpooledMessage upload = spool("x".repeat(size));
+      await(contents().keep(owner, upload));
+      owned.add(upload.content());
+      upload.release();
+    }
+    long kept = append(inbox, "Subject: kept\r\n\r\n");
+    long expunged = append(inbox, "Subject: expunged\r\n\r\n");
+    for (long uid : new long[] {kept, expunged}) {
+      owned.add(view(inbox).messages().find(uid).orElseThrow().content());
+    }
+    await(mailboxes().expunge(inbox, new Mailboxes.Expunge.Exactly(UidSet.of(expunged))));
+    assertThat(uids(inbox)).containsExactly(kept);
+
+    for (ContentId content : owned) {
+      assertThat(await(contents().summaryIfOwned(owner, content))).isPresent();
+    }
+    assertThat(await(contents().summaryIfOwned(owner, ContentId.random()))).isEmpty();
+    for (int i = 0; i < 20; i++) {
+      AccountId other = newAccount();
+      for (ContentId content : owned) {
+        assertThat(await(contents().summaryIfOwned(other, content))).as("%s", other).isEmpty();
+      }
     }
   }
 

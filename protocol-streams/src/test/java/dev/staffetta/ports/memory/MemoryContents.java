@@ -142,6 +142,12 @@ final class MemoryContents implements Contents {
         });
   }
 
+  @Override
+  public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+      AccountId account, ContentId content) {
+    return summariesOfExisting(account, List.of(content)).thenApply(found -> found.get(0));
+  }
+
   private MemoryAccount.Content content(AccountId account, ContentId id) {
     MemoryAccount.Content found = mail.account(account).contents.get(id);
     if (found == null) {

@@ -1,0 +1,288 @@
+package dev.staffetta.isolation;
+
+import static dev.staffetta.isolation.VictimAccount.SECRET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.io.Resources;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.config.Service;
+import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.Methods;
+import dev.staffetta.node.TestNode;
+import dev.staffetta.web.WebClient;
+import dev.staffetta.web.WebPath;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Bob tries every id of Alice. He must see none of her text, change nothing of hers, and get the
+ * same answer as for an id that nobody has.
+ */
+final class AccountIsolationTest {
+  private static final String BOB = "bob@example.com";
+
+  /** Ids with this in them are unique in the cluster; the others are counted per account. */
+  private static final Pattern UNIQUE = Pattern.compile("^[A-Z][0-9a-f]{16,}");
+
+  private static final Set<String> PROBED_ROUTES =
+      Set.of(
+          "JmapSession", "JmapRequests", "JmapSocket", "JmapUpload", "JmapDownload", "JmapEvents");
+
+  /**
+   * These take no id of an account's object: they are public, or act on the login's own account.
+   */
+  private static final Set<String> ROUTES_WITHOUT_IDS =
+      Set.of(
+          "WebRoot",
+          "JmapApi",
+          "LoginPath",
+          "MailPage",
+          "MtaStsFile",
+          "ThunderbirdSettings",
+          "OutlookSettings",
+          "AppleProfile",
+          "NewNodePath",
+          "ChallengeAnswer",
+          "ToHttps");
+
+  @TempDir private static Path data;
+  private static TestNode node;
+  private static JmapUser alice;
+  private static JmapUser bob;
+  private static VictimAccount victim;
+  private static List<JsonNode> before;
+
+  @BeforeAll
+  static void start() throws Exception {
+    node = TestNode.start(data, "staffetta.store.partitions = 1");
+    node.addAccount(BOB, TestNode.PASSWORD);
+    WebClient web = WebClient.of(node, data, HttpClient.Version.HTTP_1_1);
+    alice = JmapUser.of(web);
+    bob = JmapUser.of(web.as(BOB, TestNode.PASSWORD));
+    victim = new VictimAccount(alice);
+    before = victim.everything();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @AfterEach
+  void aliceHasWhatSheHad() throws Exception {
+    assertThat(victim.everything()).isEqualTo(before);
+  }
+
+  @Test
+  void everyMethodHasAProbe() throws IOException {
+    assertThat(probes().stream().map(AccountIsolationTest::method).distinct())
+        .as("the methods in isolation/jmap-probes.txt")
+        .containsExactlyInAnyOrderElementsOf(Methods.ALL.stream().map(Method::name).toList());
+  }
+
+  @Test
+  void everyRouteIsProbedOrTakesNoIds() {
+    assertThat(
+            new ClassFileImporter()
+                .importPackagesOf(WebPath.class).stream()
+                    .filter(type -> type.isAssignableTo(WebPath.class))
+                    .filter(type -> !type.getModifiers().contains(JavaModifier.ABSTRACT))
+                    .map(JavaClass::getSimpleName))
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.concat(PROBED_ROUTES.stream(), ROUTES_WITHOUT_IDS.stream()).toList());
+  }
+
+  @Test
+  void noMethodKnowsTheIdsOfAnotherAccount() throws Exception {
+    assertThat(victim.ids().stream().filter(id -> decoy(id).isPresent()).map(id -> id.charAt(0)))
+        .as("blobs, emails, threads, identities, submissions, scripts and push subscriptions")
+        .contains('B', 'M', 'T', 'I', 'S', 'V', 'P');
+    String mail =
+        bob.create(
+                "Email",
+                "{'mailboxIds':{'F1':true},'from':[{'email':'"
+                    + BOB
+                    + "'}],'to':[{'email':'"
+                    + BOB
+                    + "'}]}")
+            .path("id")
+            .asText();
+    String identity = bob.call("Identity/get {'accountId':'$ACCOUNT'}").at("/list/0/id").asText();
+    for (String template : probes()) {
+      String probe =
+          template.replace("$INBOX", "F1").replace("$MAIL", mail).replace("$IDENTITY", identity);
+      List<String> ids = List.copyOf(victim.ids());
+      List<JsonNode> answers =
+          bob.callAll(ids.stream().map(id -> probe.replace("$ID", id)).toList());
+      assertThat(answers.toString())
+          .as(probe)
+          .doesNotContain(SECRET, "serverFail", "unknownMethod");
+      assertThat(answers)
+          .as("%s is well-formed", probe)
+          .anyMatch(answer -> !answer.path("type").asText().equals("invalidArguments"));
+      assertSameAsForDecoys(probe, ids, answers);
+    }
+  }
+
+  private static void assertSameAsForDecoys(String probe, List<String> ids, List<JsonNode> answers)
+      throws Exception {
+    List<String> calls = new ArrayList<>();
+    List<String> expected = new ArrayList<>();
+    for (int i = 0; i < ids.size(); i++) {
+      Optional<String> decoy = decoy(ids.get(i));
+      if (decoy.isPresent()) {
+        calls.add(probe.replace("$ID", decoy.get()));
+        expected.add(withoutStates(answers.get(i)).replace(ids.get(i), decoy.get()));
+      }
+    }
+    assertThat(bob.callAll(calls).stream().map(AccountIsolationTest::withoutStates))
+        .as(probe)
+        .containsExactlyElementsOf(expected);
+  }
+
+  @Test
+  void noMethodAcceptsAnotherAccountId() throws Exception {
+    List<String> calls =
+        probes().stream()
+            .filter(probe -> probe.contains("$ACCOUNT"))
+            .map(probe -> probe.replace("$ACCOUNT", alice.accountId()).replace("$ID", "F1"))
+            .toList();
+    assertThat(bob.callAll(calls))
+        .allSatisfy(
+            answer ->
+                assertThat(answer.path("type").asText())
+                    .as("%s", answer)
+                    .isEqualTo("accountNotFound"));
+  }
+
+  @Test
+  void onlyTheOwnerDownloadsABlob() throws Exception {
+    assertThat(victim.blobIds()).hasSizeGreaterThanOrEqualTo(8);
+    for (String blobId : victim.blobIds()) {
+      assertThat(alice.download(alice.accountId(), blobId).body()).as(blobId).contains(SECRET);
+    }
+    for (String id : victim.ids()) {
+      for (String account : List.of(bob.accountId(), alice.accountId())) {
+        assertThat(bob.download(account, id).statusCode()).as(id).isEqualTo(404);
+      }
+    }
+  }
+
+  @Test
+  void sessionUploadAndEventsAreOfTheOwnAccountOnly() throws Exception {
+    WebClient web = bob.web();
+    assertThat(web.send(web.request("/jmap/session")).body()).doesNotContain(alice.accountId());
+    HttpRequest.Builder upload =
+        web.request("/jmap/upload/" + alice.accountId())
+            .POST(HttpRequest.BodyPublishers.ofString("x"));
+    assertThat(web.send(upload).statusCode()).isEqualTo(404);
+    for (String id : victim.ids()) {
+      HttpResponse<String> events =
+          web.send(web.request("/jmap/eventsource?closeafter=state").header("Last-Event-ID", id));
+      assertThat(events.body()).contains(bob.accountId()).doesNotContain(alice.accountId());
+    }
+  }
+
+  @Test
+  void aWebSocketFindsNoBlobOfAnotherAccount() throws Exception {
+    HttpRequest login = bob.web().request("/jmap/ws").build();
+    CompletableFuture<String> answer = new CompletableFuture<>();
+    WebSocket socket =
+        TestNode.await(
+            bob.web()
+                .http()
+                .newWebSocketBuilder()
+                .subprotocols("jmap")
+                .header("Authorization", login.headers().firstValue("Authorization").orElseThrow())
+                .buildAsync(
+                    URI.create(login.uri().toString().replace("https:", "wss:")),
+                    new WebSocket.Listener() {
+                      private final StringBuilder text = new StringBuilder();
+
+                      @Override
+                      public CompletionStage<?> onText(
+                          WebSocket from, CharSequence part, boolean isLast) {
+                        text.append(part);
+                        if (isLast) {
+                          answer.complete(text.toString());
+                        }
+                        from.request(1);
+                        return null;
+                      }
+                    }));
+    String call =
+        "Blob/get {'accountId':'$ACCOUNT','ids':['" + String.join("','", victim.blobIds()) + "']}";
+    TestNode.await(
+        socket.sendText("{\"@type\":\"Request\"," + bob.request(List.of(call)) + "}", true));
+    assertThat(WebClient.json(TestNode.await(answer)).at("/methodResponses/0/1/notFound"))
+        .hasSameSizeAs(victim.blobIds());
+    socket.abort();
+  }
+
+  @Test
+  void imapFindsNothingByTheObjectIdsOfAnotherAccount() throws Exception {
+    try (ImapClient imap = new ImapClient(node.port(Service.IMAP), Duration.ofSeconds(60))) {
+      imap.login(BOB, TestNode.PASSWORD);
+      imap.append("INBOX", "", "Subject: own\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      assertThat(imap.command("SELECT " + SECRET).tagged()).contains("NO");
+      imap.ok("SELECT INBOX");
+      for (String id : victim.ids()) {
+        if (decoy(id).isPresent()) {
+          assertThat(imap.ok("SEARCH OR EMAILID " + id + " THREADID " + id).untagged())
+              .map(String::strip)
+              .contains("* SEARCH");
+        }
+      }
+    }
+  }
+
+  private static List<String> probes() throws IOException {
+    return Resources.readLines(
+            Resources.getResource("isolation/jmap-probes.txt"), StandardCharsets.UTF_8)
+        .stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .toList();
+  }
+
+  private static String method(String probe) {
+    return probe.substring(0, probe.indexOf(' '));
+  }
+
+  /** An id of the same form that nobody has; empty for an id that Bob may have himself. */
+  private static Optional<String> decoy(String id) {
+    Matcher unique = UNIQUE.matcher(id);
+    return unique.find()
+        ? Optional.of(id.substring(0, unique.end() - 8) + "0badc0de" + id.substring(unique.end()))
+        : Optional.empty();
+  }
+
+  /** Bob's own states move as he writes. */
+  private static String withoutStates(JsonNode answer) {
+    return answer.toString().replaceAll("\"\\w*[sS]tate\":\"[^\"]*\"", "");
+  }
+}
