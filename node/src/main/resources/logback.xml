@@ -31,6 +31,8 @@
   <logger name="dev.staffetta" level="${STAFFETTA_LOG_LEVEL:-INFO}"/>
   <!-- It warns at each try to reach a peer that is down, with stack traces; what an operator needs to know the store says. -->
   <logger name="org.apache.ratis" level="ERROR"/>
+  <!-- Warns only when replication to a follower has ended for good. -->
+  <logger name="org.apache.ratis.server.leader.LogAppenderDaemon" level="WARN"/>
   <logger name="org.apache.pekko" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <!-- Said when the store's connections end while something is being sent: who sent it hears of that itself. -->

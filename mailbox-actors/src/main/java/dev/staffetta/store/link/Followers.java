@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeerId;
 
 /** Those whom this node sends a partition's log to; none while it does not lead. */
 final class Followers {
@@ -31,6 +32,12 @@ final class Followers {
     return all.size() == 2 && all.contains(one) && System.nanoTime() - hurriedUntilNanos > 0
         ? Optional.of(all.get(1 - all.indexOf(one)))
         : Optional.empty();
+  }
+
+  /** See {@link LinkAppender#isInSync}. */
+  boolean isInSync(RaftPeerId follower) {
+    return appenders.stream()
+        .anyMatch(one -> one.getFollowerId().equals(follower) && one.isInSync());
   }
 
   /** Has each see whether there is something to send. */

@@ -2,15 +2,21 @@ package dev.staffetta.store.link;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
@@ -20,13 +26,24 @@ import org.apache.ratis.util.ProtoUtils;
  * entry, and says of the whole of it that it is on the disk once the other is, though it be longer,
  * or of a leader elected meanwhile. So whoever comes with another piece is refused until that one
  * is written, and comes again.
+ *
+ * <p>Ratis also checks an append's term under the replica's lock, but writes the entries later, on
+ * another thread. In between the replica may vote for a candidate that lacks them, so the term is
+ * checked again before an append is confirmed. And the late write may truncate the log, so until it
+ * is done the replica neither stands for election nor lets a newer leader verify its log.
  */
 final class IncomingPieces {
+  /** How long an election waits for a write; after that the election timeout decides. */
+  private static final long ELECTION_WAIT_MILLIS = 500;
+
   private final RaftServer server;
   private final Map<RaftGroupId, Writing> writing = new ConcurrentHashMap<>();
 
   /** Names a piece for certain: a leader writes no place of the log twice in its term. */
   private record Piece(long term, long first, long last) {
+    /** Holds the log while an election is started. */
+    static final Piece ELECTION = new Piece(Long.MAX_VALUE, -1, -1);
+
     static Piece of(AppendEntriesRequestProto request) {
       return new Piece(
           request.getLeaderTerm(),
@@ -40,10 +57,12 @@ final class IncomingPieces {
    *
    * @param log of a replica that was closed since, it is no longer waited for
    * @param askers who wait for it: it may have been sent again
+   * @param done completes when the last of them is answered
    */
-  private record Writing(RaftServer.Division log, Piece piece, int askers) {
+  private record Writing(
+      RaftServer.Division log, Piece piece, int askers, CompletableFuture<Void> done) {
     Writing with(int more) {
-      return new Writing(log, piece, askers + more);
+      return new Writing(log, piece, askers + more, done);
     }
   }
 
@@ -60,6 +79,7 @@ final class IncomingPieces {
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     if (request.getEntriesCount() == 0) {
+      requireNoneBefore(request.getLeaderTerm(), request.getServerRequest());
       return server.appendEntriesAsync(request);
     }
     RaftGroupId partition = partition(request.getServerRequest());
@@ -72,7 +92,63 @@ final class IncomingPieces {
       end(partition, log);
       throw e;
     }
-    return reply.whenComplete((answer, failure) -> end(partition, log));
+    return reply
+        .thenApply(answer -> inCurrentTerm(answer, request, log))
+        .whenComplete((answer, failure) -> end(partition, log));
+  }
+
+  /** Takes back a confirmation if the replica has moved on to a later term. */
+  private static AppendEntriesReplyProto inCurrentTerm(
+      AppendEntriesReplyProto reply, AppendEntriesRequestProto request, RaftServer.Division log) {
+    long term;
+    // Ratis' lock of the replica: a vote reads the log first and raises the term afterwards.
+    synchronized (log) {
+      term = log.getInfo().getCurrentTerm();
+    }
+    if (term <= request.getLeaderTerm()) {
+      return reply;
+    }
+    return reply.toBuilder()
+        .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+        .setResult(AppendEntriesReplyProto.AppendResult.NOT_LEADER)
+        .setTerm(term)
+        .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+        .build();
+  }
+
+  /**
+   * Has the replica stand for election now, unless a write is pending and stays so. May block for
+   * half a second.
+   */
+  StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request)
+      throws IOException {
+    RaftGroupId partition = partition(request.getServerRequest());
+    RaftServer.Division log = server.getDivision(partition);
+    pending(partition)
+        .ifPresent(
+            now ->
+                now.done()
+                    .copy()
+                    .completeOnTimeout(null, ELECTION_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join());
+    try {
+      begin(partition, log, Piece.ELECTION);
+    } catch (IOException busy) {
+      RaftRpcRequestProto head = request.getServerRequest();
+      return StartLeaderElectionReplyProto.newBuilder()
+          .setServerReply(
+              RaftRpcReplyProto.newBuilder()
+                  .setRequestorId(head.getRequestorId())
+                  .setReplyId(head.getReplyId())
+                  .setRaftGroupId(head.getRaftGroupId())
+                  .setSuccess(false))
+          .build();
+    }
+    try {
+      return server.startLeaderElection(request);
+    } finally {
+      end(partition, log);
+    }
   }
 
   /**
@@ -82,12 +158,26 @@ final class IncomingPieces {
    */
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    RaftGroupId partition = partition(request.getServerRequest());
-    Writing now = writing.get(partition);
-    if (now != null && now.log().equals(server.getDivision(partition))) {
-      throw busy(now.piece());
+    Optional<Writing> now = pending(partition(request.getServerRequest()));
+    if (now.isPresent()) {
+      throw busy(now.get().piece());
     }
     return server.installSnapshot(request);
+  }
+
+  /** Fails while entries of a term before this one may still be written over a replica's log. */
+  void requireNoneBefore(long term, RaftRpcRequestProto head) throws IOException {
+    Optional<Writing> now = writing.isEmpty() ? Optional.empty() : pending(partition(head));
+    if (now.isPresent() && now.get().piece().term() < term) {
+      throw busy(now.get().piece());
+    }
+  }
+
+  private Optional<Writing> pending(RaftGroupId partition) throws IOException {
+    Writing now = writing.get(partition);
+    return now != null && now.log().equals(server.getDivision(partition))
+        ? Optional.of(now)
+        : Optional.empty();
   }
 
   private static RaftGroupId partition(RaftRpcRequestProto head) {
@@ -101,7 +191,7 @@ final class IncomingPieces {
             partition,
             (key, before) -> {
               if (before == null || !before.log().equals(log)) {
-                return new Writing(log, piece, 1);
+                return new Writing(log, piece, 1, new CompletableFuture<>());
               }
               return before.piece().equals(piece) ? before.with(1) : before;
             });
@@ -111,18 +201,25 @@ final class IncomingPieces {
   }
 
   private void end(RaftGroupId partition, RaftServer.Division log) {
-    writing.computeIfPresent(
-        partition,
-        (key, now) -> {
-          if (!now.log().equals(log)) {
-            return now;
-          }
-          return now.askers() == 1 ? null : now.with(-1);
-        });
+    Writing before = writing.get(partition);
+    Writing after =
+        writing.computeIfPresent(
+            partition,
+            (key, now) -> {
+              if (!now.log().equals(log)) {
+                return now;
+              }
+              return now.askers() == 1 ? null : now.with(-1);
+            });
+    if (before != null && after == null) {
+      before.done().complete(null);
+    }
   }
 
   private static IOException busy(Piece piece) {
     return new IOException(
-        "entries " + piece.first() + " to " + piece.last() + " are not on the disk yet");
+        piece.equals(Piece.ELECTION)
+            ? "an election is starting"
+            : "entries " + piece.first() + " to " + piece.last() + " are not on the disk yet");
   }
 }

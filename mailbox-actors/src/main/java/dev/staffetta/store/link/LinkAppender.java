@@ -2,6 +2,7 @@ package dev.staffetta.store.link;
 
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -33,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * <p>A piece without an answer may be on the follower's way to its disk. It is sent again as it is,
  * until it is answered or this node leads no more: a follower takes a piece for the one that it
  * writes already when both begin with the same entry.
+ *
+ * <p>Ratis 3.2.2 does not restart an appender that has thrown (RATIS-2499), so this one logs a
+ * failure and tries again.
  */
 final class LinkAppender extends LogAppenderBase {
   private static final Logger log = LoggerFactory.getLogger(LinkAppender.class);
@@ -49,7 +54,13 @@ final class LinkAppender extends LogAppenderBase {
   /** How often a follower that fetches the whole partition is asked whether it has it. */
   private static final long SNAPSHOT_PAUSE_MILLIS = 100;
 
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Well above the time for which appends to the slower follower are batched. */
+  private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final LinkServer peers;
+  private final LogBatches batches;
   private final ConfirmedLead leadership;
   private final Followers followers;
   private final FollowerRest rest;
@@ -72,10 +83,23 @@ final class LinkAppender extends LogAppenderBase {
   private volatile boolean isFailing;
   private volatile long pausedUntilNanos = System.nanoTime();
 
+  /** The last moment of which the follower is known to have the whole log. */
+  private volatile long caughtUpNanos = System.nanoTime() - MAX_LAG_NANOS;
+
+  // The appender's thread only.
+
+  private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+
+  /** Where the log ended at {@link #markNanos}; moves on when the follower has got there. */
+  private long markIndex = RaftLog.INVALID_LOG_INDEX;
+
+  private long markNanos = caughtUpNanos;
+
   LinkAppender(
       RaftServer.Division server, LeaderState state, FollowerInfo follower, LinkServer peers) {
     super(server, state, follower);
     this.peers = peers;
+    this.batches = new LogBatches(server);
     this.rest = new FollowerRest(server, follower);
     this.leadership = peers.leadership(server.getMemberId().getGroupId());
     this.followers = peers.followers(server.getMemberId().getGroupId());
@@ -126,8 +150,24 @@ final class LinkAppender extends LogAppenderBase {
             .orElse(0L);
   }
 
+  /** Whether the follower has all that the log had a few seconds ago. */
+  boolean isInSync() {
+    return getFollower().getMatchIndex() >= getRaftLog().getNextIndex() - 1
+        || System.nanoTime() - caughtUpNanos < MAX_LAG_NANOS;
+  }
+
+  private void noteProgress() {
+    long match = getFollower().getMatchIndex();
+    if (match >= markIndex) {
+      long reachedNanos = markNanos;
+      markNanos = System.nanoTime();
+      markIndex = getRaftLog().getNextIndex() - 1;
+      caughtUpNanos = match >= markIndex ? markNanos : reachedNanos;
+    }
+  }
+
   @Override
-  public void run() throws InterruptedException, IOException {
+  public void run() throws InterruptedException {
     followers.begin(this);
     try {
       sendAll();
@@ -136,18 +176,43 @@ final class LinkAppender extends LogAppenderBase {
     }
   }
 
-  private void sendAll() throws InterruptedException, IOException {
+  private void sendAll() throws InterruptedException {
     while (isRunning()) {
-      for (Runnable next = afterwards.poll(); next != null; next = afterwards.poll()) {
-        next.run();
+      long waitMillis = PAUSE_MILLIS;
+      try {
+        takeTurn();
+        waitMillis = waitMillis();
+      } catch (IOException | RuntimeException e) {
+        retryAfter(e);
       }
-      if (!isPaused() && isRunning()) {
-        send();
-      }
-      getLeaderState().checkHealth(getFollower());
-      if (wake.tryAcquire(waitMillis(), TimeUnit.MILLISECONDS)) {
+      if (wake.tryAcquire(waitMillis, TimeUnit.MILLISECONDS)) {
         wake.drainPermits();
       }
+    }
+  }
+
+  private void takeTurn() throws IOException {
+    for (Runnable next = afterwards.poll(); next != null; next = afterwards.poll()) {
+      next.run();
+    }
+    noteProgress();
+    if (!isPaused() && isRunning()) {
+      send();
+    }
+    getLeaderState().checkHealth(getFollower());
+  }
+
+  private void retryAfter(Exception failure) {
+    isFailing = true;
+    pause(PAUSE_MILLIS);
+    long now = System.nanoTime();
+    if (isRunning() && now - warnedNanos >= WARNING_INTERVAL_NANOS) {
+      warnedNanos = now;
+      log.warn(
+          "{}: cannot replicate to {}; retrying",
+          getServer().getMemberId(),
+          getFollowerId(),
+          failure);
     }
   }
 
@@ -199,11 +264,7 @@ final class LinkAppender extends LogAppenderBase {
     }
     long known = getRaftLog().getNextIndex() - 1;
     AppendEntriesRequestProto request =
-        newAppendEntriesRequest(
-            nextCall.getAndIncrement(), onlyBeats || rests || again.isPresent());
-    if (request == null) {
-      return;
-    }
+        nextRequest(onlyBeats || rests || again.isPresent() || getHeartbeatWaitTimeMs() <= 0);
     if (!isHeartbeat(request)) {
       AppendEntriesRequestProto piece = rest.prepared(request, lastIndex(request) >= known);
       unanswered = Optional.of(piece);
@@ -213,6 +274,26 @@ final class LinkAppender extends LogAppenderBase {
       isBeating = true;
       ask(request);
     }
+  }
+
+  /** The next entries; a heartbeat if one is wanted, or the log was truncated just now. */
+  private AppendEntriesRequestProto nextRequest(boolean isHeartbeat) throws IOException {
+    long call = nextCall.getAndIncrement();
+    if (!isHeartbeat) {
+      long next = getFollower().getNextIndex();
+      Optional<TermIndex> previous = batches.before(next);
+      List<LogEntryProto> entries = batches.from(next);
+      if (!entries.isEmpty() && (previous.isPresent() || needsNoPrevious(next))) {
+        return getLeaderState()
+            .newAppendEntriesRequestProto(getFollower(), entries, previous.orElse(null), call);
+      }
+    }
+    return newAppendEntriesRequest(call, true);
+  }
+
+  /** Whether the follower takes entries from this index on without the one before being named. */
+  private boolean needsNoPrevious(long next) {
+    return next == RaftLog.LEAST_VALID_LOG_INDEX || next == getFollower().getSnapshotIndex() + 1;
   }
 
   private void append(AppendEntriesRequestProto piece) {
@@ -229,10 +310,15 @@ final class LinkAppender extends LogAppenderBase {
     long question = leadership.lastQuestion();
     Timestamp sent = Timestamp.currentTime();
     getFollower().updateLastRpcSendTime(isHeartbeat(request));
-    var unused =
-        peers
-            .appendEntriesAsync(request)
-            .whenComplete((reply, failure) -> answered(request, question, sent, reply, failure));
+    try {
+      var unused =
+          peers
+              .appendEntriesAsync(request)
+              .whenComplete((reply, failure) -> answered(request, question, sent, reply, failure));
+    } catch (RuntimeException e) {
+      answered(request, question, sent, AppendEntriesReplyProto.getDefaultInstance(), e);
+      throw e;
+    }
   }
 
   private static boolean isHeartbeat(AppendEntriesRequestProto request) {
@@ -346,9 +432,13 @@ final class LinkAppender extends LogAppenderBase {
     boolean isNew =
         getLeaderState().isFollowerBootstrapping(follower)
             && !follower.hasAttemptedToInstallSnapshot();
+    long next = follower.getNextIndex();
+    // An append names the entry before its first, which may be the last one truncated (RATIS-2487).
+    boolean lacksPrevious =
+        next == start && !needsNoPrevious(next) && batches.before(next).isEmpty();
     boolean isBehind =
-        follower.getNextIndex() < raftLog.getNextIndex()
-            && (follower.getNextIndex() < start || start == RaftLog.INVALID_LOG_INDEX);
+        next < raftLog.getNextIndex()
+            && (next < start || start == RaftLog.INVALID_LOG_INDEX || lacksPrevious);
     if (!isNew && !isBehind) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.store.disk.RaftMetadata;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -18,10 +19,13 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -40,6 +44,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.SocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.GlobalEventExecutor;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,6 +149,11 @@ final class LinkListener {
     return bound.map(channel -> (InetSocketAddress) channel.localAddress()).orElse(wanted);
   }
 
+  /** The way into the logs of this node's replicas. */
+  IncomingPieces pieces() {
+    return pieces;
+  }
+
   /** Those that may wait. */
   Executor threads() {
     return threads;
@@ -164,17 +174,21 @@ final class LinkListener {
     return switch (question) {
       case APPEND_ENTRIES -> {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(payload);
+        requireAddressee(request.getServerRequest());
         RaftPeerId leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         links.heardOf(leader);
         connection.leader = Optional.of(leader);
         yield pieces.append(request);
       }
       case READ_INDEX -> LeaderRequests.readIndex(server, ReadIndexRequestProto.parseFrom(payload));
-      case REQUEST_VOTE -> done(server.requestVote(RequestVoteRequestProto.parseFrom(payload)));
+      case REQUEST_VOTE -> done(vote(RequestVoteRequestProto.parseFrom(payload)));
       case START_ELECTION ->
-          done(server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(payload)));
-      case INSTALL_SNAPSHOT ->
-          done(pieces.installSnapshot(InstallSnapshotRequestProto.parseFrom(payload)));
+          done(pieces.startElection(StartLeaderElectionRequestProto.parseFrom(payload)));
+      case INSTALL_SNAPSHOT -> {
+        InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(payload);
+        requireAddressee(request.getServerRequest());
+        yield done(pieces.installSnapshot(request));
+      }
       case CLIENT ->
           LeaderRequests.submit(
                   server,
@@ -192,6 +206,34 @@ final class LinkListener {
                   ClientProtoUtils.toGroupInfoRequest(GroupInfoRequestProto.parseFrom(payload)))
               .thenApply(ClientProtoUtils::toGroupInfoReplyProto);
     };
+  }
+
+  /**
+   * A replacement may have a dead node's address under another name. Ratis would answer for both,
+   * and one replica would count twice towards a quorum.
+   */
+  private void requireAddressee(RaftRpcRequestProto head) throws IOException {
+    ByteString addressee = head.getReplyId();
+    if (!addressee.isEmpty() && !addressee.equals(server.getId().toByteString())) {
+      throw new IOException("this is " + server.getId() + ", not " + addressee.toStringUtf8());
+    }
+  }
+
+  private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    requireAddressee(request.getServerRequest());
+    RequestVoteReplyProto reply = server.requestVote(request);
+    if (reply.getServerReply().getSuccess()) {
+      syncVote(request);
+    }
+    return reply;
+  }
+
+  /** Makes this node's vote durable, for itself or another candidate. A pre-vote stores nothing. */
+  void syncVote(RequestVoteRequestProto request) throws IOException {
+    if (!request.getPreVote()) {
+      RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
+      RaftMetadata.sync(server.getDivision(group).getRaftStorage());
+    }
   }
 
   /** Who is refused comes again at once; one line a minute will do. */

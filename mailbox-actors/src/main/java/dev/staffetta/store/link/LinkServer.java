@@ -65,7 +65,7 @@ public final class LinkServer implements RaftServerRpc, RaftServerAsynchronousPr
     this.links = links;
     this.listener =
         new LinkListener(server, links, listensAt, GREETING_PATIENCE, peer -> lost(peer));
-    this.succession = new Succession(server, new Others(), listener.threads());
+    this.succession = new Succession(server, listener.pieces(), new Others(), listener.threads());
     this.timeout =
         Duration.ofMillis(
             RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties())
@@ -95,6 +95,12 @@ public final class LinkServer implements RaftServerRpc, RaftServerAsynchronousPr
     return server.getServerRpc() instanceof LinkServer others
         ? others.followers(partition).hurry()
         : CompletableFuture.completedStage(null);
+  }
+
+  /** Whether a follower of a partition that this node leads has kept up with the log of late. */
+  public static boolean isInSync(RaftServer server, RaftGroupId partition, String follower) {
+    return server.getServerRpc() instanceof LinkServer others
+        && others.followers(partition).isInSync(RaftPeerId.valueOf(follower));
   }
 
   /**
@@ -176,6 +182,9 @@ public final class LinkServer implements RaftServerRpc, RaftServerAsynchronousPr
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    // However the election began, it is not won over a log that may yet be overwritten.
+    listener.pieces().requireNoneBefore(request.getCandidateTerm(), request.getServerRequest());
+    listener.syncVote(request);
     return wait(
         ask(
             request.getServerRequest(),

@@ -50,6 +50,7 @@ final class Succession {
   private static final Duration ONCE_IN = Duration.ofSeconds(5);
 
   private final RaftServer server;
+  private final IncomingPieces pieces;
   private final Others others;
   private final Executor threads;
 
@@ -70,8 +71,9 @@ final class Succession {
    *
    * @param threads those that may wait
    */
-  Succession(RaftServer server, Others others, Executor threads) {
+  Succession(RaftServer server, IncomingPieces pieces, Others others, Executor threads) {
     this.server = server;
+    this.pieces = pieces;
     this.others = others;
     this.threads = threads;
   }
@@ -190,7 +192,7 @@ final class Succession {
     }
     RaftGroupMemberId self = replica.getMemberId();
     try {
-      server.startLeaderElection(
+      pieces.startElection(
           StartLeaderElectionRequestProto.newBuilder()
               .setServerRequest(
                   ClientProtoUtils.toRaftRpcRequestProtoBuilder(

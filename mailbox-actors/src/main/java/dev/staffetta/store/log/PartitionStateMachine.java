@@ -6,6 +6,7 @@ import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.GroupDirectory;
 import dev.staffetta.store.disk.LogEnd;
 import dev.staffetta.store.disk.LogFile;
+import dev.staffetta.store.disk.RaftMetadata;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.level.ClosedReplicaException;
 import dev.staffetta.store.level.LevelStore;
@@ -16,6 +17,8 @@ import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotSource;
 import dev.staffetta.store.snapshot.SnapshotTransfers;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -348,10 +351,29 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+    syncTerm();
     // Ratis waits for a transfer that was begun, while another leader may do with its log.
     receiver.interrupt("the leader has changed");
     if (!member.getPeerId().equals(leader)) {
       listener.follows(Optional.ofNullable(leader).map(RaftPeerId::toString));
+    }
+  }
+
+  /** Ratis names a term's leader after it has stored the term, and before it takes any entry. */
+  private void syncTerm() {
+    // An interrupt would close the channel before the fsync; it is kept for the caller.
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      RaftMetadata.sync(storage.orElseThrow());
+    } catch (NoSuchFileException | ClosedByInterruptException e) {
+      throw new StoreException(listener + " is being closed", e);
+    } catch (IOException e) {
+      listener.logFailed(e);
+      throw new StoreException(listener + ": cannot fsync its Raft term", e);
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,15 @@ class IncomingPiecesTest {
         Proxy.newProxyInstance(
             RaftServer.class.getClassLoader(),
             new Class<?>[] {RaftServer.Division.class},
-            (proxy, method, arguments) -> proxy == arguments[0]);
+            (proxy, method, arguments) ->
+                method.getName().equals("getInfo") ? inFirstTerm() : proxy == arguments[0]);
+  }
+
+  private static Object inFirstTerm() {
+    return Proxy.newProxyInstance(
+        RaftServer.class.getClassLoader(),
+        new Class<?>[] {DivisionInfo.class},
+        (proxy, method, arguments) -> 1L);
   }
 
   private CompletableFuture<AppendEntriesReplyProto> append(long term, long first, long last)
@@ -104,6 +113,14 @@ class IncomingPiecesTest {
     writeNext();
     assertTaken(1, 7, 9);
     assertThat(written).hasSize(2);
+  }
+
+  @Test
+  void aHeartbeatOfALaterTermWaitsForThePendingWrite() throws IOException {
+    assertTaken(1, 5, 6);
+    assertRefused(2, 7, 6);
+    writeNext();
+    assertTaken(2, 7, 6);
   }
 
   @Test

@@ -1,0 +1,277 @@
+package dev.staffetta.store.link;
+
+import static dev.staffetta.store.StoreCluster.soon;
+import static dev.staffetta.store.Stores.await;
+import static dev.staffetta.store.Stores.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.StoreCluster;
+import dev.staffetta.store.StorePeer;
+import dev.staffetta.store.Stores;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.replica.OpenReplica;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** What the links add to Ratis, on three real stores. Node 1 leads, and no election times out. */
+class RaftGuardsTest {
+  @TempDir Path directory;
+  private StoreCluster cluster;
+
+  @BeforeEach
+  void open() {
+    cluster = StoreCluster.of(3, directory, "partitions = 1", "raft.election-timeout = 120s");
+    write(1, "first");
+    awaitLogOf(1, 2);
+    awaitLogOf(1, 3);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void anAppendIsNotConfirmedAfterAVoteForAShorterLog() throws Exception {
+    TermIndex last = last(2);
+    CompletableFuture<Void> stall = stallAppends(2);
+    CompletableFuture<AppendEntriesReplyProto> reply;
+    try {
+      reply = appendAfter(last);
+      assertThat(rpc(3).requestVote(vote(3, 2, last)).getServerReply().getSuccess()).isTrue();
+    } finally {
+      stall.complete(null);
+    }
+
+    assertThat(await(reply).getResult()).isEqualTo(AppendResult.NOT_LEADER);
+    assertThat(await(reply).getTerm()).isEqualTo(last.getTerm() + 1);
+  }
+
+  @Test
+  void aFollowerDoesNotStandForElectionWhileAnAppendIsPending() throws Exception {
+    TermIndex last = last(2);
+    CompletableFuture<Void> stall = stallAppends(2);
+    try {
+      var unused = appendAfter(last);
+      StartLeaderElectionRequestProto request =
+          StartLeaderElectionRequestProto.newBuilder()
+              .setServerRequest(head(1, 2))
+              .setLeaderLastEntry(last.toProto())
+              .build();
+
+      assertThat(rpc(1).startLeaderElection(request).getServerReply().getSuccess()).isFalse();
+      assertThatThrownBy(() -> rpc(2).requestVote(vote(2, 3, last)))
+          .hasMessageContaining("not on the disk yet");
+    } finally {
+      stall.complete(null);
+    }
+  }
+
+  @Test
+  void anAppenderThatThrowsWarnsAndGoesOn() {
+    List<ILoggingEvent> lines = new CopyOnWriteArrayList<>();
+    AppenderBase<ILoggingEvent> recorder =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent line) {
+            lines.add(line);
+          }
+        };
+    recorder.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(LinkAppender.class);
+    Level level = logger.getLevel();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(recorder);
+    try {
+      // No socket address can be made of this, which the appender finds out as it sends.
+      cluster.node(1).know(List.of(new StorePeer("node3", "127.0.0.1", 70_000)));
+      write(1, "second");
+      soon().until(() -> lines.stream().anyMatch(l -> l.getFormattedMessage().contains("node3")));
+
+      cluster.node(1).know(cluster.peers(3));
+      write(1, "third");
+      awaitLogOf(1, 3);
+    } finally {
+      logger.detachAppender(recorder);
+      logger.setLevel(level);
+    }
+  }
+
+  @Test
+  void aFollowerWhoseLastEntryWasJustTruncatedCatchesUp() {
+    long next = last(3).getIndex() + 1;
+    cluster.stop(3);
+    // A new term begins a new segment, and whole segments are truncated.
+    Stores.handOver(cluster.node(1), 0, "node2");
+    write(2, "second");
+    soon().until(() -> cluster.node(1).status().get(0).appliedIndex() >= next);
+    OpenReplica.cutLog(cluster.node(1), 0);
+    soon().until(() -> division(1).getRaftLog().getStartIndex() == next);
+    Stores.handOver(cluster.node(2), 0, "node1");
+    write(1, "third");
+
+    cluster.open(3);
+
+    soon()
+        .ignoreExceptions()
+        .until(() -> cluster.node(3).reader(0).get(bytes("third")).isPresent());
+  }
+
+  @Test
+  void aVoteIsDurableBeforeItIsSentAndATermBeforeItIsFollowed() throws Exception {
+    TermIndex last = last(2);
+    List<String> synced = syncedDuring(() -> rpc(3).requestVote(vote(3, 2, last)));
+    assertThat(synced).as("candidate, then voter").containsSubsequence(current(3), current(2));
+
+    AppendEntriesRequestProto heartbeat =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(head(2, 3))
+            .setLeaderTerm(last.getTerm() + 1)
+            .build();
+    assertThat(syncedDuring(() -> rpc(2).appendEntries(heartbeat))).contains(current(3));
+  }
+
+  @Test
+  void aNodeDoesNotAnswerForAnotherWhoseAddressItHas() {
+    StorePeer second = cluster.node(2).peerAddress();
+    cluster.node(1).know(List.of(new StorePeer("node3", second.host(), second.port())));
+
+    assertThatThrownBy(() -> rpc(1).requestVote(vote(1, 3, last(1))))
+        .hasMessageContaining("this is node2, not node3");
+    AppendEntriesRequestProto heartbeat =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(head(1, 3))
+            .setLeaderTerm(last(1).getTerm())
+            .build();
+    assertThatThrownBy(() -> rpc(1).appendEntries(heartbeat))
+        .hasMessageContaining("this is node2, not node3");
+  }
+
+  private interface Call {
+    void run() throws IOException;
+  }
+
+  /** The paths that were fsynced, in order. */
+  private List<String> syncedDuring(Call call) throws IOException {
+    Path file = directory.resolve("syncs.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      call.run();
+      recording.stop();
+      recording.dump(file);
+    }
+    return RecordingFile.readAllEvents(file).stream()
+        .sorted((one, other) -> one.getEndTime().compareTo(other.getEndTime()))
+        .map(event -> event.getString("path"))
+        .toList();
+  }
+
+  private String current(int node) {
+    return division(node).getRaftStorage().getStorageDir().getCurrentDir().toString();
+  }
+
+  /** Holds appends back between Ratis' check of their term and their write, until completed. */
+  @SuppressWarnings("unchecked")
+  private CompletableFuture<Void> stallAppends(int node) throws ReflectiveOperationException {
+    CompletableFuture<Void> stall = new CompletableFuture<>();
+    Object previous = field(field(division(node), "appendLogTermIndices"), "future");
+    ((AtomicReference<CompletableFuture<Void>>) previous).set(stall);
+    return stall;
+  }
+
+  private static Object field(Object of, String name) throws ReflectiveOperationException {
+    Field field = of.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(of);
+  }
+
+  /** Sends node 2 an entry as node 1 does, and returns once node 2 has accepted its term. */
+  private CompletableFuture<AppendEntriesReplyProto> appendAfter(TermIndex last) throws Exception {
+    CompletableFuture<AppendEntriesReplyProto> reply =
+        rpc(1)
+            .appendEntriesAsync(
+                AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(head(1, 2))
+                    .setLeaderTerm(last.getTerm())
+                    .setPreviousLog(last.toProto())
+                    .addEntries(
+                        LogEntryProto.newBuilder()
+                            .setTerm(last.getTerm())
+                            .setIndex(last.getIndex() + 1)
+                            .setMetadataEntry(MetadataProto.getDefaultInstance()))
+                    .build());
+    Object queue = field(division(2), "appendLogTermIndices");
+    soon().until(() -> !((Map<?, ?>) field(queue, "map")).isEmpty());
+    return reply;
+  }
+
+  private RequestVoteRequestProto vote(int candidate, int voter, TermIndex last) {
+    return RequestVoteRequestProto.newBuilder()
+        .setServerRequest(head(candidate, voter))
+        .setCandidateTerm(last.getTerm() + 1)
+        .setCandidateLastEntry(last.toProto())
+        .build();
+  }
+
+  private RaftRpcRequestProto.Builder head(int from, int to) {
+    return ClientProtoUtils.toRaftRpcRequestProtoBuilder(
+        division(from).getMemberId(), division(to).getId());
+  }
+
+  private LinkServer rpc(int node) {
+    return (LinkServer) division(node).getRaftServer().getServerRpc();
+  }
+
+  private RaftServer.Division division(int node) {
+    return OpenReplica.division(cluster.node(node), 0);
+  }
+
+  private TermIndex last(int node) {
+    return division(node).getRaftLog().getLastEntryTermIndex();
+  }
+
+  private void awaitLogOf(int leader, int follower) {
+    soon()
+        .until(
+            () ->
+                cluster.node(leader).status().get(0).followers().stream()
+                    .anyMatch(f -> f.node().equals(StoreCluster.name(follower)) && f.lag() == 0));
+  }
+
+  private void write(int node, String key) {
+    Store store = cluster.node(node);
+    soon().until(() -> store.leads(0));
+    await(store.write(0, WriteBatch.builder().put(bytes(key), bytes("1")).build()));
+  }
+}
