@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -27,13 +28,13 @@ import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgrade;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
 
 /** {@code /jmap/ws}: JMAP over a WebSocket (RFC 8887). */
 final class JmapSocket extends JmapPath {
   private static final String PROTOCOL = "jmap";
 
   private final JmapProcessor processor;
+  private final SocketMessageReader reader;
   private final PerAccount running;
   private final int atOnce;
 
@@ -46,6 +47,7 @@ final class JmapSocket extends JmapPath {
     super(context);
     this.processor =
         new JmapProcessor(context.ports(), context.settings().jmap(), context.uploads());
+    this.reader = new SocketMessageReader(context);
     this.running = running;
     this.atOnce = context.settings().jmap().maxConcurrentRequests();
   }
@@ -118,8 +120,15 @@ final class JmapSocket extends JmapPath {
     boolean isOverWithEither = true;
     Farewell connection = Farewell.of(request);
     return Flow.of(Message.class)
-        .mapAsync(1, this::text)
-        .mapAsyncUnordered(atOnce, text -> heard(text, login, connection))
+        .mapAsync(1, message -> reader.read(message, login.account(), connection))
+        // A message that stalls closes the socket, and is not worth a line in the log.
+        .onErrorComplete()
+        // Inside a stage, where even a stack overflow only fails this socket.
+        .mapAsyncUnordered(
+            atOnce,
+            text ->
+                CompletableFuture.completedStage(text)
+                    .thenCompose(whole -> heard(whole, login, connection)))
         .merge(
             StateChanges.of(context().feeds(), login, request)
                 .map(states -> (Heard) new Heard.Told(states)),
@@ -140,34 +149,10 @@ final class JmapSocket extends JmapPath {
         ReplyPieces.of(text.length(), text::substring, connection, said.taken()));
   }
 
-  /** The whole text; what is too large is not kept. */
-  private CompletionStage<Optional<String>> text(Message message) {
-    if (!message.isText()) {
-      return message
-          .asBinaryMessage()
-          .getStreamedData()
-          .runWith(Sink.ignore(), context().system())
-          .thenApply(done -> Optional.empty());
-    }
-    int most = context().settings().jmap().maxRequestSizeInBytes();
-    return message
-        .asTextMessage()
-        .getStreamedText()
-        .runFold(
-            new StringBuilder(),
-            (all, next) -> all.length() > most ? all : all.append(next),
-            context().system())
-        .thenApply(all -> all.length() > most ? Optional.empty() : Optional.of(all.toString()));
-  }
-
-  private CompletionStage<Heard> heard(Optional<String> text, WebLogin login, Farewell connection) {
+  private CompletionStage<Heard> heard(Supplier<String> text, WebLogin login, Farewell connection) {
     Optional<String> id = Optional.empty();
     try {
-      JsonNode json =
-          Json.read(
-              text.orElseThrow(
-                      () -> RequestError.limit("maxSizeRequest", "a text, and no larger than that"))
-                  .getBytes(StandardCharsets.UTF_8));
+      JsonNode json = Json.read(text.get().getBytes(StandardCharsets.UTF_8));
       id = Optional.ofNullable(json.path("id").textValue());
       return switch (json.path("@type").asText()) {
         case "Request" -> answer(json, id, login, connection);

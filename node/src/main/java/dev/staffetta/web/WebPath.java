@@ -3,6 +3,7 @@ package dev.staffetta.web;
 import dev.staffetta.ports.Refusal;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -10,6 +11,7 @@ import org.apache.pekko.http.javadsl.model.headers.HttpChallenge;
 import org.apache.pekko.http.javadsl.model.headers.WWWAuthenticate;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.server.directives.RouteAdapter;
 
 /** Something that a listener serves below a path of its own. */
 public abstract class WebPath extends AllDirectives {
@@ -35,8 +37,24 @@ public abstract class WebPath extends AllDirectives {
                 () -> context.logins().of(request),
                 login ->
                     login.isSuccess()
-                        ? inner.apply(login.get())
+                        ? guarded(() -> inner.apply(login.get()))
                         : complete(refused(request, Refusal.of(login.failed().get())))));
+  }
+
+  /**
+   * Turns a stack overflow in a route into an exception, which is answered with 500. Pekko treats
+   * the error itself as fatal and ends the JVM. A route that goes on in a callback needs its own
+   * guard.
+   */
+  static Route guarded(Supplier<Route> inner) {
+    return RouteAdapter.asJava(
+        request -> {
+          try {
+            return inner.get().asScala().apply(request);
+          } catch (StackOverflowError overflow) {
+            throw new IllegalStateException("stack overflow in a route", overflow);
+          }
+        });
   }
 
   private static HttpResponse refused(HttpRequest request, Refusal refusal) {

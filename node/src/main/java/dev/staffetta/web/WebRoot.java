@@ -33,7 +33,8 @@ final class WebRoot extends WebPath {
         () ->
             handleRejections(
                 rejections(),
-                () -> handleExceptions(exceptions(), () -> concat(reject(), routes))));
+                () ->
+                    handleExceptions(exceptions(), () -> guarded(() -> concat(reject(), routes)))));
   }
 
   private ExceptionHandler exceptions() {

@@ -13,10 +13,10 @@ import dev.staffetta.config.Service;
 import dev.staffetta.jmap.Method;
 import dev.staffetta.jmap.Methods;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.web.JmapSockets;
 import dev.staffetta.web.WebClient;
 import dev.staffetta.web.WebPath;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -28,8 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -210,36 +211,14 @@ final class AccountIsolationTest {
 
   @Test
   void aWebSocketFindsNoBlobOfAnotherAccount() throws Exception {
-    HttpRequest login = bob.web().request("/jmap/ws").build();
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    WebSocket socket =
-        TestNode.await(
-            bob.web()
-                .http()
-                .newWebSocketBuilder()
-                .subprotocols("jmap")
-                .header("Authorization", login.headers().firstValue("Authorization").orElseThrow())
-                .buildAsync(
-                    URI.create(login.uri().toString().replace("https:", "wss:")),
-                    new WebSocket.Listener() {
-                      private final StringBuilder text = new StringBuilder();
-
-                      @Override
-                      public CompletionStage<?> onText(
-                          WebSocket from, CharSequence part, boolean isLast) {
-                        text.append(part);
-                        if (isLast) {
-                          answer.complete(text.toString());
-                        }
-                        from.request(1);
-                        return null;
-                      }
-                    }));
+    BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    WebSocket socket = JmapSockets.open(bob.web(), answers);
     String call =
         "Blob/get {'accountId':'$ACCOUNT','ids':['" + String.join("','", victim.blobIds()) + "']}";
     TestNode.await(
         socket.sendText("{\"@type\":\"Request\"," + bob.request(List.of(call)) + "}", true));
-    assertThat(WebClient.json(TestNode.await(answer)).at("/methodResponses/0/1/notFound"))
+    assertThat(
+            WebClient.json(answers.poll(60, TimeUnit.SECONDS)).at("/methodResponses/0/1/notFound"))
         .hasSameSizeAs(victim.blobIds());
     socket.abort();
   }
