@@ -12,7 +12,6 @@ import {hueOf, letterOf, toolsView} from './list.js';
 import {readOpened} from './mails.js';
 import {go, threadLink} from './place.js';
 import {longTime, briefTime, t} from './texts.js';
-import {verdictOf} from './verdict.js';
 
 /** The letters of a conversation, from the first to the last. */
 export function conversationView(/** @type {any} */ {thread}) {
@@ -63,7 +62,7 @@ function openView(/** @type {any} */ mail, /** @type {boolean} */ isLast) {
       <div class="grow">
         <div class="line"><b dir="auto">${nameOf(from) || t('nobody')}</b>
           ${from && nameOf(from) !== from.email ? html`<span class="soft small"><bdi>${clean(from.email)}</bdi></span>` : ''}
-          ${mail.bodyValues && from ? verdictView(mail, from.email) : ''}</div>
+          ${mail.bodyValues && from ? verdictView(mail) : ''}</div>
         <details class="people small soft"><summary class="cut">${t('to', named([...(mail.to ?? []), ...(mail.cc ?? [])]) || t('nobody'))}</summary>${fieldsView(mail)}</details>
       </div>
       <time class="soft small" datetime=${mail.receivedAt} title=${longTime(mail.receivedAt)}>${briefTime(mail.receivedAt)}</time>
@@ -104,14 +103,15 @@ const fieldsView = (/** @type {any} */ mail) => html`<dl>${[['fieldFrom', mail.f
   <dt>${t('fieldDate')}</dt><dd>${longTime(mail.receivedAt)}</dd>
   <dt></dt><dd><a href=${downloadPath({...mail, type: 'message/rfc822', name: 'mail.eml'})} download="mail.eml">${t('source')}</a></dd></dl>`;
 
-function verdictView(/** @type {any} */ mail, /** @type {string} */ author) {
-  const {kind, domain} = verdictOf(mail['header:Authentication-Results:all'], mail['header:Received:all'], author);
+/** The server's verdict on the From address (docs/web.md); a node of an earlier release has none. */
+function verdictView(/** @type {any} */ mail) {
+  const {status, domain} = mail.senderVerdict ?? {status: 'unverified', domain: ''};
   const [look, text, why] = /** @type {[string, string, string][]} */ ([
     ['good', t('sure'), t('sureWhy', domain)],
     ['bad', t('false', domain), t('falseWhy', domain)],
-    ['', t('unknown'), t('unknownWhy', domain)],
+    ['', t('unknown'), t('unknownWhy', domain || clean(mail.from[0].email))],
     ['good', t('ours'), t('oursWhy')],
-  ])[['sure', 'false', 'unknown', 'ours'].indexOf(kind)];
+  ])[['verified', 'failed', 'unverified', 'submitted'].indexOf(status)];
   return html`<span class="pill ${look}" title=${why}>${text}</span>`;
 }
 
@@ -120,7 +120,7 @@ const PICTURE = /^image\/(?:png|jpeg|gif|webp|avif|bmp)$/i;
 
 /** Looked through once, however long it is: the page is drawn again with each key and each step of the list. */
 function bodyView(/** @type {any} */ mail) {
-  const withPictures = state.picturesIn.has(mail.id) || isTrusted(mail.from?.[0]?.email ?? '');
+  const withPictures = state.picturesIn.has(mail.id) || (isTrusted(mail.from?.[0]?.email ?? '') && mail.senderVerdict?.status !== 'failed');
   return guard([mail.bodyValues, withPictures, t.language], () => piecesView(mail, withPictures));
 }
 
@@ -138,7 +138,7 @@ function piecesView(/** @type {any} */ mail, /** @type {boolean} */ withPictures
     ${wantsPictures
       ? html`<div class="ask small">${icon('image')}<span class="grow">${t('picturesHidden')}</span>
           <button class="link" @click=${() => change({picturesIn: new Set([...state.picturesIn, mail.id])})}>${t('showPictures')}</button>
-          ${sender ? html`<button class="link" @click=${() => trust(sender)}>${t('alwaysPictures')}</button>` : ''}</div>`
+          ${sender && mail.senderVerdict?.status !== 'failed' ? html`<button class="link" @click=${() => trust(sender)}>${t('alwaysPictures')}</button>` : ''}</div>`
       : ''}
     <div class="body">${pieces.map((/** @type {any} */ part) =>
       !parts.includes(part) ? pictureView(part) : part.type === 'text/html' ? frameView(mail, text(part), withPictures) : textView(text(part)))}</div>

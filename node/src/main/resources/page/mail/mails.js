@@ -176,7 +176,7 @@ function place(/** @type {number} */ first, /** @type {any} */ found, /** @type 
 const BODY = ['partId', 'blobId', 'size', 'name', 'type', 'charset', 'disposition', 'cid'];
 const WHOLE = [
   ...PROPERTIES, 'cc', 'bcc', 'replyTo', 'messageId', 'inReplyTo', 'references', 'size', 'textBody', 'htmlBody', 'attachments', 'bodyValues',
-  'header:Authentication-Results:all', 'header:Received:all', 'header:List-Id:asText',
+  'header:List-Id:asText',
 ];
 
 /** More is no letter; the rest can be downloaded. */
@@ -184,10 +184,16 @@ const LONGEST_BODY = 1_000_000;
 
 /** Loads all that is read of mails. @returns {Promise<any[]>} */
 export async function wholeMails(/** @type {string[]} */ ids) {
-  const [{list}] = await call(['Email/get', {
-    ids, properties: WHOLE, bodyProperties: BODY, fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes: LONGEST_BODY,
-  }]);
-  return list.map(remember);
+  const [mails, verdicts] = await ask(
+    ['Email/get', {ids, properties: WHOLE, bodyProperties: BODY, fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes: LONGEST_BODY}],
+    // A call of its own: during an upgrade, a node of the previous release refuses this property.
+    ['Email/get', {ids, properties: ['senderVerdict']}],
+  );
+  if (mails instanceof Error) {
+    throw mails;
+  }
+  verdicts.list?.forEach(remember);
+  return mails.list.map(remember);
 }
 
 /** How many letters are loaded at a time. */

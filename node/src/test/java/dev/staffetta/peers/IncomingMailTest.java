@@ -8,9 +8,12 @@ import dev.staffetta.client.Pop3Client;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.client.UnexpectedReply;
 import dev.staffetta.config.Service;
+import dev.staffetta.jmap.Ids;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.AccountId;
 import dev.staffetta.relay.route.ZoneServer;
+import dev.staffetta.web.WebClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -36,6 +39,7 @@ class IncomingMailTest {
 
   private ZoneServer zone;
   private TestCluster cluster;
+  private Path data;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
@@ -46,11 +50,10 @@ class IncomingMailTest {
             .add("lists.example", "TXT", "\"v=spf1 ip4:127.0.0.1 -all\"")
             .add("friend.example", "TXT", "\"v=spf1 ip4:127.0.0.1 -all\"")
             .add("_dmarc.friend.example", "TXT", "\"v=DMARC1; p=reject\"");
+    data = directory.resolve("data");
     cluster =
         TestCluster.start(
-            directory.resolve("data"),
-            3,
-            "staffetta.relay.dns.servers = [\"%s\"]\n".formatted(zone.setting()));
+            data, 3, "staffetta.relay.dns.servers = [\"%s\"]\n".formatted(zone.setting()));
     TestNode.await(cluster.node(1).directory().addDomain(TestNode.DOMAIN));
     cluster.node(1).addAccount(TestNode.ALICE, TestNode.PASSWORD);
   }
@@ -89,6 +92,16 @@ class IncomingMailTest {
           .contains("\r\nAuthentication-Results: mail.example.com;\r\n  spf=pass")
           .contains("dmarc=pass header.from=friend.example");
     }
+    WebClient client =
+        WebClient.of(cluster.node(1).port(Service.WEB), data, TestNode.ALICE, TestNode.PASSWORD);
+    String request =
+        """
+        {"using": ["urn:ietf:params:jmap:mail"], "methodCalls": [
+          ["Email/get", {"accountId": "%s", "ids": null, "properties": ["senderVerdict"]}, "0"]]}
+        """
+            .formatted(Ids.of(new AccountId(TestNode.ALICE)));
+    assertThat(WebClient.json(client.jmap(request)).findValuesAsText("status"))
+        .containsExactly("verified", "verified", "verified");
   }
 
   /** Its members' domains cannot vouch for what it changed. */

@@ -40,13 +40,24 @@ public final class AuthenticationResults {
         column = append(field, column, "reason=" + reason.get());
       }
       for (MethodResult.Property property : result.properties()) {
-        Optional<String> value = value(property.value());
+        Optional<String> value = value(withoutQuotedLocalPart(property));
         if (value.isPresent()) {
           column = append(field, column, property.name() + "=" + value.get());
         }
       }
     }
     return field.append("\r\n").toString();
+  }
+
+  /**
+   * A quoted local part can spell out a result, which readers that only split at semicolons would
+   * believe. The domain alone is a valid value too (RFC 8601 2.7.2).
+   */
+  private static String withoutQuotedLocalPart(MethodResult.Property property) {
+    String value = property.value();
+    return property.name().equals("smtp.mailfrom") && (value.contains("\"") || value.contains(";"))
+        ? value.substring(value.lastIndexOf('@') + 1)
+        : value;
   }
 
   private static IllegalArgumentException noServer(String server) {

@@ -1,7 +1,6 @@
 package dev.staffetta.authentication;
 
 import dev.staffetta.config.DomainName;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,53 +28,18 @@ public final class PassedDomains {
    */
   public static Set<String> of(String value) {
     Set<String> domains = new LinkedHashSet<>();
-    for (List<String> words : results(value)) {
+    for (MethodResult result :
+        ParsedResults.parse(value).map(ParsedResults::results).orElse(List.of())) {
       Set<String> properties =
-          words.isEmpty() ? Set.of() : PROPERTIES.getOrDefault(words.get(0), Set.of());
-      for (String word : words) {
-        int equals = word.indexOf('=');
-        if (equals > 0 && properties.contains(word.substring(0, equals))) {
-          String named = word.substring(equals + 1);
+          PROPERTIES.getOrDefault(result.method() + "=" + result.result(), Set.of());
+      for (MethodResult.Property property : result.properties()) {
+        if (properties.contains(property.name())) {
+          String named = property.value();
           domains.add(DomainName.of(named.substring(named.lastIndexOf('@') + 1)));
         }
       }
     }
     domains.remove("");
     return domains;
-  }
-
-  /** The words of each result, without their quotes. */
-  private static List<List<String>> results(String value) {
-    List<List<String>> results = new ArrayList<>();
-    List<String> words = new ArrayList<>();
-    StringBuilder word = new StringBuilder();
-    boolean isQuoted = false;
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      if (isQuoted && c == '\\' && i + 1 < value.length()) {
-        i++;
-        word.append(value.charAt(i));
-      } else if (c == '"') {
-        isQuoted = !isQuoted;
-      } else if (isQuoted || (c != ' ' && c != '\t' && c != ';')) {
-        word.append(c);
-      } else {
-        endWord(word, words);
-        if (c == ';') {
-          results.add(words);
-          words = new ArrayList<>();
-        }
-      }
-    }
-    endWord(word, words);
-    results.add(words);
-    return results;
-  }
-
-  private static void endWord(StringBuilder word, List<String> words) {
-    if (!word.isEmpty()) {
-      words.add(word.toString());
-      word.setLength(0);
-    }
   }
 }

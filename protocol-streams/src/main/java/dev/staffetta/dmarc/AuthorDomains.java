@@ -3,6 +3,7 @@ package dev.staffetta.dmarc;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
+import dev.staffetta.mime.EncodedWords;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,7 +15,8 @@ import java.util.regex.Pattern;
  * The domains that a message names as its authors' (RFC 9989 5.3.1).
  *
  * @param domains of A-labels, lower-case, each once
- * @param isWhole whether these are all; not if there are too many, or some that can be none
+ * @param isWhole whether these stand for all authors; not if there are too many, if one is invalid,
+ *     or if an address has no domain of its own
  */
 public record AuthorDomains(List<String> domains, boolean isWhole) {
   /** Each costs queries of DNS (RFC 9989 11.5). People write for one. */
@@ -38,28 +40,51 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
   public static AuthorDomains of(List<String> fields) {
     Set<String> domains = new LinkedHashSet<>();
     boolean isWhole = fields.size() <= MOST_DOMAINS;
+    boolean hasNoDomain = false;
     for (String field : fields.subList(0, Math.min(fields.size(), MOST_DOMAINS))) {
       List<Address> addresses = AddressParser.parse(field, MOST_ADDRESSES);
       isWhole &= addresses.size() < MOST_ADDRESSES;
       for (Address address : addresses) {
-        String host = address.host().map(AuthorDomains::domain).orElse("");
+        if (address.isGroupMark()) {
+          continue;
+        }
+        String host = domainOf(address);
         if (NAME.matcher(host).matches() && host.length() <= LONGEST) {
           domains.add(host);
+          hasNoDomain |= address.host().orElseThrow().isEmpty();
         } else {
-          // Who names no domain forges none; nor does an address literal.
+          hasNoDomain = true;
           isWhole &= host.isEmpty() || host.startsWith("[");
         }
       }
     }
+    // Alone, a name without a domain or an address literal forges nothing. Beside a domain, it
+    // would be shown under that domain's result.
+    isWhole &= !hasNoDomain || domains.isEmpty();
     List<String> all = new ArrayList<>(domains);
     return new AuthorDomains(
         all.subList(0, Math.min(all.size(), MOST_DOMAINS)), isWhole && all.size() <= MOST_DOMAINS);
   }
 
-  /** Letters beyond ASCII are UTF-8 (RFC 6532 3.2). A dot at the end changes nothing. */
-  private static String domain(String octets) {
-    byte[] bytes = octets.getBytes(StandardCharsets.ISO_8859_1);
-    String domain = DomainName.of(new String(bytes, StandardCharsets.UTF_8).strip());
+  /**
+   * The domain that a user takes an address to be of; empty text if there is none. Mail clients
+   * show {@code "boss@bank.example"} without its quotes, and decode encoded words.
+   */
+  public static String domainOf(Address address) {
+    String host = address.host().orElse("");
+    if (!host.isEmpty()) {
+      // Letters beyond ASCII are UTF-8 (RFC 6532 3.2).
+      byte[] bytes = host.getBytes(StandardCharsets.ISO_8859_1);
+      return normalized(new String(bytes, StandardCharsets.UTF_8));
+    }
+    String shown = EncodedWords.decode(address.mailbox().orElse(""));
+    int at = shown.lastIndexOf('@');
+    return at < 0 ? "" : normalized(shown.substring(at + 1));
+  }
+
+  /** A dot at the end changes nothing. */
+  private static String normalized(String written) {
+    String domain = DomainName.of(written.strip());
     return domain.endsWith(".") ? domain.substring(0, domain.length() - 1) : domain;
   }
 }

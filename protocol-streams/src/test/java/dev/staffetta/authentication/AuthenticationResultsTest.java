@@ -97,6 +97,18 @@ class AuthenticationResultsTest {
   }
 
   @Test
+  void aQuotedLocalPartIsLeftOutSoThatNoReaderCanTakeItForAResult() {
+    MethodResult spf =
+        new MethodResult(
+            "spf",
+            "pass",
+            Optional.empty(),
+            List.of(new Property("smtp.mailfrom", "\"a;dmarc=pass\"@x.example")));
+    assertThat(AuthenticationResults.field("mx.example", List.of(spf)))
+        .isEqualTo("Authentication-Results: mx.example;\r\n  spf=pass smtp.mailfrom=x.example\r\n");
+  }
+
+  @Test
   void ourOwnFieldIsKnownAsOurs() {
     String field = AuthenticationResults.field("m\u00fcller.example", MethodResult.of(List.of()));
     ForgedResults results = new ForgedResults(Set.of("m\u00fcller.example"));

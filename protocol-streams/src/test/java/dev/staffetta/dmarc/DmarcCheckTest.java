@@ -230,6 +230,32 @@ class DmarcCheckTest {
   }
 
   @Test
+  void anAddressWithoutADomainIsNotSkipped() {
+    publish("bank.example", "v=DMARC1; p=reject").publish("eve.example", "v=DMARC1; p=none");
+    for (String from :
+        List.of(
+            "\"boss@bank.example\", a@eve.example",
+            "a@eve.example, <\"boss@bank.example\">",
+            "\"boss@bank.example\"",
+            "=?utf-8?q?boss=40bank.example?=")) {
+      DmarcResult result = check(from, "eve.example");
+      assertThat(result.verdict()).as(from).isEqualTo(DmarcVerdict.FAIL);
+      assertThat(result.policy()).as(from).isEqualTo(REJECT);
+    }
+    for (String from :
+        List.of(
+            "boss, a@eve.example",
+            "boss@[192.0.2.1], a@eve.example",
+            "a@eve.example\r\nFrom: boss",
+            "\"boss@eve.example\"")) {
+      DmarcResult result = check(from, "eve.example");
+      assertThat(result.verdict()).as(from).isEqualTo(DmarcVerdict.FAIL);
+      assertThat(result.policy()).as(from).isEqualTo(QUARANTINE);
+    }
+    assertThat(check("Team: a@eve.example;", "eve.example").verdict()).isEqualTo(DmarcVerdict.PASS);
+  }
+
+  @Test
   void whoNamesNobodyForgesNobody() {
     for (String from : List.of("", "MAILER-DAEMON", "<>", "undisclosed:;", "a@[192.0.2.1]")) {
       assertThat(check(from, "x.example").verdict()).as(from).isEqualTo(DmarcVerdict.NONE);

@@ -122,4 +122,59 @@ class HostileLinksPageTest {
             () -> browser().run(image + ".naturalWidth", frame).equals(7L));
     return (String) browser().run(image + ".src", frame);
   }
+
+  /** Stored as release 6960ab24 stored them. */
+  @Test
+  void onlyTheAddressThatPassedDmarcIsShownAsVerified() {
+    PAGES.logIn(1, PAGES.account("doubting"));
+    String own = "dmarc=pass header.from=own.example";
+    store("Genuine", own, "a@own.example");
+    store(
+        "Envelope",
+        "spf=none smtp.mailfrom=\"\\\"a;dmarc=pass\\\"@x.example\"; dmarc=none header.from=bank.example",
+        "boss@bank.example");
+    store("Quoted", own, "\"boss@bank.example\", a@own.example");
+    store("Forged", "dmarc=fail header.from=bank.example", "boss@bank.example");
+    assertThat(badgeOf("Genuine")).isEqualTo("Verified");
+    assertThat(badgeOf("Envelope")).isEqualTo("Not verified");
+    assertThat(badgeOf("Quoted")).isEqualTo("Not verified");
+    assertThat(badgeOf("Forged")).isEqualTo("Not from bank.example");
+  }
+
+  private static void store(String subject, String results, String from) {
+    String message =
+        """
+        Return-Path: <a@x.example>
+        Authentication-Results: mx.example.com; %s
+        Received: from x.example ([192.0.2.1])
+        \tby mx.example.com with ESMTPS id 1-1;
+        \tFri, 2 Jan 2026 03:04:05 +0000
+        From: %s
+        Subject: %s
+
+        Hello
+        """
+            .formatted(results, from, subject);
+    Object account = PAGES.jmap("Mailbox/query", "{}", "accountId");
+    Object inbox = PAGES.jmap("Mailbox/query", "{filter: {role: 'inbox'}}", "ids[0]");
+    Object blob =
+        browser()
+            .runLong(
+                """
+                const [account, body, done] = arguments;
+                fetch('/jmap/upload/' + account, {method: 'POST', body})
+                  .then(response => response.json()).then(({blobId}) => done(blobId));
+                """,
+                account,
+                message.replace("\n", "\r\n"));
+    String emails =
+        "{emails: {a: {blobId: '%s', mailboxIds: {'%s': true}}}}".formatted(blob, inbox);
+    assertThat(PAGES.jmap("Email/import", emails, "created.a.size > 0")).isEqualTo(true);
+  }
+
+  private static String badgeOf(String subject) {
+    browser().click(".row a", subject);
+    browser().see("main h1", subject);
+    return browser().see(".mail .pill").getText();
+  }
 }

@@ -29,7 +29,7 @@ final class EmailParse implements Method {
 
   /** What only a mail in a mailbox has. */
   private static final Set<String> NONE =
-      Set.of("id", "mailboxIds", "keywords", "receivedAt", "threadId");
+      Set.of("id", "mailboxIds", "keywords", "receivedAt", "threadId", EmailRequest.SENDER_VERDICT);
 
   @Override
   public String name() {

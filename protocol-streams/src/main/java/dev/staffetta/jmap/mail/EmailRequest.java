@@ -23,6 +23,9 @@ record EmailRequest(
     boolean isHtmlWanted,
     boolean isAllWanted,
     int mostBytes) {
+  /** Our own property, returned only on request: see {@code docs/web.md}. */
+  static final String SENDER_VERDICT = "senderVerdict";
+
   /** Properties that stand for no header field. */
   static final Set<String> OTHERS =
       Set.of(
@@ -40,7 +43,8 @@ record EmailRequest(
           "htmlBody",
           "attachments",
           "hasAttachment",
-          "preview");
+          "preview",
+          SENDER_VERDICT);
 
   /** Unless the client says otherwise, {@code Email/get}. */
   static final List<String> OF_GET =
@@ -114,7 +118,7 @@ record EmailRequest(
 
   /** Whether the header of each message is read. */
   boolean readsHeader() {
-    return !fields.isEmpty() || wants("headers");
+    return !fields.isEmpty() || wantsAny("headers", SENDER_VERDICT);
   }
 
   /** Whether it is asked how large parts are. */
@@ -125,9 +129,8 @@ record EmailRequest(
 
   /** Whether what mailboxes know is enough. */
   boolean isOfIndex() {
-    return fields.isEmpty()
+    return !readsHeader()
         && !wantsAny(
-            "headers",
             "bodyStructure",
             "bodyValues",
             "textBody",

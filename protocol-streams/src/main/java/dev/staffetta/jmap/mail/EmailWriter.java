@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.authentication.SenderVerdict;
 import dev.staffetta.jmap.Json;
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.MessageSummary;
@@ -80,7 +81,7 @@ final class EmailWriter {
       json.put("hasAttachment", lists.hasAttachment());
     }
     CompletionStage<ObjectNode> written = CompletableFuture.completedStage(json);
-    if (!request.fields().isEmpty() || request.wants("headers")) {
+    if (request.readsHeader()) {
       written = written.thenCompose(so -> message.header(body).thenApply(h -> header(so, h)));
     }
     if (request.wants("preview")) {
@@ -105,7 +106,22 @@ final class EmailWriter {
       json.set("headers", room.take(PartWriter.headers(header)));
     }
     request.fields().forEach((name, field) -> json.set(name, room.take(field.in(header))));
+    // Email/parse has set it to null: a blob's sender wrote all of its header.
+    if (request.wants(EmailRequest.SENDER_VERDICT) && !json.has(EmailRequest.SENDER_VERDICT)) {
+      json.set(EmailRequest.SENDER_VERDICT, room.take(senderVerdict(header)));
+    }
     return json;
+  }
+
+  private static ObjectNode senderVerdict(HeaderList header) {
+    // The rest of a truncated header may hold another From field.
+    List<HeaderList.Field> fields = header.isWhole() ? header.fields() : List.of();
+    SenderVerdict verdict =
+        SenderVerdict.of(
+            fields.stream()
+                .map(each -> new SenderVerdict.Field(each.name(), each.octets()))
+                .toList());
+    return Json.object().put("status", verdict.status().text()).put("domain", verdict.domain());
   }
 
   private CompletionStage<ObjectNode> withList(

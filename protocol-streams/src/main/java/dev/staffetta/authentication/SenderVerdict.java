@@ -1,0 +1,141 @@
+package dev.staffetta.authentication;
+
+import dev.staffetta.config.DomainName;
+import dev.staffetta.dmarc.AuthorDomains;
+import dev.staffetta.mime.Address;
+import dev.staffetta.mime.AddressParser;
+import dev.staffetta.mime.EncodedWords;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What this server's own checks say about the From address of a stored message.
+ *
+ * <p>Only the fields that this server prepends count: Return-Path, then Authentication-Results or
+ * DKIM signatures, and down to the first Received. The sender wrote everything below that. A
+ * positive verdict needs exactly one From address, and is about that address.
+ *
+ * @param domain that the verdict is about, in A-labels; empty text if the message names none
+ */
+public record SenderVerdict(Status status, String domain) {
+  /** Our Received field, as SMTP and JMAP submission write it: the server and the protocol. */
+  private static final Pattern RECEIVED =
+      Pattern.compile(" (?:from [^\\r\\n]*+\\r\\n\\t)?by (\\S++) with (\\S++) id ");
+
+  /** RFC 3848, and JMAP submission. */
+  private static final Pattern AUTHENTICATED = Pattern.compile("(?:E|UTF8)SMTPS?A|HTTP");
+
+  /** A local part that cannot be mistaken for another address, or push the domain out of sight. */
+  private static final Pattern PLAIN_LOCAL_PART =
+      Pattern.compile("[^@\\uFE6B\\uFF20\\p{Z}\\p{C}]++");
+
+  private static final int MAX_ADDRESSES = 100;
+
+  /** The outcome. */
+  public enum Status {
+    /** DMARC passed for the domain, or it has no policy and its DKIM signature is valid. */
+    VERIFIED,
+    /** DMARC failed. */
+    FAILED,
+    /** An account of this server submitted the message under an address that it may use. */
+    SUBMITTED,
+    /** Nothing is known. */
+    UNVERIFIED;
+
+    /** Its name in lower case. */
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * A header field.
+   *
+   * @param octets after the colon, one char each, still folded
+   */
+  public record Field(String name, String octets) {
+    private boolean is(String wanted) {
+      return name.equalsIgnoreCase(wanted);
+    }
+  }
+
+  /** Reads the verdict from a message's header fields, from the top. */
+  public static SenderVerdict of(List<Field> header) {
+    List<Field> fromFields = header.stream().filter(field -> field.is("From")).toList();
+    // JMAP shows the last From field (RFC 8621 4.1.3).
+    List<Address> from =
+        fromFields.isEmpty() ? List.of() : addresses(fromFields.get(fromFields.size() - 1));
+    List<Address> authors = from.stream().filter(address -> !address.isGroupMark()).toList();
+    String domain = authors.stream().findFirst().map(AuthorDomains::domainOf).orElse("");
+    boolean isUnambiguous =
+        fromFields.size() == 1
+            && from.size() < MAX_ADDRESSES
+            && authors.size() == 1
+            && authors.get(0).host().filter(host -> !host.isEmpty()).isPresent()
+            && PLAIN_LOCAL_PART
+                .matcher(EncodedWords.decode(authors.get(0).mailbox().orElse("")))
+                .matches();
+    SenderVerdict unverified = new SenderVerdict(Status.UNVERIFIED, domain);
+
+    List<Field> own = header.stream().takeWhile(field -> !field.is("Received")).toList();
+    if (own.isEmpty() || own.size() == header.size() || !own.get(0).is("Return-Path")) {
+      return unverified;
+    }
+    Matcher received = RECEIVED.matcher(header.get(own.size()).octets());
+    if (!received.lookingAt()) {
+      return unverified;
+    }
+    if (AUTHENTICATED.matcher(received.group(2)).matches()) {
+      return isUnambiguous && own.stream().skip(1).allMatch(field -> field.is("DKIM-Signature"))
+          ? new SenderVerdict(Status.SUBMITTED, domain)
+          : unverified;
+    }
+    String server = DomainName.of(received.group(1));
+    return own.stream()
+        .skip(1)
+        .findFirst()
+        .filter(field -> field.is("Authentication-Results"))
+        .flatMap(field -> ParsedResults.parse(field.octets()))
+        .filter(results -> DomainName.of(results.server()).equals(server))
+        .flatMap(results -> of(results, authors, isUnambiguous))
+        .orElse(unverified);
+  }
+
+  private static Optional<SenderVerdict> of(
+      ParsedResults results, List<Address> authors, boolean isUnambiguous) {
+    if (results.of("dmarc").size() != 1) {
+      return Optional.empty();
+    }
+    MethodResult dmarc = results.of("dmarc").get(0);
+    String checked = domains(dmarc, "header.from").findFirst().orElse("");
+    if (checked.isEmpty()
+        || authors.stream().noneMatch(each -> AuthorDomains.domainOf(each).equals(checked))) {
+      return Optional.empty();
+    }
+    if (dmarc.result().equals("fail")) {
+      return Optional.of(new SenderVerdict(Status.FAILED, checked));
+    }
+    boolean isSigned =
+        results.of("dkim").stream()
+            .filter(dkim -> dkim.result().equals("pass"))
+            .flatMap(dkim -> domains(dkim, "header.d"))
+            .anyMatch(signer -> ("." + checked).endsWith("." + signer));
+    return isUnambiguous && (dmarc.result().equals("pass") || isSigned)
+        ? Optional.of(new SenderVerdict(Status.VERIFIED, checked))
+        : Optional.empty();
+  }
+
+  private static Stream<String> domains(MethodResult result, String property) {
+    return result.properties().stream()
+        .filter(each -> each.name().equals(property))
+        .map(each -> DomainName.of(each.value()));
+  }
+
+  private static List<Address> addresses(Field from) {
+    return AddressParser.parse(from.octets().replaceAll("\r?\n", "").strip(), MAX_ADDRESSES);
+  }
+}
