@@ -71,7 +71,8 @@ public final class IncomingChecks implements Examiner {
     Filter filter =
         settings
             .rspamd()
-            .<Filter>map(there -> new LenientFilter(new Rspamd(system, there), there.isNeeded()))
+            .<Filter>map(
+                there -> new LenientFilter(new Rspamd(system, there, names), there.isNeeded()))
             .orElse(NO_FILTER);
     return of(
         settings,
@@ -91,10 +92,10 @@ public final class IncomingChecks implements Examiner {
   }
 
   /** Who besides this cluster learns from what readers teach, by the settings. */
-  public static Readers.Tutor tutor(ActorSystem<?> system, IncomingSettings settings) {
+  public static Readers.Tutor tutor(ActorSystem<?> system, IncomingSettings settings, Names names) {
     return settings
         .rspamd()
-        .<Readers.Tutor>map(there -> new Rspamd(system, there))
+        .<Readers.Tutor>map(there -> new Rspamd(system, there, names))
         .orElse(Readers.Tutor.NONE);
   }
 

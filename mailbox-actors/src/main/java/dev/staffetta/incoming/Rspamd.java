@@ -5,11 +5,16 @@ import dev.staffetta.incoming.learning.Readers;
 import dev.staffetta.ports.Envelope;
 import dev.staffetta.ports.Examiner.Arrival;
 import dev.staffetta.ports.MailAddress;
+import dev.staffetta.ports.Names;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.spf.ClientNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -37,15 +42,18 @@ final class Rspamd implements Filter, Readers.Tutor {
 
   private static final long LONGEST_ANSWER = 1 << 20;
   private static final int CONNECTIONS = 32;
+  private static final Duration HOST_NAME_TIMEOUT = Duration.ofSeconds(2);
 
   /** A power of two, as the pool wants it. */
   private static final int WAITING = 1024;
 
   private final ActorSystem<?> system;
   private final IncomingSettings.Rspamd settings;
+  private final Names names;
   private final ConnectionPoolSettings pool;
 
-  Rspamd(ActorSystem<?> system, IncomingSettings.Rspamd settings) {
+  Rspamd(ActorSystem<?> system, IncomingSettings.Rspamd settings, Names names) {
+    this.names = names;
     this.system = system;
     this.settings = settings;
     this.pool =
@@ -61,9 +69,26 @@ final class Rspamd implements Filter, Readers.Tutor {
     if (message.size() > settings.maxBytes()) {
       return CompletableFuture.completedStage(Opinion.NONE);
     }
+    return hostName(arrival.client())
+        .thenCompose(name -> check(headers(arrival, name, envelope), message));
+  }
+
+  /**
+   * The client's forward-confirmed reverse DNS name. Rspamd before 3.10 penalizes mail without one.
+   */
+  private CompletionStage<Optional<String>> hostName(InetAddress client) {
+    return ClientNames.of(client, names)
+        .thenApply(found -> found.confirmed().stream().findFirst())
+        .exceptionally(failure -> Optional.empty())
+        .toCompletableFuture()
+        .copy()
+        .completeOnTimeout(Optional.empty(), HOST_NAME_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private CompletionStage<Opinion> check(List<HttpHeader> headers, SpooledMessage message) {
     HttpRequest request =
         HttpRequest.POST(settings.url().resolve("/checkv2").toString())
-            .withHeaders(headers(arrival, envelope))
+            .withHeaders(headers)
             .withEntity(
                 HttpEntities.create(
                     ContentTypes.APPLICATION_OCTET_STREAM, message.size(), message.bytes()));
@@ -73,9 +98,10 @@ final class Rspamd implements Filter, Readers.Tutor {
         .orTimeout(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private List<HttpHeader> headers(Arrival arrival, Envelope envelope) {
+  private List<HttpHeader> headers(Arrival arrival, Optional<String> hostName, Envelope envelope) {
     List<HttpHeader> headers = new ArrayList<>();
     headers.add(RawHeader.create("IP", arrival.client().getHostAddress()));
+    hostName.ifPresent(name -> headers.add(RawHeader.create("Hostname", visible(name))));
     headers.add(RawHeader.create("Helo", visible(arrival.greeting())));
     headers.add(RawHeader.create("Queue-Id", arrival.id()));
     headers.add(

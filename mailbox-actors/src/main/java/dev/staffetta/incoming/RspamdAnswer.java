@@ -39,10 +39,12 @@ final class RspamdAnswer {
             answer.path("required_score").asDouble());
     return switch (action) {
       case "reject", "discard" -> refused("5.7.1", text, "taken for junk", fields);
-      case "soft reject", "greylist" -> refused("4.7.1", text, "try again later", fields);
+      case "soft reject" -> refused("4.7.1", text, "try again later", fields);
       case "add header", "rewrite subject", "quarantine" ->
           new Opinion(Optional.empty(), Optional.of(score), fields);
-      case "no action" -> new Opinion(Optional.empty(), Optional.empty(), fields);
+      // "greylist" is only a range of scores. When Rspamd's module does greylist, it says "soft
+      // reject".
+      case "no action", "greylist" -> new Opinion(Optional.empty(), Optional.empty(), fields);
       default -> throw new IOException("Rspamd wants '" + action + "', which nobody here knows");
     };
   }

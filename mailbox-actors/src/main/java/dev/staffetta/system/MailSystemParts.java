@@ -160,7 +160,7 @@ final class MailSystemParts implements AutoCloseable {
             shards,
             settings.incoming().learning(),
             contents,
-            IncomingChecks.tutor(system, settings.incoming()),
+            IncomingChecks.tutor(system, settings.incoming(), outside.names()),
             Materializer.matFromSystem(system),
             clock,
             places);

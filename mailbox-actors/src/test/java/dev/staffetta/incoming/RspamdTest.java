@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.incoming.Filter.Opinion;
@@ -17,12 +18,14 @@ import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.memory.MemoryMail;
+import dev.staffetta.ports.memory.MemoryNames;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -65,6 +68,7 @@ class RspamdTest {
   private static final Envelope ENVELOPE =
       new Envelope(ARRIVAL.sender(), List.of(new MailAddress("alice", "example.com")));
 
+  private final MemoryNames dns = new MemoryNames();
   private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
 
   @AfterAll
@@ -87,7 +91,8 @@ class RspamdTest {
             "",
             timeout,
             1 << 20,
-            false));
+            false),
+        dns);
   }
 
   private static Opinion judge(Filter filter, String body) {
@@ -250,8 +255,36 @@ class RspamdTest {
   }
 
   @Test
+  void aScoreInTheGreylistRangeIsAcceptedAndTheConfirmedHostNameIsSent() throws IOException {
+    List<Optional<String>> hostNames = new CopyOnWriteArrayList<>();
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/checkv2",
+        exchange -> {
+          exchange.getRequestBody().readAllBytes();
+          hostNames.add(Optional.ofNullable(exchange.getRequestHeaders().getFirst("Hostname")));
+          byte[] answer = "{\"action\": \"greylist\", \"score\": 4.5}".getBytes(US_ASCII);
+          exchange.sendResponseHeaders(200, answer.length);
+          exchange.getResponseBody().write(answer);
+          exchange.close();
+        });
+    server.start();
+    try {
+      Rspamd rspamd = at(server.getAddress().getPort(), Duration.ofSeconds(20));
+      dns.add("1.2.0.192.in-addr.arpa", "PTR", "mx.far.example");
+      assertThat(judge(rspamd, "hello")).isEqualTo(Opinion.NONE);
+      dns.add("mx.far.example", "A", "192.0.2.1");
+      assertThat(judge(rspamd, "hello")).isEqualTo(Opinion.NONE);
+    } finally {
+      server.stop(0);
+    }
+    assertThat(hostNames).containsExactly(Optional.empty(), Optional.of("mx.far.example"));
+  }
+
+  @Test
   void aMailIsDeferredWhenItSaysSo() throws IOException {
-    String answer = "{\"action\": \"greylist\", \"messages\": {\"smtp_message\": \"a\\nb\"}}";
+    String answer = "{\"action\": \"soft reject\", \"messages\": {\"smtp_message\": \"a\\nb\"}}";
     assertThat(RspamdAnswer.read(answer.getBytes(StandardCharsets.UTF_8)).refusal())
         .contains(new Refused("4.7.1", "try again later"));
   }

@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
  *
  * @param isVoid whether DNS says that it has no names at all
  */
-record ClientNames(List<String> confirmed, boolean isVoid) {
+public record ClientNames(List<String> confirmed, boolean isVoid) {
   /** Asks for them. Names that cannot be looked up now are passed over. */
-  static CompletionStage<ClientNames> of(InetAddress client, Names names) {
+  public static CompletionStage<ClientNames> of(InetAddress client, Names names) {
     return names
         .hosts(client)
         .thenCompose(
