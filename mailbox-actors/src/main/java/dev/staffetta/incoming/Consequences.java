@@ -88,7 +88,7 @@ record Consequences(IncomingSettings settings) {
   private static String listed(Listings listings) {
     return listings.entries().stream()
         .filter(entry -> entry.list().weight() > 0)
-        .map(entry -> entry.listed() + " is listed by " + entry.list().zone())
+        .map(entry -> entry.listed() + " is listed by " + entry.list().provider())
         .distinct()
         .collect(Collectors.joining(", "));
   }

@@ -35,6 +35,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of mail, by what DNS says of those who send it. */
 class IncomingChecksTest {
@@ -253,6 +255,30 @@ class IncomingChecksTest {
     assertThat(judgement.refusal()).isEmpty();
     assertThat(judgement.isJunk()).isFalse();
     assertThat(fields(judgement)).contains("dmarc=fail");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "key123.zen.dq.lists.example, lists.example",
+    "key123.bl.example.co.uk, example.co.uk"
+  })
+  void theKeyInABlocklistZoneIsToldToNeitherSenderNorUser(String zone, String provider) {
+    dns.add("2.0.0.127." + zone, "A", "127.0.0.2").add("9.100.51.198." + zone, "A", "127.0.0.2");
+    Judgement refused =
+        judge(
+            examiner(dns, "lists { \"" + zone + "\" { weight = 10 } }"),
+            "198.51.100.9",
+            "a@free.example",
+            "From: a@free.example\r\n\r\n");
+    Judgement junk =
+        judge(
+            examiner(dns, "lists { \"" + zone + "\" {} }"),
+            "198.51.100.9",
+            "a@free.example",
+            "From: a@free.example\r\n\r\n");
+    assertThat(List.of(refused.refusal().orElseThrow().text(), fields(junk)))
+        .allSatisfy(
+            text -> assertThat(text).contains("listed by " + provider).doesNotContain("key123"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.staffetta.dnsbl;
 
+import dev.staffetta.ports.RegisteredDomain;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +29,14 @@ public record DnsList(
   /** A list all of whose entries count alike. */
   public DnsList(String zone, Kind kind, int weight) {
     this(zone, kind, weight, List.of(), Optional.empty());
+  }
+
+  /**
+   * The registered domain of the zone: what senders and users are told. The labels before it may
+   * hold the operator's access key, as with Spamhaus DQS and Abusix.
+   */
+  public String provider() {
+    return RegisteredDomain.of(zone);
   }
 
   /** Whether an entry with this address counts. */

@@ -4,6 +4,7 @@ import dev.staffetta.journal.SegmentedSnapshot;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
@@ -43,8 +44,10 @@ record Ledger(
 
   static final int MOST_RECEIVED = 400;
 
-  /** A month of reports by the usual senders. */
-  static final int MOST_RECEIVED_OF_DOMAIN = 60;
+  /** A month or two of the reports of one sender about one domain. */
+  static final int MAX_RECEIVED_FROM_SENDER = 60;
+
+  static final int MOST_RECEIVED_OF_DOMAIN = 3 * MAX_RECEIVED_FROM_SENDER;
 
   /** All but the reports. */
   record Root(OrderedPMap<String, Long> nodes, HashPMap<DayOfDomain.Key, Instant> claims)
@@ -101,22 +104,33 @@ record Ledger(
     return new Ledger(days.minus(key), claims.minus(key), nodes, received);
   }
 
-  /** The same report again takes the place of the first. */
+  /**
+   * Adds a report, or replaces the same one. Anybody may send reports, so room is made at the cost
+   * of the sender that has most.
+   */
   Ledger received(ReceivedReport report) {
-    PVector<ReceivedReport> all = received;
-    for (ReceivedReport known : received) {
-      all = known.isSame(report) ? all.minus(known) : all;
-    }
+    PVector<ReceivedReport> all =
+        TreePVector.from(received.stream().filter(known -> !known.isSame(report)).toList())
+            .plus(report);
     List<ReceivedReport> ofDomain =
         all.stream()
             .filter(known -> known.policy().domain().equals(report.policy().domain()))
             .toList();
-    if (ofDomain.size() >= MOST_RECEIVED_OF_DOMAIN) {
-      all = all.minus(ofDomain.get(0));
-    } else if (all.size() >= MOST_RECEIVED) {
-      all = all.minus(0);
+    List<ReceivedReport> largestShare = largestShare(ofDomain);
+    if (largestShare.size() > MAX_RECEIVED_FROM_SENDER
+        || ofDomain.size() > MOST_RECEIVED_OF_DOMAIN) {
+      all = all.minus(largestShare.get(0));
+    } else if (all.size() > MOST_RECEIVED) {
+      all = all.minus(largestShare(all).get(0));
     }
-    return new Ledger(days, claims, nodes, all.plus(report));
+    return new Ledger(days, claims, nodes, all);
+  }
+
+  /** The reports of the sender that has most of these, oldest first. */
+  private static List<ReceivedReport> largestShare(List<ReceivedReport> reports) {
+    return ReceivedReport.bySender(reports).stream()
+        .max(Comparator.comparingInt(List::size))
+        .orElseThrow();
   }
 
   @Override

@@ -15,9 +15,15 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToIntFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -115,18 +121,21 @@ sealed interface LedgerCommand extends EntityMessage {
 
     @Override
     public Reports answer(Ledger ledger, Done nothingElse) {
-      List<ReceivedReport> latest = new ArrayList<>();
-      int bytes = 0;
-      for (ReceivedReport report :
-          ledger.received().stream()
-              .filter(report -> report.policy().domain().equals(domain))
-              .sorted((one, other) -> other.end().compareTo(one.end()))
-              .toList()) {
-        bytes += ReportEncoding.report(report).getSerializedSize();
-        if (bytes > MOST_BYTES) {
-          break;
-        }
-        latest.add(report);
+      List<ReceivedReport> latest =
+          new ArrayList<>(
+              ledger.received().stream()
+                  .filter(report -> report.policy().domain().equals(domain))
+                  .toList());
+      latest.sort(Comparator.comparing(ReceivedReport::end).reversed());
+      Map<ReceivedReport, Integer> sizes = new IdentityHashMap<>();
+      latest.forEach(
+          report -> sizes.put(report, ReportEncoding.report(report).getSerializedSize()));
+      ToIntFunction<List<ReceivedReport>> bytes = some -> some.stream().mapToInt(sizes::get).sum();
+      Collection<List<ReceivedReport>> shares = ReceivedReport.bySender(latest);
+      // What does not fit is taken from the sender whose reports are largest together.
+      while (bytes.applyAsInt(latest) > MOST_BYTES) {
+        List<ReceivedReport> largest = Collections.max(shares, Comparator.comparingInt(bytes));
+        latest.remove(largest.remove(largest.size() - 1));
       }
       return new Reports(latest);
     }

@@ -3,9 +3,13 @@ package dev.staffetta.incoming.reports;
 import dev.staffetta.dmarc.report.AggregateReport;
 import dev.staffetta.dmarc.report.PublishedPolicy;
 import dev.staffetta.dmarc.report.ReportRow;
+import dev.staffetta.ports.RegisteredDomain;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * What somebody told a domain of ours, without what its table does not show.
@@ -56,6 +60,19 @@ public record ReceivedReport(
 
   private static ReportRow withoutSignatures(ReportRow row) {
     return new ReportRow(row.mail().withoutSignatures(), row.count());
+  }
+
+  /**
+   * Groups reports by their senders' registered domains, since subdomains cost a sender nothing.
+   */
+  static Collection<List<ReceivedReport>> bySender(List<ReceivedReport> reports) {
+    return reports.stream()
+        .collect(
+            Collectors.groupingBy(
+                report -> RegisteredDomain.of(report.sender),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values();
   }
 
   boolean isSame(ReceivedReport other) {

@@ -15,6 +15,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 
 /** Whoever forges mail has as many domains and addresses as he likes. */
@@ -125,5 +126,47 @@ class ReportLimitsTest {
     ledger = ledger.counted("node", 10_001, List.of(next));
     assertThat(ledger.days()).containsOnlyKeys(next.key());
     assertThat(ledger.claims()).isEmpty();
+  }
+
+  private static ReceivedReport report(String sender, String domain, int id, int rows) {
+    // Forged reports claim to be the newest.
+    Instant end = Instant.EPOCH.plusSeconds(sender.contains("flood") ? 1_000_000 + id : id);
+    return new ReceivedReport(
+        sender,
+        sender,
+        "",
+        "" + id,
+        Instant.EPOCH,
+        end,
+        PublishedPolicy.of(published(domain, "")),
+        IntStream.range(0, rows)
+            .mapToObj(i -> new ReportRow(mail("x".repeat(200) + domain, i, "s"), 1))
+            .toList(),
+        0);
+  }
+
+  @Test
+  void aFloodOfReportsEvictsOnlyItsOwn() {
+    Ledger ledger = Ledger.NONE;
+    List<ReceivedReport> real =
+        IntStream.range(0, 90)
+            .mapToObj(i -> report("big" + i % 2 + ".example", "example.com", i, 1))
+            .toList();
+    for (ReceivedReport report : real) {
+      ledger = ledger.received(report);
+    }
+    for (int i = 0; i < 300; i++) {
+      ledger = ledger.received(report("sub" + i + ".flood.example", "example.com", i, 50));
+    }
+    assertThat(ledger.received()).hasSize(real.size() + Ledger.MAX_RECEIVED_FROM_SENDER);
+    List<ReceivedReport> listed =
+        new LedgerCommand.ListReceived("example.com", null)
+            .answer(ledger, Done.getInstance())
+            .reports();
+    assertThat(listed).containsAll(real).hasSizeLessThan(ledger.received().size());
+    for (int i = 0; i < 2 * Ledger.MOST_RECEIVED; i++) {
+      ledger = ledger.received(report("flood.example", "other" + i + ".example", i, 1));
+    }
+    assertThat(ledger.received()).hasSize(Ledger.MOST_RECEIVED).containsAll(real);
   }
 }
