@@ -134,7 +134,7 @@ final class LocalPlacement {
     boolean isJunk = heard.verdict().isJunk();
     SpooledMessage kept = isJunk ? explained(message, heard.verdict()) : message;
     return (isJunk ? place(account, kept, true, now) : good.get())
-        .thenCompose(done -> readers.delivered(account, kept.content(), heard, reading));
+        .thenRun(() -> readers.delivered(account, kept.content(), heard, reading));
   }
 
   private static SpooledMessage explained(SpooledMessage message, JunkVerdict verdict) {

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * What becomes of a message once all is found out: what follows by the settings, unless its
  * recipients know better. A list or a forwarder changes mail, so that its author's domain cannot
- * vouch any more; who has mail by it already gets this too. And whom a reader writes to is no junk
- * to him.
+ * vouch any more; a user who trusts it gets this too. And whom a reader writes to is no junk to
+ * him.
  *
  * @param reports get what is told to the author's domain
  */

@@ -106,11 +106,21 @@ class IncomingMailTest {
 
   /** Its members' domains cannot vouch for what it changed. */
   @Test
-  void aMailingListsMailIsTakenByEachNodeOnceItIsKnown() throws Exception {
+  void aMailingListIsTrustedOnlyOnceTheUserMovesItsMailOutOfJunk() throws Exception {
     cluster.node(1).addAccount("carol@example.com", TestNode.PASSWORD);
     send(cluster.node(1), "anna@nopolicy.example");
+    try (ImapClient carol = new ImapClient(cluster.node(2).port(Service.IMAP), PATIENCE)) {
+      carol.login("carol@example.com", TestNode.PASSWORD);
+      carol.ok("SELECT INBOX");
+      // Mail clients do this by themselves.
+      carol.ok("STORE 1 +FLAGS (\\Seen $NotJunk)");
+      assertForgeriesAreRefused();
+      carol.ok("MOVE 1 Junk");
+      carol.ok("SELECT Junk");
+      carol.ok("MOVE 1 INBOX");
+    }
     for (TestNode node : cluster.nodes()) {
-      // Whom a reader knows is written a moment after he has the mail.
+      // MOVE does not wait long for the trust to be written.
       Awaitility.await()
           .atMost(PATIENCE)
           .ignoreExceptionsInstanceOf(UnexpectedReply.class)
@@ -124,6 +134,19 @@ class IncomingMailTest {
       carol.login("carol@example.com", TestNode.PASSWORD);
       assertThat(carol.uidl()).hasSize(4);
       assertThat(new String(carol.retr(2), StandardCharsets.US_ASCII)).contains("dmarc=fail");
+    }
+    try (ImapClient carol = new ImapClient(cluster.node(1).port(Service.IMAP), PATIENCE)) {
+      carol.login("carol@example.com", TestNode.PASSWORD);
+      carol.ok("SELECT INBOX");
+      carol.ok("MOVE 2 Junk");
+    }
+    Awaitility.await().atMost(PATIENCE).untilAsserted(this::assertForgeriesAreRefused);
+  }
+
+  private void assertForgeriesAreRefused() {
+    for (TestNode node : cluster.nodes()) {
+      assertThatThrownBy(() -> send(node, "service@bank.example"))
+          .hasMessageContaining("550 5.7.26");
     }
   }
 

@@ -1,7 +1,5 @@
 package dev.staffetta.incoming.contacts;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import dev.staffetta.incoming.contacts.ContactsCommand.Forget;
 import dev.staffetta.incoming.contacts.ContactsCommand.Knows;
 import dev.staffetta.incoming.contacts.ContactsCommand.Meet;
@@ -14,7 +12,6 @@ import dev.staffetta.sharding.AtHand;
 import dev.staffetta.sharding.Places;
 import dev.staffetta.sharding.Shards;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,10 +38,8 @@ public final class ContactBook {
   /** Of one mail: who writes to thousands has no talk with each. */
   private static final int MOST_RECIPIENTS = 100;
 
-  /** A forwarder that is known well is not told at each mail. */
-  private static final Duration TOLD = Duration.ofHours(1);
-
-  private static final int MOST_TOLD = 50_000;
+  private static final CompletionStage<Done> DONE =
+      CompletableFuture.completedStage(Done.getInstance());
 
   /** On a node: each takes up to 2 MB, and one letter to all may want all of them. */
   private static final int MOST_LISTS = 200;
@@ -56,10 +51,6 @@ public final class ContactBook {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Shards shards;
-
-  /** How many mails of a forwarder an account was told of, by both. */
-  private final Cache<String, Integer> told =
-      CacheBuilder.newBuilder().expireAfterWrite(TOLD).maximumSize(MOST_TOLD).build();
 
   private final AtHand<Contacts> atHand = new AtHand<>(System::nanoTime);
   private final AtomicInteger open = new AtomicInteger();
@@ -107,29 +98,29 @@ public final class ContactBook {
         Correspondence.mails(header.messageId()));
   }
 
-  /** An account's owner kept a mail from outside. */
-  public void kept(AccountId owner, Correspondence mail) {
-    List<String> news = new ArrayList<>();
-    for (String forwarder : mail.forwarders()) {
-      if (told.asMap().merge(owner + " " + forwarder, 1, Integer::sum) <= Contacts.MOST_KEPT) {
-        news.add(forwarder);
-      }
-    }
-    if (!news.isEmpty()) {
-      news(owner, replyTo -> new Meet(List.of(), List.of(), news, replyTo));
-    }
+  /**
+   * The user moved a message out of Junk: DMARC failures of the lists and forwarders that passed it
+   * on are excused from now on. Nothing that a sender can cause by itself may lead here.
+   */
+  public CompletionStage<Done> trustForwarders(AccountId owner, Correspondence mail) {
+    return mail.forwarders().isEmpty()
+        ? DONE
+        : tell(owner, replyTo -> new Meet(List.of(), List.of(), trusted(mail), replyTo));
+  }
+
+  /** The user moved a message to Junk, which takes back one {@link #trustForwarders}. */
+  public CompletionStage<Done> distrustForwarders(AccountId owner, Correspondence mail) {
+    return mail.forwarders().isEmpty()
+        ? DONE
+        : tell(owner, replyTo -> new Part(trusted(mail), replyTo));
+  }
+
+  private static List<String> trusted(Correspondence mail) {
+    return mail.forwarders().stream().map(domain -> Contacts.TRUSTED + domain).toList();
   }
 
   private void meet(AccountId owner, List<Long> addresses, List<Long> mails) {
     news(owner, replyTo -> new Meet(addresses, mails, List.of(), replyTo));
-  }
-
-  /** An account's owner takes a mail from outside for junk. */
-  public void junked(AccountId owner, Correspondence mail) {
-    if (!mail.forwarders().isEmpty()) {
-      mail.forwarders().forEach(forwarder -> told.invalidate(owner + " " + forwarder));
-      news(owner, replyTo -> new Part(mail.forwarders(), replyTo));
-    }
   }
 
   /** Nobody of this address has contacts any more; who gets it next begins anew. */
@@ -173,7 +164,7 @@ public final class ContactBook {
   public CompletionStage<Boolean> knewLately(AccountId owner, Correspondence mail) {
     return atHand
         .of(owner.address())
-        .map(contacts -> contacts.knows(mail.authors(), mail.answered(), mail.forwarders()))
+        .map(contacts -> contacts.knows(mail.authors(), mail.answered(), trusted(mail)))
         .map(CompletableFuture::completedStage)
         .orElseGet(() -> knows(owner, mail));
   }
@@ -189,7 +180,7 @@ public final class ContactBook {
     return shards
         .<ContactsCommand, Boolean>ask(
             shards.entity(TYPE, owner.address()),
-            replyTo -> new Knows(mail.authors(), mail.answered(), mail.forwarders(), replyTo))
+            replyTo -> new Knows(mail.authors(), mail.answered(), trusted(mail), replyTo))
         .toCompletableFuture()
         .copy()
         .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)

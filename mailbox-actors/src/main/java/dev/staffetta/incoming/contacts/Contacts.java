@@ -12,8 +12,9 @@ import org.pcollections.OrderedPMap;
  *
  * @param addresses that its owner wrote to, as {@link Mark}s
  * @param mails that he sent or answered, as marks of their Message-IDs
- * @param forwarders domains that passed on to him what others wrote, with how many of such mails he
- *     kept: one makes a forwarder known, and as many have to be junk before it is forgotten
+ * @param forwarders domains that passed on what others wrote, each after {@link #TRUSTED}, with how
+ *     many of their messages the user moved out of Junk; as many must be moved to Junk to end the
+ *     trust
  */
 record Contacts(Marks addresses, Marks mails, OrderedPMap<String, Integer> forwarders) {
   static final Contacts NONE = new Contacts(Marks.NONE, Marks.NONE, OrderedPMap.empty());
@@ -24,6 +25,12 @@ record Contacts(Marks addresses, Marks mails, OrderedPMap<String, Integer> forwa
 
   /** More of them say nothing new, and so are not counted. */
   static final int MOST_KEPT = 3;
+
+  /**
+   * Marks a forwarder that the user chose. Stored lists also have domains without it, which merely
+   * sent a message; these are never looked up.
+   */
+  static final String TRUSTED = "trusted ";
 
   boolean isEmpty() {
     return equals(NONE);
@@ -52,7 +59,10 @@ record Contacts(Marks addresses, Marks mails, OrderedPMap<String, Integer> forwa
   private static OrderedPMap<String, Integer> withoutLeast(OrderedPMap<String, Integer> counted) {
     String least =
         counted.entrySet().stream()
-            .min(Comparator.comparingInt(Map.Entry::getValue))
+            .min(
+                Comparator.comparing(
+                        (Map.Entry<String, Integer> entry) -> entry.getKey().startsWith(TRUSTED))
+                    .thenComparingInt(Map.Entry::getValue))
             .orElseThrow()
             .getKey();
     return counted.minus(least);

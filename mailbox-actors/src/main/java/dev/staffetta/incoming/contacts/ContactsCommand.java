@@ -20,7 +20,7 @@ sealed interface ContactsCommand extends EntityMessage {
   sealed interface Change
       extends ContactsCommand, DecidedCommand<Contacts, ContactsChange, Done, Done> {}
 
-  /** The owner wrote to these, sent or answered these mails, and kept what these passed on. */
+  /** The owner wrote to these, sent or answered these mails, and trusts these forwarders. */
   record Meet(
       List<Long> addresses,
       List<Long> mails,

@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.incoming.contacts.ContactBook;
+import dev.staffetta.incoming.contacts.Correspondence;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.Forget;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.Judge;
 import dev.staffetta.incoming.learning.ReaderMemoryCommand.Recall;
@@ -67,6 +68,7 @@ public final class Readers {
   private final Materializer materializer;
   private final Clock clock;
   private final Notes notes;
+  private final Notes moves = new Notes(Notes.PATIENCE);
   private final AtHand<JunkModel> atHand = new AtHand<>(System::nanoTime);
   private final BusyModels busy;
 
@@ -207,26 +209,13 @@ public final class Readers {
                         (own, others) -> Hearing.of(features, own, others)));
   }
 
-  /**
-   * A reader got a message from outside, as he has it now. Done when it has been read; never fails.
-   */
-  public CompletionStage<Void> delivered(
+  /** An inbound message was delivered; the filter may train on it in the background. */
+  public void delivered(
       AccountId reader, ContentId content, Hearing heard, MessageReading message) {
     heard.lesson().ifPresent(isJunk -> learn(reader, reader.address(), content, message, isJunk));
     if (heard.isExample()) {
       learn(reader, reader.domain(), content, message, false);
     }
-    return heard.verdict().isJunk()
-        ? CompletableFuture.completedStage(null)
-        : message
-            .correspondence()
-            .thenAccept(mail -> contacts.kept(reader, mail))
-            .exceptionally(
-                failure -> {
-                  log.info(
-                      "{}: who sent him a message is not known: {}", reader, failure.toString());
-                  return null;
-                });
   }
 
   /** By a message that was read to be judged. Nobody waits for it. */
@@ -304,6 +293,32 @@ public final class Readers {
             });
   }
 
+  /**
+   * The user moved messages into Junk or out of it, which decides whether their forwarders are
+   * trusted.
+   */
+  CompletionStage<Done> moved(AccountId reader, List<ContentId> messages, boolean isJunk) {
+    return moves.take(
+        reader,
+        () ->
+            Source.from(messages)
+                .mapAsync(1, content -> forwarding(reader, content))
+                .mapAsync(
+                    1,
+                    mail ->
+                        isJunk
+                            ? contacts.distrustForwarders(reader, mail)
+                            : contacts.trustForwarders(reader, mail))
+                .run(materializer));
+  }
+
+  private CompletionStage<Correspondence> forwarding(AccountId reader, ContentId content) {
+    return contents
+        .summaries(reader, List.of(content))
+        .thenCompose(found -> reading(reader, content, found.get(0)))
+        .thenCompose(MessageReading::correspondence);
+  }
+
   /** A reader answered messages of his. */
   CompletionStage<Done> answered(AccountId reader, List<ContentId> messages) {
     return contents
@@ -334,9 +349,7 @@ public final class Readers {
 
   private CompletionStage<Features> read(
       AccountId reader, ContentId content, MessageReading message, boolean isJunk) {
-    if (isJunk) {
-      message.correspondence().thenAccept(mail -> contacts.junked(reader, mail.onlyForwarders()));
-    }
+
     others.teach(message.size(), message.bytes(), isJunk);
     return message
         .features()

@@ -1,5 +1,6 @@
 package dev.staffetta.incoming.learning;
 
+import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.FolderTree;
 import dev.staffetta.ports.Folders;
@@ -143,7 +144,7 @@ public record TaughtMailboxes(Mailboxes mailboxes, Folders folders, Readers read
   /** What one puts into another's folders says nothing of one's own mail. */
   private CompletionStage<Done> noted(MailboxId from, UidSet uids, MailboxId to) {
     return noted(
-        readers.isOn() && from.account().equals(to.account()),
+        from.account().equals(to.account()),
         from,
         () -> folders.tree(from.account()).thenCompose(tree -> judged(tree, from, uids, to)));
   }
@@ -153,7 +154,18 @@ public record TaughtMailboxes(Mailboxes mailboxes, Folders folders, Readers read
     boolean isJunk = has(tree, to, SpecialUse.JUNK);
     return isJunk == has(tree, from, SpecialUse.JUNK) || has(tree, to, SpecialUse.TRASH)
         ? DONE
-        : judged(from, uids, isJunk);
+        : mailboxes
+            .contents(from, uids, MOST_LESSONS)
+            .thenCompose(moved -> moved(from.account(), moved, isJunk));
+  }
+
+  /** Only a move grants a forwarder trust: mail clients set the keywords by themselves, too. */
+  private CompletionStage<Done> moved(AccountId account, List<ContentId> messages, boolean isJunk) {
+    if (messages.isEmpty()) {
+      return DONE;
+    }
+    return (readers.isOn() ? readers.judged(account, messages, isJunk) : DONE)
+        .thenCombine(readers.moved(account, messages, isJunk), (trained, noted) -> noted);
   }
 
   private static boolean has(FolderTree tree, MailboxId mailbox, SpecialUse use) {

@@ -104,4 +104,18 @@ class ContactsTest {
         .hasSize(Contacts.MOST_FORWARDERS)
         .containsKey("lists.example");
   }
+
+  @Test
+  void forwardersThatNoUserChoseMakeRoomFirst() {
+    Contacts contacts = Contacts.NONE;
+    for (int i = 0; i < Contacts.MOST_FORWARDERS; i++) {
+      contacts =
+          contacts
+              .after(List.of(), List.of(), List.of(i + ".example"))
+              .after(List.of(), List.of(), List.of(i + ".example"));
+    }
+    List<String> chosen = List.of(Contacts.TRUSTED + "lists.example");
+    assertThat(contacts.after(List.of(), List.of(), chosen).knows(List.of(), List.of(), chosen))
+        .isTrue();
+  }
 }
