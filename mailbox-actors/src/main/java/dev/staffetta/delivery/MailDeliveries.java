@@ -7,6 +7,7 @@ import dev.staffetta.incoming.learning.MessageReading;
 import dev.staffetta.incoming.learning.Readers;
 import dev.staffetta.incoming.reports.ReportIntake;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Deliveries;
 import dev.staffetta.ports.Envelope;
 import dev.staffetta.ports.Folders;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,8 +51,12 @@ import org.slf4j.LoggerFactory;
 public final class MailDeliveries implements Deliveries {
   private static final Logger log = LoggerFactory.getLogger(MailDeliveries.class);
 
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
   private final Recipients recipients;
   private final Quotas quotas;
+  private final Accounts accounts;
+  private final ForwardingGuard guard;
   private final LocalPlacement placement;
   private final Readers readers;
   private final Distribution distribution;
@@ -65,6 +71,7 @@ public final class MailDeliveries implements Deliveries {
   private volatile Optional<RelayQueues> queues = Optional.empty();
 
   /**
+   * @param accounts count the recipients of Sieve redirects
    * @param incomingReports looks for reports in what strangers send
    * @param distribution how a message is brought to all its mailboxes and queues
    * @param rules of accounts that have some
@@ -75,6 +82,7 @@ public final class MailDeliveries implements Deliveries {
   public MailDeliveries(
       Recipients recipients,
       Quotas quotas,
+      Accounts accounts,
       Mailboxes mailboxes,
       Folders folders,
       Readers readers,
@@ -89,6 +97,8 @@ public final class MailDeliveries implements Deliveries {
       MeterRegistry meters) {
     this.recipients = recipients;
     this.quotas = quotas;
+    this.accounts = accounts;
+    this.guard = new ForwardingGuard(recipients);
     this.placement = new LocalPlacement(mailboxes, folders, readers, incomingReports, meters);
     this.readers = readers;
     this.distribution = distribution;
@@ -172,7 +182,7 @@ public final class MailDeliveries implements Deliveries {
               if (all.isEmpty()) {
                 throw new Refusal(Refusal.Code.UNAVAILABLE, "no recipient is here any more");
               }
-              return bring(new Journey(envelope, message, message, now, Set.of()), all);
+              return bring(new Journey(envelope, message, message, now, Set.of()), all, () -> DONE);
             })
         .thenRun(
             () ->
@@ -199,33 +209,62 @@ public final class MailDeliveries implements Deliveries {
       Instant now,
       Set<AccountId> passed) {}
 
-  private CompletionStage<Void> bring(Journey mail, Destinations all) {
+  /**
+   * Places a message here and queues it for other servers.
+   *
+   * @param limit is asked before anything is queued, and may refuse
+   */
+  private CompletionStage<Void> bring(
+      Journey mail, Destinations all, Supplier<CompletionStage<Void>> limit) {
     if (!all.remote().isEmpty() && queues.isEmpty()) {
       throw new Refusal(
           Refusal.Code.UNAVAILABLE, "mail to other servers cannot be sent from here yet");
     }
     if (all.remote().isEmpty()) {
-      return place(mail, all, List.of());
+      return place(mail, all, places(mail, all, List.of()));
     }
+    return guard
+        .isForgery(mail.envelope(), all)
+        .thenCompose(
+            isForgery ->
+                isForgery
+                    ? keepHere(mail, all)
+                    : limit.get().thenCompose(allowed -> forward(mail, all)));
+  }
+
+  /** An account keeps what it would forward; an alias refuses it for its addresses elsewhere. */
+  private CompletionStage<Void> keepHere(Journey mail, Destinations all) {
+    log.info("{} fails DMARC for a local domain and is not forwarded", mail.message().content());
+    Destinations kept = all.withoutCircles(account -> true);
+    List<Distribution.Destination> places = places(mail, kept, List.of());
+    if (!kept.remote().isEmpty()) {
+      places.add(
+          new Distribution.Destination(
+              kept.remote().values().stream().distinct().toList(),
+              () -> CompletableFuture.failedStage(ForwardingGuard.refusal())));
+    }
+    return place(mail, kept, places);
+  }
+
+  private CompletionStage<Void> forward(Journey mail, Destinations all) {
     return MessageStart.of(mail.message(), materializer)
         .thenCompose(
             start -> {
               Destinations open =
                   all.withoutCircles(account -> start.wasSentOnBy(account.address()));
-              return place(
-                  mail,
-                  open,
-                  OnwardMail.of(
-                      mail.envelope(), open, mail.onward(), start, rewriting, mail.now()));
+              List<OnwardMail> onward =
+                  OnwardMail.of(mail.envelope(), open, mail.onward(), start, rewriting, mail.now());
+              return place(mail, open, places(mail, open, onward));
             });
   }
 
-  private CompletionStage<Void> place(Journey mail, Destinations all, List<OnwardMail> onward) {
+  private CompletionStage<Void> place(
+      Journey mail, Destinations all, List<Distribution.Destination> places) {
     Envelope envelope = mail.envelope();
     SpooledMessage message = mail.message();
     Instant now = mail.now();
     return distribution
-        .bring(places(mail, all, onward))
+        .bring(places)
         .thenCompose(
             refused -> {
               List<ReportedRecipient> failed = DeliveryNews.failed(all, refused, now);
@@ -340,7 +379,10 @@ public final class MailDeliveries implements Deliveries {
               if (found.isEmpty()) {
                 throw new Refusal(Refusal.Code.NONEXISTENT, "nobody is at " + targets);
               }
-              return bring(further, found.sentOnBy(account, recipient, all.name(recipient)))
+              return bring(
+                      further,
+                      found.sentOnBy(account, recipient, all.name(recipient)),
+                      () -> count(account, found))
                   .thenRun(
                       () -> {
                         if (!found.nowhere().isEmpty()) {
@@ -349,6 +391,17 @@ public final class MailDeliveries implements Deliveries {
                         }
                       });
             });
+  }
+
+  /** As for submitted mail, the addresses in other domains that the account itself names. */
+  private CompletionStage<Void> count(AccountId account, Destinations targets) {
+    CompletionStage<Void> counted = DONE;
+    for (Map.Entry<MailAddress, MailAddress> remote : targets.remote().entrySet()) {
+      if (remote.getKey().equals(remote.getValue())) {
+        counted = counted.thenCompose(before -> accounts.countRecipient(account));
+      }
+    }
+    return counted;
   }
 
   private static void logged(OnwardMail mail, SpooledMessage message, boolean isAccepted) {

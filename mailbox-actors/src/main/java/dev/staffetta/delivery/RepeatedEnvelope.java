@@ -75,9 +75,10 @@ record RepeatedEnvelope(EnvelopeOptions options, Destinations all) {
   /** The envelope of a mail that goes on from one of its recipients, who has it for the sender. */
   Envelope sentOn(Envelope envelope, MailAddress recipient) {
     return new Envelope(
-        envelope.reversePath(),
-        List.of(recipient),
-        options.with(Map.of(recipient, withoutSuccess(options.of(recipient)))));
+            envelope.reversePath(),
+            List.of(recipient),
+            options.with(Map.of(recipient, withoutSuccess(options.of(recipient)))))
+        .with(envelope.dmarcFailure());
   }
 
   private static String original(MailAddress recipient) {

@@ -156,6 +156,7 @@ final class StrangersMail implements Examination {
             (findings, opinion) ->
                 new Verdicts.Case(
                     findings,
+                    writers,
                     opinion,
                     envelope,
                     Correspondence.of(

@@ -1,16 +1,20 @@
 package dev.staffetta.incoming;
 
+import dev.staffetta.dmarc.AuthorDomains;
 import dev.staffetta.dmarc.DmarcPolicy;
 import dev.staffetta.dmarc.DmarcResult;
+import dev.staffetta.dmarc.DmarcVerdict;
 import dev.staffetta.dmarc.report.ReportedMail;
 import dev.staffetta.incoming.Filter.Opinion;
 import dev.staffetta.incoming.contacts.Correspondence;
+import dev.staffetta.ports.DmarcFailure;
 import dev.staffetta.ports.Envelope;
 import dev.staffetta.ports.Examiner.Arrival;
 import dev.staffetta.ports.Examiner.Judgement;
 import dev.staffetta.ports.Examiner.Refused;
 import dev.staffetta.ports.MailAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,9 +43,27 @@ record Verdicts(
   private static final Logger log = LoggerFactory.getLogger(Verdicts.class);
 
   /** What was found out about a message, and what is known of its header. */
-  record Case(Findings findings, Opinion opinion, Envelope envelope, Correspondence mail) {
+  record Case(
+      Findings findings,
+      AuthorDomains authors,
+      Opinion opinion,
+      Envelope envelope,
+      Correspondence mail) {
     List<MailAddress> recipients() {
       return envelope.recipients();
+    }
+
+    Optional<DmarcFailure> dmarcFailure() {
+      DmarcVerdict verdict = findings.author().verdict();
+      if (verdict == DmarcVerdict.PASS || verdict == DmarcVerdict.NONE) {
+        return Optional.empty();
+      }
+      List<String> domains = new ArrayList<>(authors.domains());
+      if (!authors.isWhole()) {
+        // Any domain may be among the authors that were not read.
+        recipients().stream().map(MailAddress::domain).distinct().forEach(domains::add);
+      }
+      return Optional.of(new DmarcFailure(domains, verdict == DmarcVerdict.TEMPERROR));
     }
   }
 
@@ -139,7 +161,8 @@ record Verdicts(
             refusal,
             ByteString.fromString(fields, StandardCharsets.UTF_8),
             junk.isPresent(),
-            wantedBy);
+            wantedBy,
+            message.dmarcFailure());
     tally.count(judgement);
     return judgement;
   }

@@ -3,6 +3,7 @@ package dev.staffetta.rules;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.Deliveries;
 import dev.staffetta.ports.Envelope;
@@ -42,27 +43,51 @@ public final class AnswerDesk {
 
   private final Notes notes;
   private final Deliveries deliveries;
+  private final Accounts accounts;
   private final Signatures signatures;
   private final Clock clock;
 
-  private AnswerDesk(Notes notes, Deliveries deliveries, Signatures signatures, Clock clock) {
+  private AnswerDesk(
+      Notes notes, Deliveries deliveries, Accounts accounts, Signatures signatures, Clock clock) {
     this.notes = notes;
     this.deliveries = deliveries;
+    this.accounts = accounts;
     this.signatures = signatures;
     this.clock = clock;
   }
 
   /** One that sends, from now on, also what other nodes took. */
   public static AnswerDesk start(
-      Notes notes, Deliveries deliveries, Signatures signatures, Clock clock) {
-    AnswerDesk desk = new AnswerDesk(notes, deliveries, signatures, clock);
+      Notes notes, Deliveries deliveries, Accounts accounts, Signatures signatures, Clock clock) {
+    AnswerDesk desk = new AnswerDesk(notes, deliveries, accounts, signatures, clock);
     notes.whenDue(Answers.NOTE, desk::sendWaiting);
     return desk;
   }
 
-  /** Done when the answer is sure to be sent, or is not due. May be repeated. */
+  /**
+   * Done when the answer is sure to be sent, or is not due. May be repeated. Refused with {@link
+   * Refusal.Code#LIMIT} when the account has used up its recipient limit.
+   */
   public CompletionStage<Void> take(AccountId account, Answer answer) {
     Instant now = clock.instant();
+    return notes
+        .read(account, Answers.NOTE)
+        .thenCompose(
+            note ->
+                Answers.of(note).decide(answer, now) == Answers.Decision.SENT
+                    ? count(account, answer.to())
+                    : DONE)
+        .thenCompose(counted -> write(account, answer, now));
+  }
+
+  private CompletionStage<Void> count(AccountId account, MailAddress to) {
+    return deliveries
+        .find(to)
+        .thenCompose(
+            who -> who == Deliveries.Recipient.REMOTE ? accounts.countRecipient(account) : DONE);
+  }
+
+  private CompletionStage<Void> write(AccountId account, Answer answer, Instant now) {
     return notes
         .change(
             account,

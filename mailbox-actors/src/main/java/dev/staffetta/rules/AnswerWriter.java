@@ -30,6 +30,7 @@ public final class AnswerWriter {
       CompletableFuture.completedStage(Optional.empty());
 
   private final BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> mayWriteAs;
+  private final BiFunction<String, AccountId, CompletionStage<Boolean>> mayShow;
 
   /**
    * An answer that is wanted, whoever the mail is from.
@@ -71,8 +72,12 @@ public final class AnswerWriter {
 
   /**
    * @param mayWriteAs whether an address is an account's own to write under
+   * @param mayShow whether an account may use a display name
    */
-  public AnswerWriter(BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> mayWriteAs) {
+  public AnswerWriter(
+      BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> mayWriteAs,
+      BiFunction<String, AccountId, CompletionStage<Boolean>> mayShow) {
+    this.mayShow = mayShow;
     this.mayWriteAs = mayWriteAs;
   }
 
@@ -158,7 +163,12 @@ public final class AnswerWriter {
         ? CompletableFuture.completedStage(new Vacation.Author("", own))
         : mayWriteAs
             .apply(from.get().address(), account)
-            .thenApply(may -> may ? from.get() : new Vacation.Author(from.get().name(), own));
+            .thenCombine(
+                mayShow.apply(from.get().name(), account),
+                (isOwnAddress, isOwnName) ->
+                    new Vacation.Author(
+                        isOwnName ? from.get().name() : "",
+                        isOwnAddress ? from.get().address() : own));
   }
 
   private static Answer written(

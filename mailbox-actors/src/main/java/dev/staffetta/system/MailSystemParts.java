@@ -38,6 +38,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Examiner;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.MailAddress;
+import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Mails;
 import dev.staffetta.ports.Notes;
@@ -54,6 +55,7 @@ import dev.staffetta.sharding.LeaderBoard;
 import dev.staffetta.sharding.LostLetters;
 import dev.staffetta.sharding.Places;
 import dev.staffetta.sharding.Shards;
+import dev.staffetta.smtp.message.AuthorRights;
 import dev.staffetta.store.DiskState;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContents;
@@ -192,6 +194,7 @@ final class MailSystemParts implements AutoCloseable {
         new MailDeliveries(
             recipients,
             quotas,
+            logins.accounts(MailProtocol.SMTP),
             mailboxes,
             folders,
             readers,
@@ -213,10 +216,12 @@ final class MailSystemParts implements AutoCloseable {
             new MailRules(
                 rules,
                 folders,
-                new AnswerWriter(directory::leadsTo),
+                new AnswerWriter(directory::leadsTo, this::mayShow),
                 Materializer.matFromSystem(system),
                 ZoneId.systemDefault()),
-            sending -> AnswerDesk.start(notes, sending, signatures, clock),
+            sending ->
+                AnswerDesk.start(
+                    notes, sending, logins.accounts(MailProtocol.SMTP), signatures, clock),
             settings.delivery().forwardingKey(),
             new DeliveryReports.Settings(
                 settings.hostName(),
@@ -312,6 +317,10 @@ final class MailSystemParts implements AutoCloseable {
     return address.isEmpty()
         ? Optional.empty()
         : Optional.of(new MailAddress(address.substring(0, at), address.substring(at + 1)));
+  }
+
+  private CompletionStage<Boolean> mayShow(String name, AccountId account) {
+    return new AuthorRights(directory, deliveries).mayShow(name, account);
   }
 
   /** For somebody whom a directory elsewhere knows. */

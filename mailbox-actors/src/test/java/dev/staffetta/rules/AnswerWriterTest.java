@@ -38,7 +38,8 @@ class AnswerWriterTest {
       new AnswerWriter(
           (address, account) ->
               CompletableFuture.completedStage(
-                  account.equals(ALICE) && OWN.contains(address.toString())));
+                  account.equals(ALICE) && OWN.contains(address.toString())),
+          (name, account) -> CompletableFuture.completedStage(true));
 
   private Optional<Answer> answer(AbsenceNotice notice, ArrivedMail mail, Action... actions) {
     return writer

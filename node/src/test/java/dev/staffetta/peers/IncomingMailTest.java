@@ -12,6 +12,7 @@ import dev.staffetta.jmap.Ids;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.MailAddress;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.web.WebClient;
 import java.io.IOException;
@@ -47,6 +48,7 @@ class IncomingMailTest {
         ZoneServer.start()
             .add("bank.example", "TXT", "\"v=spf1 ip4:192.0.2.1 -all\"")
             .add("_dmarc.bank.example", "TXT", "\"v=DMARC1; p=reject\"")
+            .add("_dmarc.example.com", "TXT", "\"v=DMARC1; p=none\"")
             .add("lists.example", "TXT", "\"v=spf1 ip4:127.0.0.1 -all\"")
             .add("friend.example", "TXT", "\"v=spf1 ip4:127.0.0.1 -all\"")
             .add("_dmarc.friend.example", "TXT", "\"v=DMARC1; p=reject\"");
@@ -141,6 +143,26 @@ class IncomingMailTest {
       carol.ok("MOVE 2 Junk");
     }
     Awaitility.await().atMost(PATIENCE).untilAsserted(this::assertForgeriesAreRefused);
+  }
+
+  @Test
+  void aForgeryOfOurOwnDomainIsNotForwardedWhateverItsPolicy() throws Exception {
+    TestNode.await(
+        cluster
+            .node(1)
+            .directory()
+            .addAlias(
+                new MailAddress("team", TestNode.DOMAIN),
+                List.of(new MailAddress("somebody", "net.example"))));
+    try (SmtpClient client = new SmtpClient(cluster.node(2).port(Service.SMTP), PATIENCE)) {
+      assertThatThrownBy(
+              () ->
+                  client.send(
+                      "boss@example.com",
+                      List.of("team@example.com"),
+                      from("boss@example.com", "pay")))
+          .hasMessageContainingAll("550", "is not forwarded");
+    }
   }
 
   private void assertForgeriesAreRefused() {

@@ -118,6 +118,35 @@ final class SendingMailTest {
     assertThat(filed.at("/0/1/list/0/mailboxIds").fieldNames()).toIterable().containsExactly(sent);
   }
 
+  /** The relay would send it as a line end, and the second From as a field. */
+  @Test
+  void aBareCarriageReturnInTheHeaderIsNeitherComposedNorSent() throws Exception {
+    JsonNode composed =
+        call(
+            "[['Email/set',{'accountId':'%s','create':{'d':{'mailboxIds':{'"
+                + drafts
+                + "':true},'header:X-Note':'x\\rFrom: bob@example.com'}}},'0']]");
+    assertThat(composed.at("/0/1/notCreated/d/type").asText())
+        .as("%s", composed)
+        .isEqualTo("invalidProperties");
+
+    String identity = id(call("[['Identity/get',{'accountId':'%s'},'0']]").at("/0/1/list/0"));
+    JsonNode imported =
+        call(
+            "[['Blob/upload',{'accountId':'%s','create':{'b':{'data':[{'data:asText':'X-Note: x\\rFrom: bob@example.com\\r\\n"
+                + "From: alice@example.com\\r\\nTo: bob@example.com\\r\\nSubject: smuggled\\r\\n\\r\\n'}]}}},'0'],"
+                + "['Email/import',{'accountId':'%s','emails':{'d':{'blobId':'#b','mailboxIds':{'"
+                + drafts
+                + "':true}}}},'1'],"
+                + "['EmailSubmission/set',{'accountId':'%s','create':{'s':{'emailId':'#d','identityId':'"
+                + identity
+                + "'}}},'2']]");
+    assertThat(imported.at("/2/1/notCreated/s/description").asText())
+        .as("%s", imported)
+        .contains("CR without an LF");
+    assertThat(bobHas("smuggled")).isFalse();
+  }
+
   @Test
   void whatWaitsCanBeTakenBack() throws Exception {
     JsonNode responses = send("never", "{'HOLDFOR':'3000'}");

@@ -11,13 +11,15 @@ import java.util.Set;
  * @param recipients at least one, each once
  * @param isJunk whether it goes to Junk where it is delivered here
  * @param wantedBy recipients for whom it does not all the same
+ * @param dmarcFailure empty: it passed, or DMARC does not apply to it
  */
 public record Envelope(
     Optional<MailAddress> reversePath,
     List<MailAddress> recipients,
     EnvelopeOptions options,
     boolean isJunk,
-    Set<MailAddress> wantedBy) {
+    Set<MailAddress> wantedBy,
+    Optional<DmarcFailure> dmarcFailure) {
   public Envelope {
     recipients = List.copyOf(recipients);
     wantedBy = Set.copyOf(wantedBy);
@@ -26,7 +28,7 @@ public record Envelope(
   /** Of a message that nobody takes for junk. */
   public Envelope(
       Optional<MailAddress> reversePath, List<MailAddress> recipients, EnvelopeOptions options) {
-    this(reversePath, recipients, options, false, Set.of());
+    this(reversePath, recipients, options, false, Set.of(), Optional.empty());
   }
 
   /** Of a sender who asked for nothing. */
@@ -41,7 +43,12 @@ public record Envelope(
 
   /** The same, to go to Junk for all but these recipients. */
   public Envelope asJunkBut(Set<MailAddress> wanting) {
-    return new Envelope(reversePath, recipients, options, true, wanting);
+    return new Envelope(reversePath, recipients, options, true, wanting, dmarcFailure);
+  }
+
+  /** The same, with what DMARC found. */
+  public Envelope with(Optional<DmarcFailure> failure) {
+    return new Envelope(reversePath, recipients, options, isJunk, wantedBy, failure);
   }
 
   /** Whether it goes to Junk for one of its recipients. */

@@ -56,16 +56,21 @@ public interface Examiner {
    * @param fields whole header fields to stand at its top
    * @param isJunk whether it goes to Junk
    * @param wantedBy recipients for whom it does not all the same
+   * @param dmarcFailure empty: it passed, or DMARC does not apply to it
    */
   record Judgement(
-      Optional<Refused> refusal, ByteString fields, boolean isJunk, Set<MailAddress> wantedBy) {
+      Optional<Refused> refusal,
+      ByteString fields,
+      boolean isJunk,
+      Set<MailAddress> wantedBy,
+      Optional<DmarcFailure> dmarcFailure) {
     public Judgement {
       wantedBy = Set.copyOf(wantedBy);
     }
 
     /** The same for all recipients. */
     public Judgement(Optional<Refused> refusal, ByteString fields, boolean isJunk) {
-      this(refusal, fields, isJunk, Set.of());
+      this(refusal, fields, isJunk, Set.of(), Optional.empty());
     }
   }
 

@@ -10,6 +10,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Writes header fields of what a client gives them as (RFC 8621 4.6). */
 final class HeaderComposer {
@@ -24,6 +25,9 @@ final class HeaderComposer {
 
   /** Characters of an atom that are neither letters nor digits (RFC 5322 3.2.3). */
   private static final String ATOM = "!#$%&'*+-/=?^_`{|}~";
+
+  /** What would end a field, here or at another server. */
+  private static final Pattern UNFOLDED_BREAK = Pattern.compile("\\n(?![ \\t])|\\r(?!\\n)|\\x00");
 
   private HeaderComposer() {}
 
@@ -67,8 +71,10 @@ final class HeaderComposer {
 
   /** Whoever writes a field himself may fold it, and leave out the space behind the colon. */
   private static String raw(String property, String value) {
-    if (value.matches("(?s).*\\r?\\n(?![ \\t]).*") || value.indexOf('\0') >= 0) {
-      throw SetRefused.invalid("a line of a header field begins with a space", property);
+    if (UNFOLDED_BREAK.matcher(value).find()) {
+      throw SetRefused.invalid(
+          "a header field has no NUL or bare CR, and its further lines begin with a space",
+          property);
     }
     String lines = value.replaceAll("\\r?\\n", "\r\n");
     return lines.isEmpty() || Character.isWhitespace(lines.charAt(0)) ? lines : " " + lines;

@@ -2,9 +2,9 @@ package dev.staffetta.smtp.message;
 
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.Refusal;
-import dev.staffetta.smtp.SmtpService;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,20 +16,31 @@ public final class AuthorRights {
   /** Of an address in a reply, whose line has 512 octets (RFC 5321 4.5.3.1.5). */
   private static final int MOST_SHOWN = 150;
 
-  private final SmtpService service;
+  private final Directory directory;
+  private final Deliveries deliveries;
 
-  AuthorRights(SmtpService service) {
-    this.service = service;
+  public AuthorRights(Directory directory, Deliveries deliveries) {
+    this.directory = directory;
+    this.deliveries = deliveries;
+  }
+
+  /** Whether a display name is free of the addresses of others here. */
+  public CompletionStage<Boolean> mayShow(String name, AccountId account) {
+    CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+    for (MailAddress address : ShownAddresses.in(name)) {
+      all = all.thenCombine(isNobodyElse(address, account), Boolean::logicalAnd);
+    }
+    return all;
   }
 
   /**
    * Refused with {@link Refusal.Code#NOPERM} if one of the authors is somebody else.
    *
-   * @param submitter empty: the message comes from another server, whose matter that is
+   * @param submitter empty: the message comes from another server, or anybody may write as anybody
    */
   CompletionStage<Void> require(Optional<AccountId> submitter, List<AuthorField> authors) {
     CompletionStage<Void> checked = CompletableFuture.completedStage(null);
-    if (submitter.isEmpty() || service.settings().submissionFromAnyAuthor()) {
+    if (submitter.isEmpty()) {
       return checked;
     }
     for (AuthorField field : authors) {
@@ -43,7 +54,7 @@ public final class AuthorRights {
     for (MailAddress address : field.addresses()) {
       checked =
           checked
-              .thenCompose(before -> SenderRights.mayUse(address, account, service.directory()))
+              .thenCompose(before -> SenderRights.mayUse(address, account, directory))
               .thenAccept(isOwn -> require(isOwn, field.name() + " names <", address, account));
     }
     for (MailAddress address : field.shown()) {
@@ -58,12 +69,12 @@ public final class AuthorRights {
 
   /** Whether an address in somebody's name is not that of another one here. */
   private CompletionStage<Boolean> isNobodyElse(MailAddress address, AccountId account) {
-    return SenderRights.mayUse(address, account, service.directory())
+    return SenderRights.mayUse(address, account, directory)
         .thenCompose(
             isOwn ->
                 isOwn
                     ? CompletableFuture.completedStage(true)
-                    : service.deliveries().find(address).thenApply(AuthorRights::isNobodyHere));
+                    : deliveries.find(address).thenApply(AuthorRights::isNobodyHere));
   }
 
   private static boolean isNobodyHere(Deliveries.Recipient kind) {

@@ -48,7 +48,7 @@ public final class IncomingMessage {
   public IncomingMessage(SmtpService service) {
     this.spool = service.spool();
     this.deliveries = service.deliveries();
-    this.authorCheck = new AuthorRights(service);
+    this.authorCheck = new AuthorRights(service.directory(), service.deliveries());
     this.submission = new Submission(service);
     this.settings = service.settings();
     this.examiner = service.examiner();
@@ -166,7 +166,13 @@ public final class IncomingMessage {
     return NOTHING
         .thenCompose(
             start ->
-                authorCheck.require(delivery.envelope().options().submitter(), header.authors()))
+                authorCheck.require(
+                    delivery
+                        .envelope()
+                        .options()
+                        .submitter()
+                        .filter(account -> !settings.submissionFromAnyAuthor()),
+                    header.authors()))
         .thenCompose(allowed -> submission.finished(delivery.envelope(), header.authors(), message))
         .thenCompose(
             finished ->

@@ -13,7 +13,8 @@ import org.apache.pekko.util.ByteString;
 record JudgedMessage(Judgement judgement) {
   /** The envelope it goes on with. */
   Envelope envelope(Envelope envelope) {
-    return judgement.isJunk() ? envelope.asJunkBut(judgement.wantedBy()) : envelope;
+    Envelope checked = envelope.with(judgement.dmarcFailure());
+    return judgement.isJunk() ? checked.asJunkBut(judgement.wantedBy()) : checked;
   }
 
   /** The message with what was found at its top, behind Return-Path (RFC 5321 4.4). */

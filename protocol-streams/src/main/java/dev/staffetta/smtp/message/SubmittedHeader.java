@@ -35,6 +35,9 @@ final class SubmittedHeader extends IncomingHeader {
       SmtpReply.of(
           550, "5.7.1", "From, Sender or Resent-From is too long to read all whom it names");
 
+  private static final SmtpReply BARE_CR =
+      SmtpReply.of(554, "5.6.0", "the header has a CR without an LF (RFC 5322 2.2)");
+
   private final MissingFields missing;
   private final HeaderFolder folder = new HeaderFolder();
   private final List<AuthorField> authors = new ArrayList<>();
@@ -49,6 +52,7 @@ final class SubmittedHeader extends IncomingHeader {
   private final ByteArrayOutputStream held = new ByteArrayOutputStream();
 
   private byte lastOctet = '\n';
+  private boolean isAfterCr;
 
   SubmittedHeader(MissingFields missing, int maxReceivedFields) {
     super(maxReceivedFields);
@@ -84,10 +88,21 @@ final class SubmittedHeader extends IncomingHeader {
 
   @Override
   public void more(byte[] bytes, int from, int to) {
+    refuseBareCr(bytes, from, to);
     if (AUTHORS.contains(name)) {
       held.write(bytes, from, Math.min(to - from, MAX_AUTHORS_IN_OCTETS + 1 - held.size()));
     } else if (!BLIND.contains(name)) {
       write(bytes, from, to);
+    }
+  }
+
+  /** The relay would send it as a line end, and so as the start of a field that was not checked. */
+  private void refuseBareCr(byte[] bytes, int from, int to) {
+    for (int i = from; i < to; i++) {
+      if (isAfterCr && bytes[i] != '\n') {
+        fault = Optional.of(BARE_CR);
+      }
+      isAfterCr = bytes[i] == '\r';
     }
   }
 

@@ -1,0 +1,83 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.domain.Destinations;
+import dev.staffetta.domain.Recipients;
+import dev.staffetta.domain.Resolution;
+import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.DmarcFailure;
+import dev.staffetta.ports.Envelope;
+import dev.staffetta.ports.MailAddress;
+import dev.staffetta.ports.Refusal;
+import dev.staffetta.ports.RegisteredDomain;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Keeps inbound mail that failed DMARC for one of our own domains from being forwarded. Our SPF
+ * record would vouch for it at the next server, where the forgery would then pass.
+ */
+final class ForwardingGuard {
+  private final Recipients recipients;
+
+  ForwardingGuard(Recipients recipients) {
+    this.recipients = recipients;
+  }
+
+  /**
+   * Whether a message must stay in the cluster. Fails with {@link Refusal.Code#UNAVAILABLE} when
+   * that depends on a DNS lookup that failed.
+   */
+  CompletionStage<Boolean> isForgery(Envelope envelope, Destinations all) {
+    Optional<DmarcFailure> failure = envelope.dmarcFailure();
+    CompletionStage<Boolean> isOurs = CompletableFuture.completedStage(false);
+    if (failure.isEmpty()) {
+      return isOurs;
+    }
+    for (String domain : aligned(failure.get(), envelope, all)) {
+      isOurs =
+          isOurs.thenCompose(
+              found -> found ? CompletableFuture.completedStage(true) : isHosted(domain));
+    }
+    return isOurs.thenApply(
+        found -> {
+          if (found && failure.get().isTemporary()) {
+            throw new Refusal(
+                Refusal.Code.UNAVAILABLE, "DMARC cannot be checked now, try again later");
+          }
+          return found;
+        });
+  }
+
+  /** The refusal of a recipient that has no mailbox here to keep such a message in. */
+  static Refusal refusal() {
+    return new Refusal(
+        Refusal.Code.NOPERM,
+        "the message fails DMARC for a domain of this server, and is not forwarded");
+  }
+
+  /** The authors' domains, and those possible envelope senders that are aligned with them. */
+  private static Set<String> aligned(DmarcFailure failure, Envelope envelope, Destinations all) {
+    Set<String> domains = new LinkedHashSet<>(failure.domains());
+    failure.domains().stream().map(RegisteredDomain::of).forEach(domains::add);
+    Stream.of(
+            envelope.reversePath().stream().map(MailAddress::domain),
+            all.remote().values().stream().map(MailAddress::domain),
+            all.forwarders().values().stream().map(AccountId::domain))
+        .flatMap(some -> some)
+        .distinct()
+        .filter(domain -> domains.contains(RegisteredDomain.of(domain)))
+        .toList()
+        .forEach(domains::add);
+    return domains;
+  }
+
+  private CompletionStage<Boolean> isHosted(String domain) {
+    return recipients
+        .resolve(new MailAddress("postmaster", domain))
+        .thenApply(found -> !(found instanceof Resolution.NoSuchDomain));
+  }
+}
