@@ -2,13 +2,9 @@ package dev.staffetta.node;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,45 +28,35 @@ public final class NodeDirectory implements AutoCloseable {
   public static final String PID = "pid";
 
   private final Path path;
-  private final FileChannel lockFile;
+  private final DirectoryLock lock;
   private final boolean isNew;
 
-  private NodeDirectory(Path path, FileChannel lockFile, boolean isNew) {
+  private NodeDirectory(Path path, DirectoryLock lock, boolean isNew) {
     this.path = path;
-    this.lockFile = lockFile;
+    this.lock = lock;
     this.isNew = isNew;
   }
 
   /** Makes the directory if it is missing and locks it. */
-  @SuppressWarnings("resource") // The lock's file stays open until close().
   public static NodeDirectory open(Path path) throws StartFailure {
-    FileChannel lockFile;
-    boolean isNew;
+    boolean isNew = !Files.exists(path);
     try {
-      isNew = !Files.exists(path);
       if (isNew) {
         createPrivate(path);
       }
-      lockFile =
-          FileChannel.open(
-              path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      DirectoryLock lock = DirectoryLock.acquire(path).orElseThrow(() -> inUse(path));
+      NodeDirectory directory = new NodeDirectory(path, lock, isNew);
+      try {
+        directory.removeAdminUrl();
+        directory.write(PID, Long.toString(ProcessHandle.current().pid()));
+      } catch (IOException e) {
+        lock.close();
+        throw e;
+      }
+      return directory;
     } catch (IOException e) {
       throw new StartFailure(
           "cannot use the data directory " + path.toAbsolutePath() + ": " + reason(e), e);
-    }
-    try {
-      FileLock lock = lockFile.tryLock();
-      if (lock == null) {
-        throw inUse(path, lockFile);
-      }
-      NodeDirectory directory = new NodeDirectory(path, lockFile, isNew);
-      directory.write(PID, Long.toString(ProcessHandle.current().pid()));
-      return directory;
-    } catch (OverlappingFileLockException e) {
-      throw inUse(path, lockFile);
-    } catch (IOException e) {
-      throw new StartFailure(
-          "cannot lock the data directory " + path.toAbsolutePath() + ": " + reason(e), e);
     }
   }
 
@@ -84,10 +70,9 @@ public final class NodeDirectory implements AutoCloseable {
         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
-  private static StartFailure inUse(Path path, FileChannel lockFile) {
+  private static StartFailure inUse(Path path) {
     String holder;
     try {
-      lockFile.close();
       holder = "process " + Files.readString(path.resolve(PID)).strip();
     } catch (IOException e) {
       holder = "another process";
@@ -114,13 +99,17 @@ public final class NodeDirectory implements AutoCloseable {
     return isNew;
   }
 
-  /** Where the admin APIs of the nodes listen that run on a data directory, by the nodes' names. */
+  /**
+   * Where the admin APIs of the nodes listen that run on a data directory, by the nodes' names. A
+   * file that a killed node left does not count: whoever has bound its port would be sent the
+   * token.
+   */
   public static List<URI> adminUrls(Path data) throws IOException {
     try (Stream<Path> nodes = Files.list(data)) {
       List<URI> urls = new ArrayList<>();
       for (Path node : nodes.sorted().toList()) {
         Path file = node.resolve(ADMIN_URL);
-        if (Files.isRegularFile(file)) {
+        if (Files.isRegularFile(file) && DirectoryLock.isHeld(node)) {
           urls.add(URI.create(Files.readString(file).strip()));
         }
       }
@@ -131,6 +120,11 @@ public final class NodeDirectory implements AutoCloseable {
   /** Tells those who look where the admin API listens. */
   public void writeAdminUrl(String url) throws IOException {
     write(ADMIN_URL, url);
+  }
+
+  /** To be called before the admin API gives up its port. */
+  void removeAdminUrl() throws IOException {
+    Files.deleteIfExists(path.resolve(ADMIN_URL));
   }
 
   private void write(String name, String line) throws IOException {
@@ -145,8 +139,8 @@ public final class NodeDirectory implements AutoCloseable {
   /** Removes what told of the process, and the lock. */
   @Override
   public void close() throws IOException {
-    Files.deleteIfExists(path.resolve(ADMIN_URL));
+    removeAdminUrl();
     Files.deleteIfExists(path.resolve(PID));
-    lockFile.close();
+    lock.close();
   }
 }

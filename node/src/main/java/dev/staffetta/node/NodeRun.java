@@ -239,7 +239,7 @@ final class NodeRun {
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
             "end the admin API",
-            () -> started.stop(Duration.ofSeconds(1)).thenApply(ended -> Done.getInstance()));
+            () -> stopAdmin(started));
     try {
       setup.directory().writeAdminUrl(started.url());
     } catch (IOException e) {
@@ -247,6 +247,15 @@ final class NodeRun {
           "cannot write to " + setup.directory().path() + ": " + e.getMessage(), e);
     }
     return started;
+  }
+
+  private CompletionStage<Done> stopAdmin(AdminServer server) {
+    try {
+      setup.directory().removeAdminUrl();
+    } catch (IOException e) {
+      LOG.warn("Cannot remove {}: {}", NodeDirectory.ADMIN_URL, e.toString());
+    }
+    return server.stop(Duration.ofSeconds(1)).thenApply(ended -> Done.getInstance());
   }
 
   private CompletionStage<AdminServer> adminFailure(Throwable failure) {

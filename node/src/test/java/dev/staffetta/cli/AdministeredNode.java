@@ -21,6 +21,7 @@ import dev.staffetta.admin.MetricsPage;
 import dev.staffetta.admin.NodeChange;
 import dev.staffetta.admin.Operations;
 import dev.staffetta.config.AdminSettings;
+import dev.staffetta.node.NodeDirectory;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.Refusal;
@@ -70,6 +71,7 @@ final class AdministeredNode implements BeforeEachCallback, AfterEachCallback {
   private Path data;
   private ActorTestKit kit;
   private AdminServer server;
+  private NodeDirectory directory;
 
   @Override
   public void beforeEach(ExtensionContext context) throws Exception {
@@ -95,13 +97,14 @@ final class AdministeredNode implements BeforeEachCallback, AfterEachCallback {
                 new MetricsPage(AdminToken.readOrCreate(data.resolve("metrics-token")), () -> ""))
             .toCompletableFuture()
             .get();
-    Files.createDirectories(data.resolve("node1"));
-    Files.writeString(data.resolve("node1/admin-url"), server.url() + "\n");
+    directory = NodeDirectory.open(data.resolve("node1"));
+    directory.writeAdminUrl(server.url());
   }
 
   @Override
   public void afterEach(ExtensionContext context) throws Exception {
     System.setIn(input);
+    directory.close();
     server.stop(Duration.ofSeconds(1)).toCompletableFuture().get();
     kit.shutdownTestKit();
     try (Stream<Path> files = Files.walk(data)) {

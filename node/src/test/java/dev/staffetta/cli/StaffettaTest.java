@@ -2,10 +2,15 @@ package dev.staffetta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import dev.staffetta.node.NodeDirectory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -244,11 +249,43 @@ class StaffettaTest {
   void everyNodeOnTheDataDirectoryReloadsItsCertificate() throws Exception {
     assertThat(node.run("tls", "reload")).isZero();
     assertThat(node.out()).isEqualTo("certificate of example.com\n");
-    Files.createDirectories(node.data().resolve("node2"));
-    Files.writeString(node.data().resolve("node2/admin-url"), node.url());
     node.forgetOutput();
-    assertThat(node.run("tls", "reload")).isZero();
+    try (NodeDirectory second = NodeDirectory.open(node.data().resolve("node2"))) {
+      second.writeAdminUrl(node.url());
+      assertThat(node.run("tls", "reload")).isZero();
+    }
     assertThat(node.out()).isEqualTo("certificate of example.com\n".repeat(2));
+  }
+
+  @Test
+  void theTokenIsNotSentToWhoeverHasThePortOfAKilledNode() throws Exception {
+    List<String> requests = new CopyOnWriteArrayList<>();
+    HttpServer squatter =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    squatter.createContext(
+        "/",
+        exchange -> {
+          requests.add(
+              exchange.getRequestURI()
+                  + " "
+                  + exchange.getRequestHeaders().getFirst("Authorization"));
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    squatter.start();
+    try {
+      Path killed = node.data().resolve("node0");
+      NodeDirectory.open(killed).close();
+      Files.writeString(
+          killed.resolve("admin-url"), "http://127.0.0.1:" + squatter.getAddress().getPort());
+      assertThat(node.run("domain", "list")).isZero();
+      try (NodeDirectory startingAgain = NodeDirectory.open(killed)) {
+        assertThat(node.run("domain", "list")).isZero();
+      }
+    } finally {
+      squatter.stop(0);
+    }
+    assertThat(requests).isEmpty();
   }
 
   @ParameterizedTest
