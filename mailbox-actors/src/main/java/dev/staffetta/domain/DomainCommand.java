@@ -107,6 +107,14 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
+  /** Takes an address out of all aliases and forwards; those that lead nowhere else end. */
+  record DropTarget(MailAddress target, ActorRef<Answer<Boolean>> replyTo) implements Change {
+    @Override
+    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return ForwardDecisions.dropTarget(state, target);
+    }
+  }
+
   /**
    * Sends mail for an account elsewhere, too or instead.
    *

@@ -101,7 +101,7 @@ final class DomainDecisions {
     return new MailAddress(account.localPart(), account.domain());
   }
 
-  private static String withoutDetail(String localPart) {
+  static String withoutDetail(String localPart) {
     int detail = localPart.indexOf(DETAIL);
     return detail > 0 ? localPart.substring(0, detail) : localPart;
   }

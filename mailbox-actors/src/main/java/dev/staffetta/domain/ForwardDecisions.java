@@ -3,6 +3,7 @@ package dev.staffetta.domain;
 import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.sharding.Decision;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,6 +60,41 @@ final class ForwardDecisions {
     return state.accounts().forward(command.localPart()).isPresent()
         ? Decision.answer(true, List.of(new DomainChange.ForwardEnded(command.localPart())))
         : Decision.answer(false);
+  }
+
+  static Decision<DomainChange, Boolean> dropTarget(DomainState state, MailAddress target) {
+    List<DomainChange> changes = new ArrayList<>();
+    state
+        .aliases()
+        .forEach(
+            (localPart, targets) -> {
+              if (targets.contains(target)) {
+                List<MailAddress> rest = without(targets, target);
+                changes.add(
+                    rest.isEmpty()
+                        ? new DomainChange.AliasRemoved(localPart)
+                        : new DomainChange.AliasAdded(localPart, rest));
+              }
+            });
+    state
+        .accounts()
+        .forwards()
+        .forEach(
+            (localPart, forward) -> {
+              if (forward.targets().contains(target)) {
+                List<MailAddress> rest = without(forward.targets(), target);
+                changes.add(
+                    rest.isEmpty()
+                        ? new DomainChange.ForwardEnded(localPart)
+                        : new DomainChange.AccountForwarded(
+                            localPart, new AccountForward(rest, forward.keepsCopy())));
+              }
+            });
+    return Decision.answer(!changes.isEmpty(), changes);
+  }
+
+  private static List<MailAddress> without(List<MailAddress> targets, MailAddress target) {
+    return targets.stream().filter(other -> !other.equals(target)).toList();
   }
 
   private static void requireCount(String what, List<MailAddress> targets, DomainContext context) {

@@ -20,8 +20,10 @@ final class ShardedAliases implements Aliases {
 
   private final Shards shards;
   private final Recipients recipients;
+  private final AliasIndex index;
 
-  ShardedAliases(Shards shards, Recipients recipients) {
+  ShardedAliases(Shards shards, Recipients recipients, AliasIndex index) {
+    this.index = index;
     this.shards = shards;
     this.recipients = recipients;
   }
@@ -70,15 +72,16 @@ final class ShardedAliases implements Aliases {
   }
 
   /**
-   * The targets as they are kept. Each is somebody here, or in another domain; none leads back at
-   * once.
+   * The targets as they are kept, once they are in the index. Each is somebody here, or in another
+   * domain; none leads back at once.
    */
   private CompletionStage<List<MailAddress>> checked(
       MailAddress address, List<MailAddress> targets) {
     List<CompletableFuture<MailAddress>> checks =
         targets.stream().map(target -> checked(address, target).toCompletableFuture()).toList();
     return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> checks.stream().map(CompletableFuture::join).toList());
+        .thenApply(done -> checks.stream().map(CompletableFuture::join).toList())
+        .thenCompose(kept -> index.add(address.domain(), kept, false).thenApply(indexed -> kept));
   }
 
   private CompletionStage<MailAddress> checked(MailAddress address, MailAddress target) {

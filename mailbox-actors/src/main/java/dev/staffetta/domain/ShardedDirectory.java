@@ -18,6 +18,8 @@ import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.sharding.Answer;
 import dev.staffetta.sharding.Shards;
+import dev.staffetta.sharding.Upgrade;
+import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +32,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.stream.Materializer;
 
 /**
  * {@link Directory} over the entities of domains and accounts.
@@ -61,6 +65,8 @@ public final class ShardedDirectory implements Directory {
   private final Recipients recipients;
   private final Quotas quotas;
   private final Memories memories;
+  private final AliasIndex index;
+  private final AliasIndexMigration migration;
   private final ShardedAliases aliases;
   private final ShardedDkimKeys dkimKeys;
 
@@ -74,6 +80,8 @@ public final class ShardedDirectory implements Directory {
   }
 
   public ShardedDirectory(
+      ActorSystem<?> system,
+      Store store,
       Shards shards,
       PasswordVerifier passwords,
       Revocations revocations,
@@ -88,7 +96,11 @@ public final class ShardedDirectory implements Directory {
     this.recipients = recipients;
     this.quotas = quotas;
     this.memories = memories;
-    this.aliases = new ShardedAliases(shards, recipients);
+    Materializer materializer = Materializer.matFromSystem(system);
+    this.index = new AliasIndex(store, shards, recipients, materializer);
+    this.migration =
+        new AliasIndexMigration(store, shards, new Upgrade(system), index, materializer);
+    this.aliases = new ShardedAliases(shards, recipients, index);
     this.dkimKeys = new ShardedDkimKeys(shards, Clock.systemUTC());
   }
 
@@ -96,6 +108,8 @@ public final class ShardedDirectory implements Directory {
   public CompletionStage<Void> addDomain(String domain) {
     ContentId operation = ContentId.random();
     return checked(() -> Addresses.domain(domain))
+        // A new cluster has nothing to migrate yet.
+        .thenCompose(name -> migration.complete().thenApply(isComplete -> name))
         .thenCompose(
             name ->
                 either(
@@ -172,12 +186,24 @@ public final class ShardedDirectory implements Directory {
 
   private CompletionStage<Void> addAccount(
       AccountId account, Supplier<CompletionStage<Boolean>> create) {
-    return either(
-        domain(
-            account.domain(),
-            replyTo -> new DomainCommand.AddAccount(account.localPart(), replyTo)),
-        create,
-        new Refusal(Refusal.Code.ALREADYEXISTS, "the account " + account + " exists already"));
+    return withIndex(() -> index.beforeCreation(account))
+        .thenCompose(
+            done ->
+                either(
+                    domain(
+                        account.domain(),
+                        replyTo -> new DomainCommand.AddAccount(account.localPart(), replyTo)),
+                    create,
+                    new Refusal(
+                        Refusal.Code.ALREADYEXISTS, "the account " + account + " exists already")));
+  }
+
+  /** Skipped during an upgrade, when a domain's node may not know how to drop a target. */
+  private CompletionStage<Void> withIndex(Supplier<CompletionStage<Void>> step) {
+    return migration
+        .complete()
+        .thenCompose(
+            isComplete -> isComplete ? step.get() : CompletableFuture.completedStage(null));
   }
 
   @Override
@@ -240,6 +266,7 @@ public final class ShardedDirectory implements Directory {
               Addresses.requireValid(account);
               return account;
             })
+        .thenCompose(valid -> withIndex(() -> index.beforeRemoval(valid)).thenApply(done -> valid))
         .thenCompose(
             valid ->
                 either(

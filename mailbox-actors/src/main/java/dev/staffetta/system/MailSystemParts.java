@@ -170,6 +170,8 @@ final class MailSystemParts implements AutoCloseable {
     Consumer<AccountId> told = ToldNotes.teller(system);
     this.directory =
         new ShardedDirectory(
+            system,
+            store,
             shards,
             logins.passwords(),
             logins.revocations(),

@@ -205,7 +205,9 @@ class ForwardingTest {
   void whatIsNobodysIsNotToldByTheNameThatAStrangerMadeUp() {
     AccountId alice = running.account("alice@any.example");
     AccountId bob = running.account("bob@any.example");
-    await(directory.addAlias(address("*@any.example"), List.of(address(bob.address()))));
+    // The catch-all outlives the alias that it leads to.
+    await(directory.addAlias(address("rest@any.example"), List.of(address(bob.address()))));
+    await(directory.addAlias(address("*@any.example"), List.of(address("rest@any.example"))));
     await(directory.removeAccount(bob));
     deliver(TEXT, alice.address(), "buy-now@any.example");
     assertThat(received(alice)).isEqualTo(1);

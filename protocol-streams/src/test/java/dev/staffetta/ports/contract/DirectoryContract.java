@@ -58,6 +58,27 @@ public interface DirectoryContract extends PortsUnderTest {
   }
 
   @Test
+  default void aRemovedAccountLeavesTheAliasesAndForwardsOfEveryDomain() {
+    AccountId alice = newAccount();
+    AccountId bob = newAccount();
+    MailAddress toAlice = new MailAddress(alice.localPart(), alice.domain());
+    MailAddress toBob = new MailAddress(bob.localPart(), bob.domain());
+    MailAddress team = new MailAddress("team", bob.domain());
+    MailAddress sales = new MailAddress("sales", alice.domain());
+    await(directory().addAlias(team, List.of(toAlice, toBob)));
+    await(directory().addAlias(sales, List.of(toAlice)));
+    await(directory().forward(new Forward(bob, List.of(toAlice), true)));
+
+    await(directory().removeAccount(alice));
+    assertThat(await(directory().aliases(alice.domain()))).isEmpty();
+    assertThat(await(directory().aliases(bob.domain())))
+        .containsExactly(new Alias(team, List.of(toBob)));
+    assertThat(await(directory().forwards(bob.domain()))).isEmpty();
+    await(directory().addAccount(alice, "secret"));
+    assertThat(await(directory().leadsTo(team, alice))).isFalse();
+  }
+
+  @Test
   default void aliasesComeAndGo() {
     AccountId alice = newAccount();
     MailAddress sales = new MailAddress("sales", alice.domain());

@@ -3,8 +3,10 @@ package dev.staffetta.ports.memory;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.MailboxEvent;
 import dev.staffetta.ports.Refusal;
+import dev.staffetta.smtp.message.SenderRights;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 final class MemoryDirectory extends MemoryAliases implements Directory {
@@ -105,8 +108,20 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
                   .values()
                   .forEach(mailbox -> mailbox.tell(new MailboxEvent.Deleted()));
               mail.accounts.remove(account.address());
+              dropTargets(account);
             })
         .thenAccept(done -> mail.sessions.end(account, means -> true));
+  }
+
+  private void dropTargets(AccountId account) {
+    UnaryOperator<List<MailAddress>> rest =
+        targets -> targets.stream().filter(target -> !SenderRights.isOwn(target, account)).toList();
+    mail.aliases.replaceAll((alias, targets) -> rest.apply(targets));
+    mail.aliases.values().removeIf(List::isEmpty);
+    mail.forwards.remove(account);
+    mail.forwards.replaceAll(
+        (from, forward) -> new Forward(from, rest.apply(forward.targets()), forward.keepsCopy()));
+    mail.forwards.values().removeIf(forward -> forward.targets().isEmpty());
   }
 
   /** App passwords go on. */

@@ -1,0 +1,114 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.ports.Aliases.Alias;
+import dev.staffetta.ports.Refusal;
+import dev.staffetta.sharding.Shards;
+import dev.staffetta.sharding.Upgrade;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Adds the aliases and forwards that earlier releases stored to the {@link AliasIndex}: once in the
+ * life of a cluster, when all nodes maintain the index and it is first needed. It resumes after a
+ * crash. Thread-safe.
+ */
+final class AliasIndexMigration {
+  /** In partition 0: the last domain that was indexed, or {@link #COMPLETE}. */
+  private static final byte[] PROGRESS = {0x63};
+
+  private static final String COMPLETE = "*";
+  private static final int DOMAINS_PER_STEP = 100;
+
+  private final Store store;
+  private final Shards shards;
+  private final Upgrade upgrade;
+  private final AliasIndex index;
+  private final Materializer materializer;
+
+  /** The last attempt; guarded by this object. */
+  private CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(false);
+
+  AliasIndexMigration(
+      Store store, Shards shards, Upgrade upgrade, AliasIndex index, Materializer materializer) {
+    this.store = store;
+    this.shards = shards;
+    this.upgrade = upgrade;
+    this.index = index;
+    this.materializer = materializer;
+  }
+
+  /**
+   * Completes the index if need be; false while an upgrade is under way, when it cannot be used.
+   */
+  synchronized CompletionStage<Boolean> complete() {
+    if (!upgrade.isDone()) {
+      return CompletableFuture.completedStage(false);
+    }
+    if (attempt.isCompletedExceptionally() || !attempt.getNow(true)) {
+      attempt =
+          store
+              .getAtLeader(0, List.of(PROGRESS))
+              .thenApply(
+                  found ->
+                      found.get(0).map(last -> new String(last, StandardCharsets.UTF_8)).orElse(""))
+              .thenCompose(
+                  last ->
+                      last.equals(COMPLETE)
+                          ? CompletableFuture.completedStage(true)
+                          : indexAfter(last))
+              .toCompletableFuture();
+    }
+    return attempt.copy();
+  }
+
+  private CompletionStage<Boolean> indexAfter(String last) {
+    return Source.completionStage(
+            shards.<DomainNamesCommand, List<String>>ask(
+                shards.entity(ShardedDirectory.NAMES, DomainNames.ID),
+                DomainNamesCommand.ListAll::new))
+        .mapConcat(
+            all -> all.stream().filter(domain -> domain.compareTo(last) > 0).sorted().toList())
+        .mapAsync(8, domain -> index(domain).thenApply(done -> domain))
+        .grouped(DOMAINS_PER_STEP)
+        .mapAsync(1, domains -> note(domains.get(domains.size() - 1)))
+        .run(materializer)
+        .thenCompose(done -> note(COMPLETE));
+  }
+
+  private CompletionStage<Void> index(String domain) {
+    var entity = shards.entity(ShardedDirectory.DOMAINS, domain);
+    return shards
+        .<DomainCommand, List<Alias>>ask(entity, DomainCommand.ListAliases::new)
+        .thenCombine(
+            shards.<DomainCommand, List<Alias>>ask(entity, DomainCommand.ListForwards::new),
+            (aliases, forwards) ->
+                Stream.concat(aliases.stream(), forwards.stream())
+                    .flatMap(alias -> alias.targets().stream())
+                    .distinct()
+                    .toList())
+        .exceptionally(
+            failure -> {
+              if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+                throw Refusal.of(failure);
+              }
+              return List.of();
+            })
+        .thenCompose(targets -> index.add(domain, targets, true));
+  }
+
+  private CompletionStage<Boolean> note(String progress) {
+    WriteBatch batch =
+        WriteBatch.builder()
+            .makesRoom()
+            .put(PROGRESS, progress.getBytes(StandardCharsets.UTF_8))
+            .build();
+    return store.writeAtLeader(0, batch).thenApply(written -> true);
+  }
+}

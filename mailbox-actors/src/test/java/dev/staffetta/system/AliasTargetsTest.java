@@ -1,0 +1,99 @@
+package dev.staffetta.system;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.MailAddress;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A new account gets no mail that was meant for an earlier owner of its name. */
+class AliasTargetsTest {
+  private static final MailAddress TEAM = new MailAddress("team", "other.example");
+
+  @Test
+  void onlyReferencesToAnEarlierOwnerAreDropped(@TempDir Path data) {
+    try (RunningMailSystem running = new RunningMailSystem(data)) {
+      Directory directory = running.mail().directory();
+      AccountId alice = running.account("alice@example.com");
+      AccountId lookalike = running.account("alice+x@example.com");
+      await(directory.addDomain(TEAM.domain()));
+      await(
+          directory.addAlias(
+              address("sales@example.com"), List.of(address("alice+sales@example.com"))));
+      await(
+          directory.addAlias(
+              TEAM,
+              List.of(
+                  address("sales@example.com"),
+                  address(lookalike.address()),
+                  address("moved@later.example"))));
+
+      await(directory.removeAccount(alice));
+      assertThat(await(directory.leadsTo(TEAM, lookalike))).isTrue();
+      assertThat(await(directory.leadsTo(TEAM, running.account("sales@example.com")))).isFalse();
+
+      // An address elsewhere whose domain moves here stays a target, until its account is removed.
+      await(directory.addDomain("later.example"));
+      AccountId moved = new AccountId("moved@later.example");
+      await(directory.addAccount(moved, "secret"));
+      assertThat(await(directory.leadsTo(TEAM, moved))).isTrue();
+      await(directory.removeAccount(moved));
+      await(directory.addAccount(moved, "secret"));
+      assertThat(await(directory.leadsTo(TEAM, moved))).isFalse();
+    }
+  }
+
+  @Test
+  void aliasesThatAnEarlierReleaseStoredAreIndexed(@TempDir Path data) {
+    AccountId gone = new AccountId("gone@example.com");
+    AccountId leaving = new AccountId("leaving@example.com");
+    try (RunningMailSystem running = new RunningMailSystem(data)) {
+      Directory directory = running.mail().directory();
+      running.account(gone.address());
+      running.account(leaving.address());
+      running.account("staying@example.com");
+      await(directory.addDomain(TEAM.domain()));
+      await(
+          directory.addAlias(
+              TEAM,
+              List.of(
+                  address(gone.address()),
+                  address(leaving.address()),
+                  address("staying@example.com"))));
+      eraseIndex(running.store());
+      await(directory.removeAccount(gone));
+      assertThat(await(directory.aliases(TEAM.domain())).get(0).targets()).hasSize(3);
+    }
+    try (RunningMailSystem running = new RunningMailSystem(data)) {
+      Directory directory = running.mail().directory();
+      await(directory.removeAccount(leaving));
+      await(directory.addAccount(gone, "secret"));
+      assertThat(await(directory.aliases(TEAM.domain())).get(0).targets())
+          .containsExactly(address("staying@example.com"));
+    }
+  }
+
+  private static void eraseIndex(Store store) {
+    for (int partition = 0; partition < store.partitions(); partition++) {
+      WriteBatch.Builder batch = WriteBatch.builder().delete(new byte[] {0x63});
+      try (Scan scan = store.reader(partition).scan(KeyRange.beginningWith(new byte[] {0x62}))) {
+        scan.forEachRemaining(pair -> batch.delete(pair.key()));
+      }
+      await(store.write(partition, batch.build()));
+    }
+  }
+
+  private static MailAddress address(String text) {
+    AccountId parsed = new AccountId(text);
+    return new MailAddress(parsed.localPart(), parsed.domain());
+  }
+}
