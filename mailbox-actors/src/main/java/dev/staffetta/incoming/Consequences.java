@@ -25,7 +25,13 @@ record Consequences(IncomingSettings settings) {
                 findings.author().reason()));
   }
 
-  /** The same as a reason to take it for junk. */
+  /** That DMARC cannot be evaluated now (RFC 3463 3.5, directory server failure). */
+  Refused undecided(Findings findings) {
+    return new Refused(
+        "4.4.3", "DMARC cannot be checked now, try again later: " + findings.author().reason());
+  }
+
+  /** A DMARC failure as a reason to take a message for junk. */
   String authorInWords(Findings findings) {
     return findings.author().authorDomain().orElse("its author's domain")
         + " does not vouch for it";
@@ -93,10 +99,10 @@ record Consequences(IncomingSettings settings) {
         .collect(Collectors.joining(", "));
   }
 
-  /** What the author's domain wants, where the settings follow it. */
+  /** What the author's domain wants, or after a temperror may want, if the settings follow it. */
   DmarcPolicy policy(Findings findings) {
     return settings.dmarc() == IncomingSettings.Dmarc.FOLLOW && !isForwarded(findings)
-        ? findings.author().policy()
+        ? findings.author().policyAtStake()
         : DmarcPolicy.NONE;
   }
 

@@ -19,6 +19,7 @@ import dev.staffetta.ports.Examiner.Arrival;
 import dev.staffetta.ports.Examiner.Examination;
 import dev.staffetta.ports.Examiner.Judgement;
 import dev.staffetta.ports.MailAddress;
+import dev.staffetta.ports.Names;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.spf.SpfIdentity;
 import dev.staffetta.spf.SpfResult;
@@ -59,7 +60,7 @@ final class StrangersMail implements Examination {
   /**
    * What is needed once the message is whole.
    *
-   * @param timeout of all checks together
+   * @param timeout of SPF, DKIM and the blocklists together, and again of DMARC
    */
   record Later(
       Conduct conduct,
@@ -129,9 +130,8 @@ final class StrangersMail implements Examination {
     AuthorDomains writers = authors.finish();
     CompletionStage<SpfVerdict> sender = inTime(spf, end, lateSpf());
     CompletionStage<List<DkimResult>> signed =
-        inTime(
-            signatures.finish(),
-            end,
+        unlessBroken(
+            signatures.finish(key -> inTime(key, end, Optional.empty())),
             List.of(new DkimResult(DkimVerdict.TEMPERROR, LATE, Optional.empty())));
     CompletionStage<Listings> listed =
         inTime(
@@ -140,12 +140,7 @@ final class StrangersMail implements Examination {
         .thenCombine(signed, Vouched::new)
         .thenCompose(
             vouched ->
-                inTime(
-                        later
-                            .dmarc()
-                            .check(writers, vouched.sender(), Findings.signers(vouched.signed())),
-                        end,
-                        lateDmarc(writers))
+                checkDmarc(writers, vouched)
                     .thenCombine(
                         listed,
                         (author, listings) ->
@@ -164,9 +159,33 @@ final class StrangersMail implements Examination {
         .thenCompose(later.verdicts()::of);
   }
 
+  /** Has a timeout of its own: a forger can make SPF and DKIM use up theirs. */
+  private CompletionStage<DmarcResult> checkDmarc(AuthorDomains writers, Vouched vouched) {
+    long end = System.nanoTime() + later.timeout().toNanos();
+    return unlessBroken(
+        later
+            .dmarc()
+            .check(
+                writers,
+                vouched.sender(SpfResult.PASS),
+                Findings.signers(vouched.signed()),
+                vouched.sender(SpfResult.TEMPERROR),
+                vouched.undecidedSigners(),
+                lookup -> inTime(lookup, end, new Names.Answer.Failed<>(LATE))),
+        brokenDmarc(writers));
+  }
+
   private record Vouched(SpfVerdict spf, List<DkimResult> signed) {
-    Optional<String> sender() {
-      return spf.result() == SpfResult.PASS ? Optional.of(spf.domain()) : Optional.empty();
+    Optional<String> sender(SpfResult result) {
+      return spf.result() == result ? Optional.of(spf.domain()) : Optional.empty();
+    }
+
+    List<String> undecidedSigners() {
+      return signed.stream()
+          .filter(signature -> signature.verdict() == DkimVerdict.TEMPERROR)
+          .flatMap(signature -> signature.signer().stream())
+          .map(DkimResult.Signer::domain)
+          .toList();
     }
   }
 
@@ -179,18 +198,19 @@ final class StrangersMail implements Examination {
   }
 
   private static <T> CompletionStage<T> inTime(CompletionStage<T> answer, long end, T late) {
-    CompletableFuture<T> found =
-        answer
-            .exceptionally(
-                bug -> {
-                  log.error("A check failed", bug);
-                  return late;
-                })
-            .toCompletableFuture();
+    CompletableFuture<T> found = unlessBroken(answer, late).toCompletableFuture();
     // Most answers are known already: a timer for each would cost more than they do.
     return found.isDone()
         ? found
         : found.copy().completeOnTimeout(late, end - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private static <T> CompletionStage<T> unlessBroken(CompletionStage<T> answer, T otherwise) {
+    return answer.exceptionally(
+        bug -> {
+          log.error("A check failed", bug);
+          return otherwise;
+        });
   }
 
   private SpfVerdict lateSpf() {
@@ -202,7 +222,7 @@ final class StrangersMail implements Examination {
         Optional.empty());
   }
 
-  private static DmarcResult lateDmarc(AuthorDomains writers) {
+  private static DmarcResult brokenDmarc(AuthorDomains writers) {
     return new DmarcResult(
         DmarcVerdict.TEMPERROR,
         DmarcPolicy.NONE,
@@ -210,6 +230,6 @@ final class StrangersMail implements Examination {
         Optional.empty(),
         false,
         false,
-        LATE);
+        "the check failed");
   }
 }

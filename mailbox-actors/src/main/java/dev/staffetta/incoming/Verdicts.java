@@ -91,6 +91,15 @@ record Verdicts(
   private CompletionStage<Judgement> judge(
       Case message, DmarcPolicy wanted, Set<MailAddress> knowing) {
     Findings findings = message.findings();
+    if (findings.author().verdict() == DmarcVerdict.TEMPERROR
+        && wanted != DmarcPolicy.NONE
+        && !knowing.containsAll(message.recipients())) {
+      Optional<Refused> listed = consequences.refusal(findings);
+      return CompletableFuture.completedStage(
+          listed.isPresent()
+              ? told(message, listed, Optional.empty(), Set.of())
+              : deferred(findings.arrival(), consequences.undecided(findings)));
+    }
     Optional<Refused> refusal =
         (wanted == DmarcPolicy.REJECT && knowing.isEmpty()
                 ? Optional.of(consequences.notVouchedFor(findings))

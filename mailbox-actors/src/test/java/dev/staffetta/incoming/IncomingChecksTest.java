@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -311,7 +313,7 @@ class IncomingChecksTest {
   }
 
   @Test
-  void mailGoesOnWhenDnsNeverAnswers() {
+  void mailIsDeferredWhenDnsNeverAnswers() {
     Names silent =
         (Names)
             Proxy.newProxyInstance(
@@ -320,8 +322,16 @@ class IncomingChecksTest {
                 (proxy, method, arguments) -> new CompletableFuture<>());
     Judgement judgement =
         judge(examiner(silent, "timeout = 50ms"), "198.51.100.9", "x@other.example", FORGED);
-    assertThat(judgement.refusal()).isEmpty();
-    assertThat(fields(judgement)).contains("spf=temperror").contains("dmarc=temperror");
+    assertThat(status(judgement)).isEqualTo("4.4.3");
+    assertThat(
+            fields(
+                judge(
+                    examiner(silent, "timeout = 50ms", "dmarc = mark"),
+                    "198.51.100.9",
+                    "x@other.example",
+                    FORGED)))
+        .contains("spf=temperror")
+        .contains("dmarc=temperror");
   }
 
   @Test
@@ -382,5 +392,120 @@ class IncomingChecksTest {
                 new Conduct(dns, Duration.ZERO, client -> {}),
                 new SimpleMeterRegistry()))
         .isEmpty();
+  }
+
+  private static String signedBy(String domain) {
+    return "DKIM-Signature: v=1; a=rsa-sha256; d="
+        + domain
+        + "; s=s; h=from; bh=YQ==; b=YWJjZGVm\r\n";
+  }
+
+  private static String status(Judgement judgement) {
+    return judgement.refusal().map(Refused::status).orElse(judgement.isJunk() ? "junk" : "inbox");
+  }
+
+  /** DNS that never answers for one name. */
+  private Names hangingAt(String name) {
+    return (Names)
+        Proxy.newProxyInstance(
+            Names.class.getClassLoader(),
+            new Class<?>[] {Names.class},
+            (proxy, method, arguments) ->
+                name.equals(arguments[0])
+                    ? new CompletableFuture<>()
+                    : method.invoke(dns, arguments));
+  }
+
+  /** The results if a name gets SERVFAIL, and if it gets no answer. */
+  private List<String> whileDnsFails(String name, String client, String sender, String text) {
+    Judgement timedOut = judge(examiner(hangingAt(name), "timeout = 50ms"), client, sender, text);
+    Judgement failed = judge(examiner(dns.silence(name, "TXT")), client, sender, text);
+    dns.hear(name, "TXT");
+    return List.of(status(failed), status(timedOut));
+  }
+
+  @Test
+  void anAlignedDkimKeyThatDnsDoesNotReturnDefersTheMessage() {
+    for (String domain : List.of("bank.example", "mail.bank.example", "shop.example")) {
+      String text = signedBy(domain) + FORGED.replace("bank.example", domain.replace("mail.", ""));
+      assertThat(whileDnsFails("s._domainkey." + domain, "198.51.100.9", "x@other.example", text))
+          .containsOnly("4.4.3");
+    }
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void anAlignedSpfIncludeThatDnsDoesNotReturnDefersTheMessageUntilItDoes() {
+    dns.add("mail.bank.example", "TXT", "v=spf1 include:spf.hoster.example -all")
+        .add("spf.hoster.example", "TXT", "v=spf1 ip4:203.0.113.9 -all");
+    assertThat(whileDnsFails("spf.hoster.example", "203.0.113.9", "a@mail.bank.example", FORGED))
+        .containsOnly("4.4.3");
+    assertThat(status(judge(examiner(dns), "203.0.113.9", "a@mail.bank.example", FORGED)))
+        .isEqualTo("inbox");
+  }
+
+  @Test
+  void aDmarcRecordThatDnsDoesNotReturnDefersTheMessageUnlessItsDomainPassed() {
+    assertThat(whileDnsFails("_dmarc.bank.example", "198.51.100.9", "a@bank.example", FORGED))
+        .containsOnly("4.4.3");
+    assertThat(whileDnsFails("_dmarc.bank.example", "192.0.2.1", "a@bank.example", FORGED))
+        .containsOnly("inbox");
+  }
+
+  @Test
+  void aDnsFailureOfAnUnalignedDomainDoesNotHelpAForger() {
+    assertThat(whileDnsFails("eve.example", "198.51.100.9", "x@eve.example", FORGED))
+        .containsOnly("5.7.26");
+    assertThat(
+            whileDnsFails(
+                "s._domainkey.eve.example",
+                "198.51.100.9",
+                "x@other.example",
+                signedBy("eve.example") + FORGED))
+        .containsOnly("5.7.26");
+  }
+
+  @Test
+  void aForgerWhoUsesUpTheTimeoutStillHasThePolicyLookedUp() {
+    Names hanging = hangingAt("eve.example");
+    Executor later = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+    Names slow =
+        (Names)
+            Proxy.newProxyInstance(
+                Names.class.getClassLoader(),
+                new Class<?>[] {Names.class},
+                (proxy, method, arguments) ->
+                    ((CompletionStage<?>) method.invoke(hanging, arguments))
+                        .thenApplyAsync(answer -> answer, later));
+    assertThat(
+            status(judge(examiner(slow, "timeout = 1s"), "198.51.100.9", "x@eve.example", FORGED)))
+        .isEqualTo("5.7.26");
+  }
+
+  @Test
+  void aSecondAuthorDoesNotTurnADeferralIntoDelivery() {
+    dns.add("_dmarc.eve.example", "TXT", "v=DMARC1; p=none");
+    for (String other : List.of("a@eve.example", "nodomain")) {
+      String text = signedBy("bank.example") + "From: a@bank.example, " + other + "\r\n\r\n";
+      assertThat(
+              whileDnsFails("s._domainkey.bank.example", "198.51.100.9", "x@other.example", text))
+          .containsOnly("4.4.3");
+    }
+  }
+
+  @Test
+  void nothingIsDeferredThatWouldBeAcceptedWhateverDnsSays() {
+    String text = signedBy("bank.example") + FORGED;
+    assertThat(whileDnsFails("s._domainkey.bank.example", "192.0.2.1", "a@bank.example", text))
+        .containsOnly("inbox");
+    dns.add("_dmarc.lax.example", "TXT", "v=DMARC1; p=none").silence("lax.example", "TXT");
+    Judgement lax =
+        judge(examiner(dns), "198.51.100.9", "a@lax.example", "From: a@lax.example\r\n\r\n");
+    assertThat(status(lax)).isEqualTo("inbox");
+    assertThat(fields(lax)).contains("dmarc=temperror");
+    dns.silence("bank.example", "TXT");
+    assertThat(
+            status(judge(examiner(dns, "dmarc = mark"), "198.51.100.9", "a@bank.example", FORGED)))
+        .isEqualTo("inbox");
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -37,7 +38,9 @@ public final class IncomingSignatures {
 
   /** A signature on its way to a result: with the digests of the body it can be told. */
   private interface Candidate {
-    CompletionStage<DkimResult> result(Map<Canonicalization, ByteString> digests);
+    CompletionStage<DkimResult> result(
+        Map<Canonicalization, ByteString> digests,
+        UnaryOperator<CompletionStage<Optional<List<String>>>> deadline);
   }
 
   IncomingSignatures(KeyRecords records, PublishedKeys keys, Instant now) {
@@ -53,12 +56,22 @@ public final class IncomingSignatures {
 
   /** The message has ended: what came of each signature, topmost first; none: it has none. */
   public CompletionStage<List<DkimResult>> finish() {
+    return finish(UnaryOperator.identity());
+  }
+
+  /**
+   * The same with a deadline for each key, so that one slow domain costs no other signature.
+   *
+   * @param deadline turns a lookup that takes too long into an empty answer
+   */
+  public CompletionStage<List<DkimResult>> finish(
+      UnaryOperator<CompletionStage<Optional<List<String>>>> deadline) {
     reader.finish();
     Map<Canonicalization, ByteString> digests = new EnumMap<>(Canonicalization.class);
     bodies.forEach((form, body) -> digests.put(form, ByteString.fromArray(body.finish())));
     CompletionStage<List<DkimResult>> all = CompletableFuture.completedStage(List.of());
     for (Candidate candidate : candidates) {
-      all = all.thenCombine(candidate.result(digests), IncomingSignatures::append);
+      all = all.thenCombine(candidate.result(digests, deadline), IncomingSignatures::append);
     }
     return all;
   }
@@ -100,16 +113,19 @@ public final class IncomingSignatures {
       byte[] signed = header.octets(signature.names(), signature.unsigned(), field, form::form);
       bodies.computeIfAbsent(signature.bodyForm(), Canonicalization::newBody);
       CompletionStage<Optional<List<String>>> texts = records.texts(signature.keyName());
-      return digests ->
-          texts.thenApply(
-              published -> verify(signature, signed, published, digests.get(signature.bodyForm())));
+      return (digests, deadline) ->
+          deadline
+              .apply(texts)
+              .thenApply(
+                  published ->
+                      verify(signature, signed, published, digests.get(signature.bodyForm())));
     } catch (DkimFault fault) {
       return judged(fault, SignatureField.signer(field));
     }
   }
 
   private static Candidate judged(DkimFault fault, Optional<DkimResult.Signer> signer) {
-    return digests -> CompletableFuture.completedStage(result(fault, signer));
+    return (digests, deadline) -> CompletableFuture.completedStage(result(fault, signer));
   }
 
   private static DkimResult result(DkimFault fault, Optional<DkimResult.Signer> signer) {

@@ -21,13 +21,16 @@ final class AuthorCheck {
     }
   }
 
-  private final Names names;
   private final DmarcRecords records;
   private final String author;
   private final Vouchers vouchers;
 
-  AuthorCheck(Names names, DmarcRecords records, String author, Vouchers vouchers) {
-    this.names = names;
+  /** Identifiers whose SPF or DKIM check ended in temperror. */
+  private final Vouchers undecided;
+
+  AuthorCheck(DmarcRecords records, String author, Vouchers vouchers, Vouchers undecided) {
+    this.undecided = undecided;
+
     this.records = records;
     this.author = author;
     this.vouchers = vouchers;
@@ -47,7 +50,11 @@ final class AuthorCheck {
                                   .inForce()
                                   .map(record -> new Published(place.domain(), record)));
               if (!walk.isWhole()) {
-                return without(DmarcVerdict.TEMPERROR, "DNS does not tell the policy of " + author);
+                return done(
+                    DmarcResult.temporaryError(
+                        author,
+                        vouchers.atStakeFor(author),
+                        "DNS does not tell the policy of " + author));
               }
               return published
                   .map(this::check)
@@ -68,12 +75,28 @@ final class AuthorCheck {
                 switch (spf.or(dkim)) {
                   case YES -> done(passed(published, spf, dkim));
                   case UNKNOWN ->
-                      without(
-                          DmarcVerdict.TEMPERROR,
-                          "DNS does not tell whose domain " + author + " is");
-                  case NO -> failed(published);
+                      undecided(published, "DNS does not tell whose domain " + author + " is");
+                  case NO -> withoutPass(published);
                 })
         .thenCompose(result -> result);
+  }
+
+  /** An aligned identifier that could not be checked may still pass (RFC 9989 5.3.5). */
+  private CompletionStage<DmarcResult> withoutPass(Published published) {
+    return any(undecided.spf(), published.record().isSpfStrict())
+        .thenCombine(any(undecided.dkim(), published.record().isDkimStrict()), Alignment::or)
+        .thenCompose(
+            alignment ->
+                alignment == Alignment.NO
+                    ? failed(published)
+                    : undecided(
+                        published,
+                        "DNS does not answer for an SPF record or DKIM key of " + author));
+  }
+
+  private CompletionStage<DmarcResult> undecided(Published published, String reason) {
+    return failed(published)
+        .thenApply(failure -> DmarcResult.temporaryError(author, failure.policyAtStake(), reason));
   }
 
   private DmarcResult passed(Published published, Alignment spf, Alignment dkim) {
@@ -100,14 +123,15 @@ final class AuthorCheck {
       return done(failed(published, record.below(true)));
     }
     // RFC 9989 A.4: a domain exists if it has any record.
-    return names
+    return records
         .texts(author)
         .thenApply(
             answer -> {
               if (answer instanceof Names.Answer.Failed) {
-                return DmarcResult.without(
-                    DmarcVerdict.TEMPERROR,
-                    Optional.of(author),
+                DmarcPolicy stricter = record.below(true).orStricter(record.below(false));
+                return DmarcResult.temporaryError(
+                    author,
+                    failed(published, stricter).policy(),
                     "DNS does not tell whether " + author + " exists");
               }
               boolean isMissing =

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /**
  * Checks whether a message's authors are who it says (RFC 9989 5.3). What one message may ask of
@@ -31,18 +32,39 @@ public final class DmarcCheck {
    */
   public CompletionStage<DmarcResult> check(
       AuthorDomains authors, Optional<String> spf, List<String> dkim) {
-    DmarcRecords records = new DmarcRecords(names);
-    Vouchers vouchers =
-        new Vouchers(
-            spf.map(DmarcCheck::name).stream().toList(),
-            dkim.stream().map(DmarcCheck::name).distinct().toList());
+    return check(authors, spf, dkim, Optional.empty(), List.of(), UnaryOperator.identity());
+  }
+
+  /**
+   * The same where SPF or DKIM lookups failed, or DMARC's own may not be answered.
+   *
+   * @param undecidedSpf the domain for which SPF ended in temperror
+   * @param undecidedDkim domains whose signatures did
+   * @param deadline turns a lookup that takes too long into one that failed
+   */
+  public CompletionStage<DmarcResult> check(
+      AuthorDomains authors,
+      Optional<String> spf,
+      List<String> dkim,
+      Optional<String> undecidedSpf,
+      List<String> undecidedDkim,
+      UnaryOperator<CompletionStage<Names.Answer<String>>> deadline) {
+    DmarcRecords records = new DmarcRecords(name -> deadline.apply(names.texts(name)));
+    Vouchers vouchers = vouchers(spf, dkim);
+    Vouchers undecided = vouchers(undecidedSpf, undecidedDkim);
     CompletionStage<List<DmarcResult>> all = CompletableFuture.completedStage(List.of());
     for (String author : authors.domains()) {
       CompletionStage<DmarcResult> result =
-          new AuthorCheck(names, records, author, vouchers).result();
+          new AuthorCheck(records, author, vouchers, undecided).result();
       all = all.thenCombine(result, DmarcCheck::append);
     }
     return all.thenApply(results -> worst(results, authors.isWhole()));
+  }
+
+  private static Vouchers vouchers(Optional<String> spf, List<String> dkim) {
+    return new Vouchers(
+        spf.map(DmarcCheck::name).stream().toList(),
+        dkim.stream().map(DmarcCheck::name).distinct().toList());
   }
 
   private static String name(String domain) {
@@ -59,14 +81,17 @@ public final class DmarcCheck {
   private static DmarcResult worst(List<DmarcResult> results, boolean isWhole) {
     DmarcResult worst =
         results.stream()
-            .max(Comparator.comparing(DmarcCheck::badness).thenComparing(DmarcResult::policy))
+            .max(
+                Comparator.comparing(DmarcResult::policyAtStake).thenComparing(DmarcCheck::badness))
             .orElseGet(
                 () ->
                     DmarcResult.without(
                         DmarcVerdict.NONE,
                         Optional.empty(),
                         "the message names no author with a domain"));
-    if (isWhole) {
+    boolean mayBeRejected =
+        worst.verdict() == DmarcVerdict.TEMPERROR && worst.policyAtStake() == DmarcPolicy.REJECT;
+    if (isWhole || mayBeRejected) {
       return worst;
     }
     // Whoever names so many, or what can be no domain, wants that one of them is not checked.

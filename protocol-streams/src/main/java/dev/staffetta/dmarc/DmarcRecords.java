@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The records that one message makes us ask for, each once. */
 final class DmarcRecords {
@@ -18,11 +19,16 @@ final class DmarcRecords {
    */
   private record Found(Optional<DmarcRecord> record, boolean isKnown) {}
 
-  private final Names names;
+  private final Function<String, CompletionStage<Names.Answer<String>>> lookup;
   private final Map<String, CompletionStage<Found>> asked = new ConcurrentHashMap<>();
 
-  DmarcRecords(Names names) {
-    this.names = names;
+  DmarcRecords(Function<String, CompletionStage<Names.Answer<String>>> lookup) {
+    this.lookup = lookup;
+  }
+
+  /** The TXT records of any name. */
+  CompletionStage<Names.Answer<String>> texts(String name) {
+    return lookup.apply(name);
   }
 
   /** From a domain upwards as far as it matters. */
@@ -55,7 +61,7 @@ final class DmarcRecords {
 
   private CompletionStage<Found> at(String domain) {
     return asked.computeIfAbsent(
-        domain, name -> names.texts("_dmarc." + name).thenApply(DmarcRecords::found));
+        domain, name -> texts("_dmarc." + name).thenApply(DmarcRecords::found));
   }
 
   private static Found found(Names.Answer<String> answer) {

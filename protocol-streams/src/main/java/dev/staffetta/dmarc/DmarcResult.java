@@ -11,6 +11,8 @@ import java.util.Optional;
  * @param isSpfAligned whether the envelope's sender vouches for the author's domain
  * @param isDkimAligned whether a signature does
  * @param reason in a sentence without a full stop, in printable ASCII
+ * @param policyAtStake the same as {@code policy}, or for {@code TEMPERROR} the strictest policy
+ *     that may apply once DNS answers
  */
 public record DmarcResult(
     DmarcVerdict verdict,
@@ -19,7 +21,20 @@ public record DmarcResult(
     Optional<Published> published,
     boolean isSpfAligned,
     boolean isDkimAligned,
-    String reason) {
+    String reason,
+    DmarcPolicy policyAtStake) {
+  /** A result that does not depend on a lookup that failed. */
+  public DmarcResult(
+      DmarcVerdict verdict,
+      DmarcPolicy policy,
+      Optional<String> authorDomain,
+      Optional<Published> published,
+      boolean isSpfAligned,
+      boolean isDkimAligned,
+      String reason) {
+    this(verdict, policy, authorDomain, published, isSpfAligned, isDkimAligned, reason, policy);
+  }
+
   /**
    * What a domain publishes.
    *
@@ -30,5 +45,17 @@ public record DmarcResult(
   static DmarcResult without(DmarcVerdict verdict, Optional<String> authorDomain, String reason) {
     return new DmarcResult(
         verdict, DmarcPolicy.NONE, authorDomain, Optional.empty(), false, false, reason);
+  }
+
+  static DmarcResult temporaryError(String authorDomain, DmarcPolicy policyAtStake, String reason) {
+    return new DmarcResult(
+        DmarcVerdict.TEMPERROR,
+        DmarcPolicy.NONE,
+        Optional.of(authorDomain),
+        Optional.empty(),
+        false,
+        false,
+        reason,
+        policyAtStake);
   }
 }

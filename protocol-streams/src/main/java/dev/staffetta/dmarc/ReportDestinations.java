@@ -33,7 +33,7 @@ public final class ReportDestinations {
    * @param uris that it names
    */
   public CompletionStage<List<String>> of(String domain, List<String> uris) {
-    DmarcRecords records = new DmarcRecords(names);
+    DmarcRecords records = new DmarcRecords(names::texts);
     CompletionStage<List<String>> all = CompletableFuture.completedStage(List.of());
     for (String uri : uris) {
       Optional<String> address = address(uri);

@@ -1,8 +1,8 @@
 package dev.staffetta.incoming.contacts;
 
 import com.google.common.hash.Hashing;
+import dev.staffetta.config.Unicode;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 
 /**
  * What is remembered of an address or a Message-ID: enough to know it again, and not to read it.
@@ -12,9 +12,7 @@ final class Mark {
   private Mark() {}
 
   static long of(String text) {
-    return Hashing.sha256()
-        .hashString(text.toLowerCase(Locale.ROOT), StandardCharsets.UTF_8)
-        .asLong();
+    return Hashing.sha256().hashString(Unicode.toLowerCase(text), StandardCharsets.UTF_8).asLong();
   }
 
   /** The same for one of many texts that are somebody's: it tells {@link #owner whose}. */
