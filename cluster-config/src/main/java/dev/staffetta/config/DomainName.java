@@ -11,8 +11,11 @@ public final class DomainName {
   /** Of at least two labels (RFC 1123 2.1); the last one tells it from an address. */
   private static final Pattern HOST =
       Pattern.compile(
-          "(?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)+"
+          "(?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)++"
               + "(?![0-9]+$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+
+  /** Four times what DNS allows, for decomposed letters; conversion takes quadratic time. */
+  private static final int MAX_CONVERTED_LENGTH = 1024;
 
   private DomainName() {}
 
@@ -30,8 +33,15 @@ public final class DomainName {
     if (isAscii(written)) {
       return written.toLowerCase(Locale.ROOT);
     }
-    if (written.startsWith(".")) {
-      return "." + of(written.substring(1));
+    int dots = 0;
+    while (written.charAt(dots) == '.') {
+      dots++;
+    }
+    if (dots > 0) {
+      return written.substring(0, dots) + of(written.substring(dots));
+    }
+    if (written.length() > MAX_CONVERTED_LENGTH) {
+      return Unicode.toLowerCase(written);
     }
     try {
       return ALabels.of(written).toLowerCase(Locale.ROOT);

@@ -22,7 +22,7 @@ public record NodeSettings(
   private static final Pattern HOST_NAME =
       Pattern.compile(
           "(?=.{1,253}$)[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?"
-              + "(\\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*");
+              + "(\\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*+");
 
   public NodeSettings {
     requireName(name);

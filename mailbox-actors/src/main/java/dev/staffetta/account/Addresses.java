@@ -18,13 +18,13 @@ public final class Addresses {
   /** RFC 5321 4.1.2: letters, digits and inner hyphens; at most 63 a label (RFC 1035 2.3.4). */
   private static final Pattern DOMAIN =
       Pattern.compile(
-          "(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?");
+          "(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\\.)*+[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?");
 
   /** RFC 5321 4.1.2, Dot-string; RFC 6531 3.3 adds what is not ASCII. */
   private static final Pattern LOCAL_PART =
       Pattern.compile(
-          "(?:[a-z0-9!#$%&'*+/=?^_`{|}~-]|[^\\x00-\\x7F])+"
-              + "(?:\\.(?:[a-z0-9!#$%&'*+/=?^_`{|}~-]|[^\\x00-\\x7F])+)*");
+          "(?:[a-z0-9!#$%&'*+/=?^_`{|}~-]|[^\\x00-\\x7F])++"
+              + "(?:\\.(?:[a-z0-9!#$%&'*+/=?^_`{|}~-]|[^\\x00-\\x7F])++)*+");
 
   private Addresses() {}
 

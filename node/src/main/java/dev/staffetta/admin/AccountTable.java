@@ -1,5 +1,6 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.config.Unicode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -119,7 +120,7 @@ public final class AccountTable {
     if (password.isEmpty()) {
       return new Row.Unreadable(address, "no password");
     }
-    Long before = lines.putIfAbsent(address.toLowerCase(Locale.ROOT), number);
+    Long before = lines.putIfAbsent(Unicode.toLowerCase(address), number);
     return before == null
         ? new Row.Account(address, password)
         : new Row.Unreadable(address, "stands in line " + before + " already");

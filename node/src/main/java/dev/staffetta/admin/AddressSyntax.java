@@ -16,7 +16,7 @@ public final class AddressSyntax {
   private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
   private static final Pattern LOCAL_PART =
       Pattern.compile(
-          "[\\p{L}\\p{M}\\p{N}!#$%&'*/=?^_`{|}~-]+(\\.[\\p{L}\\p{M}\\p{N}!#$%&'*/=?^_`{|}~-]+)*");
+          "[\\p{L}\\p{M}\\p{N}!#$%&'*/=?^_`{|}~-]+(\\.[\\p{L}\\p{M}\\p{N}!#$%&'*/=?^_`{|}~-]+)*+");
   private static final int LONGEST_LOCAL_PART_IN_BYTES = 64;
   private static final int LONGEST_DOMAIN = 253;
 

@@ -13,7 +13,7 @@ final class TargetSyntax {
   /** What must stand in quotes, if at all (RFC 5321 4.1.2). */
   private static final Pattern SPECIAL = Pattern.compile("[\\s\"(),:;<>@\\[\\]\\\\]");
 
-  private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"");
+  private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
 
   /** A path with its domain has 256 octets (RFC 5321 4.5.3.1.3). */
   private static final int LONGEST_LOCAL_PART_IN_BYTES = 250;

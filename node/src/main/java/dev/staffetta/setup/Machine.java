@@ -38,7 +38,7 @@ public final class Machine {
   public static Optional<String> fullName() {
     try {
       return Optional.of(InetAddress.getLocalHost().getCanonicalHostName().toLowerCase(Locale.ROOT))
-          .filter(name -> name.matches("[a-z0-9-]+(\\.[a-z0-9-]+)+"))
+          .filter(name -> name.matches("[a-z0-9-]+(\\.[a-z0-9-]+)++"))
           .filter(name -> !IpAddresses.isAddress(name) && !PRIVATE_NAME.matcher(name).find());
     } catch (UnknownHostException e) {
       return Optional.empty();

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Arguments that are taken from the response to an earlier call of the same request (RFC 8620 3.7).
@@ -14,6 +16,14 @@ import java.util.Optional;
 final class ResultReferences {
   /** What one reference may give: as many values as a request may have. */
   private static final int MAX_VALUES = Json.MAX_TOKENS;
+
+  /** Steps taken and values copied for all references of one call. */
+  private static final int MAX_EFFORT = 4 * MAX_VALUES;
+
+  private static final int MAX_PATH_LENGTH = 4096;
+  private static final Pattern INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
+
+  private int effort;
 
   private ResultReferences() {}
 
@@ -24,6 +34,7 @@ final class ResultReferences {
 
   /** The arguments with what they refer to in its place. */
   static ObjectNode resolve(ObjectNode arguments, List<Invocation> responses) {
+    ResultReferences references = new ResultReferences();
     ObjectNode resolved = Json.object();
     for (Map.Entry<String, JsonNode> argument : arguments.properties()) {
       String name = argument.getKey();
@@ -32,13 +43,13 @@ final class ResultReferences {
       } else if (arguments.has(name.substring(1))) {
         throw MethodError.invalidArguments(name.substring(1) + " is there twice, and by reference");
       } else {
-        resolved.set(name.substring(1), value(argument.getValue(), responses));
+        resolved.set(name.substring(1), references.value(argument.getValue(), responses));
       }
     }
     return resolved;
   }
 
-  private static JsonNode value(JsonNode reference, List<Invocation> responses) {
+  private JsonNode value(JsonNode reference, List<Invocation> responses) {
     String callId = text(reference, "resultOf");
     String name = text(reference, "name");
     String path = text(reference, "path");
@@ -51,19 +62,24 @@ final class ResultReferences {
     if (!path.isEmpty() && !path.startsWith("/")) {
       throw invalid("a path begins with /");
     }
+    if (path.length() > MAX_PATH_LENGTH) {
+      throw invalid("a path has at most " + MAX_PATH_LENGTH + " characters");
+    }
     String[] steps = path.isEmpty() ? new String[0] : path.substring(1).split("/", -1);
+    Arrays.setAll(steps, i -> unescaped(steps[i]));
     return follow(response.arguments(), steps, 0)
         .orElseThrow(() -> invalid("nothing is at " + path));
   }
 
   /** JSON Pointer (RFC 6901), with {@code *} for each element of a list. */
-  private static Optional<JsonNode> follow(JsonNode from, String[] steps, int next) {
+  private Optional<JsonNode> follow(JsonNode from, String[] steps, int next) {
     JsonNode at = from;
     for (int i = next; i < steps.length; i++) {
+      spend(1);
       if (at.isArray() && steps[i].equals("*")) {
         return each((ArrayNode) at, steps, i + 1);
       }
-      JsonNode below = at.isArray() ? element(at, steps[i]) : at.path(unescaped(steps[i]));
+      JsonNode below = at.isArray() ? element(at, steps[i]) : at.path(steps[i]);
       if (below.isMissingNode()) {
         return Optional.empty();
       }
@@ -72,13 +88,14 @@ final class ResultReferences {
     return Optional.of(at);
   }
 
-  private static Optional<JsonNode> each(ArrayNode list, String[] steps, int next) {
+  private Optional<JsonNode> each(ArrayNode list, String[] steps, int next) {
     List<JsonNode> found = new ArrayList<>();
     for (JsonNode element : list) {
       Optional<JsonNode> value = follow(element, steps, next);
       if (value.isEmpty()) {
         return Optional.empty();
       }
+      spend(1 + (value.get().isArray() ? value.get().size() : 0));
       // A list in the place of an element is not nested, its elements are taken (RFC 8620 3.7).
       if (value.get().isArray()) {
         value.get().forEach(found::add);
@@ -92,8 +109,15 @@ final class ResultReferences {
     return Optional.of(Json.array().addAll(found));
   }
 
+  private void spend(int amount) {
+    effort += amount;
+    if (effort > MAX_EFFORT) {
+      throw new MethodError("requestTooLarge", "the references of the call reach too many values");
+    }
+  }
+
   private static JsonNode element(JsonNode list, String index) {
-    boolean isIndex = index.matches("0|[1-9][0-9]{0,8}");
+    boolean isIndex = INDEX.matcher(index).matches();
     return list.path(isIndex ? Integer.parseInt(index) : -1);
   }
 

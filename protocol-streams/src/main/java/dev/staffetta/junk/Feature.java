@@ -1,7 +1,7 @@
 package dev.staffetta.junk;
 
 import com.google.common.base.CharMatcher;
-import java.util.Locale;
+import dev.staffetta.config.Unicode;
 
 /**
  * Something that a message has, and others may have, too.
@@ -43,7 +43,7 @@ public record Feature(Kind kind, String text) {
     if (CONTROLS.matchesAnyOf(shown)) {
       shown = shown.replaceAll("\\p{Cntrl}", " ");
     }
-    return new Feature(kind, shown.toLowerCase(Locale.ROOT));
+    return new Feature(kind, Unicode.toLowerCase(shown));
   }
 
   /** The number that models know it by; few of those that a model has are alike. */

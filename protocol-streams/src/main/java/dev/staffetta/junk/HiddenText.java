@@ -1,6 +1,6 @@
 package dev.staffetta.junk;
 
-import java.util.Locale;
+import dev.staffetta.config.Unicode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -83,7 +83,7 @@ final class HiddenText {
     if (tag.attributes().isEmpty()) {
       return false;
     }
-    String style = tag.attribute("style").orElse("").replaceAll("\\s", "").toLowerCase(Locale.ROOT);
+    String style = Unicode.toLowerCase(tag.attribute("style").orElse("").replaceAll("\\s", ""));
     Optional<String> background =
         tag.attribute("bgcolor").or(() -> found(BACKGROUND, style)).map(HiddenText::color);
     if (tag.name().equals("body")) {
@@ -107,7 +107,7 @@ final class HiddenText {
   }
 
   private static String color(String written) {
-    String lower = written.strip().toLowerCase(Locale.ROOT);
+    String lower = Unicode.toLowerCase(written.strip());
     String known = NAMES.getOrDefault(lower, lower);
     return known.startsWith("#") ? known.substring(1) : known;
   }

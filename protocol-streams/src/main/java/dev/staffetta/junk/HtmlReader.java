@@ -1,6 +1,6 @@
 package dev.staffetta.junk;
 
-import java.util.Locale;
+import dev.staffetta.config.Unicode;
 import java.util.Set;
 
 /**
@@ -217,7 +217,7 @@ final class HtmlReader {
     if (tag.length() < rawName.length() + 2) {
       tag.append(c);
     }
-    if (c == '>' && tag.toString().toLowerCase(Locale.ROOT).equals("</" + rawName)) {
+    if (c == '>' && Unicode.toLowerCase(tag.toString()).equals("</" + rawName)) {
       state = State.TEXT;
     }
   }

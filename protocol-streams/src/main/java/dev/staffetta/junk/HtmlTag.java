@@ -1,7 +1,7 @@
 package dev.staffetta.junk;
 
+import dev.staffetta.config.Unicode;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,13 +18,13 @@ record HtmlTag(String name, boolean isEnd, Map<String, String> attributes) {
     boolean isEnd = !tag.isEmpty() && tag.charAt(0) == '/';
     int at = isEnd ? 1 : 0;
     int end = until(tag, at, "/");
-    String name = tag.subSequence(at, end).toString().toLowerCase(Locale.ROOT);
+    String name = Unicode.toLowerCase(tag.subSequence(at, end).toString());
     Map<String, String> attributes = new HashMap<>();
     at = skip(tag, end, "/");
     while (at < tag.length() && !isEnd) {
       int start = at;
       end = until(tag, start, "=/");
-      String attribute = tag.subSequence(start, end).toString().toLowerCase(Locale.ROOT);
+      String attribute = Unicode.toLowerCase(tag.subSequence(start, end).toString());
       int equals = skip(tag, end, "");
       if (equals < tag.length() && tag.charAt(equals) == '=') {
         int value = skip(tag, equals + 1, "");

@@ -1,7 +1,7 @@
 package dev.staffetta.junk;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.junk.Feature.Kind;
-import java.util.Locale;
 
 /** Finds words, pairs of words, links and looks in a text that is shown. Used by one thread. */
 final class TextFeatures implements HtmlReader.Listener {
@@ -99,7 +99,7 @@ final class TextFeatures implements HtmlReader.Listener {
     while (end < address.length() && "/?#\\".indexOf(address.charAt(end)) < 0) {
       end++;
     }
-    String authority = address.substring(scheme + 3, end).toLowerCase(Locale.ROOT);
+    String authority = Unicode.toLowerCase(address.substring(scheme + 3, end));
     String host = authority.substring(authority.lastIndexOf('@') + 1).replaceFirst(":\\d*$", "");
     features.add(Feature.of(Kind.LINK, host));
     int dot = host.lastIndexOf('.', host.lastIndexOf('.') - 1);

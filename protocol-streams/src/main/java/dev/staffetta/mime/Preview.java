@@ -2,7 +2,6 @@ package dev.staffetta.mime;
 
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Element;
 
@@ -41,17 +40,20 @@ public final class Preview {
    */
   public static Optional<BodyPart> textOf(BodyPart message) {
     boolean isChoice = message.type().is("multipart", "alternative");
-    return texts(message)
-        .filter(part -> !isChoice || !isHtml(part))
-        .findFirst()
-        .or(() -> texts(message).findFirst());
-  }
-
-  private static Stream<BodyPart> texts(BodyPart part) {
-    if (part.contained() instanceof BodyPart.Parts multipart) {
-      return multipart.parts().stream().map(Preview::textOf).flatMap(Optional::stream);
+    if (!(message.contained() instanceof BodyPart.Parts multipart)) {
+      return Optional.of(message).filter(Preview::isText);
     }
-    return Stream.of(part).filter(Preview::isText);
+    // Each part is visited once: a second pass for the fallback would double the work at every
+    // level.
+    Optional<BodyPart> fallback = Optional.empty();
+    for (BodyPart part : multipart.parts()) {
+      Optional<BodyPart> text = textOf(part);
+      if (text.isPresent() && !(isChoice && isHtml(text.get()))) {
+        return text;
+      }
+      fallback = fallback.or(() -> text);
+    }
+    return fallback;
   }
 
   private static boolean isText(BodyPart part) {

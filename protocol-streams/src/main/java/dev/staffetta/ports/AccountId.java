@@ -1,8 +1,8 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.config.DomainName;
+import dev.staffetta.config.Unicode;
 import java.text.Normalizer;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,13 +32,12 @@ public record AccountId(String address) {
    * found.
    */
   public static String fold(String localPart) {
-    String lower = localPart.toLowerCase(Locale.ROOT);
+    String lower = Unicode.toLowerCase(localPart);
     return DECOMPOSED
         .matcher(lower)
         .replaceAll(
             letter ->
-                Matcher.quoteReplacement(
-                    Normalizer.normalize(letter.group(), Normalizer.Form.NFC)));
+                Matcher.quoteReplacement(Unicode.normalize(letter.group(), Normalizer.Form.NFC)));
   }
 
   /** The part after the last {@code @}. */

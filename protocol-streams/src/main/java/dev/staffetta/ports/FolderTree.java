@@ -1,5 +1,6 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.config.Unicode;
 import java.text.Normalizer;
 import java.util.Locale;
 import java.util.Optional;
@@ -79,7 +80,7 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
 
   /** A text in normalization form C. */
   public static String composed(String text) {
-    return Normalizer.normalize(text, Normalizer.Form.NFC);
+    return Unicode.normalize(text, Normalizer.Form.NFC);
   }
 
   /** The name under which this tree has a folder. */

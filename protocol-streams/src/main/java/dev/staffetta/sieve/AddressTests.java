@@ -14,6 +14,9 @@ final class AddressTests {
   /** So many are looked at in a field. */
   private static final int MOST_ADDRESSES = 5000;
 
+  /** Parsing an address costs about as much as comparing this many octets. */
+  private static final int EFFORT_PER_ADDRESS = 100;
+
   /** Fields that have addresses, beside all {@code Resent-} and {@code X-} ones. */
   private static final Set<String> FIELDS =
       Set.of(
@@ -61,6 +64,7 @@ final class AddressTests {
           part.of("", "").ifPresent(values::add);
         }
         for (Address address : AddressParser.parse(field, MOST_ADDRESSES)) {
+          run.look(EFFORT_PER_ADDRESS);
           if (!address.isGroupMark()) {
             part.of(address.mailbox().orElse(""), address.host().orElse("")).ifPresent(values::add);
           }

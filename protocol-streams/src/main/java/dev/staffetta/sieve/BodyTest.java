@@ -27,7 +27,11 @@ final class BodyTest {
       } else if (types.isEmpty()) {
         values = octets(body.texts(), run);
       } else {
-        values = octets(parts(body, Text.in(run, types)), run);
+        List<String> wanted = Text.in(run, types);
+        for (String type : wanted) {
+          run.look((type.length() + 1) * body.parts().size());
+        }
+        values = octets(parts(body, wanted), run);
       }
       return matching.any(values, Text.in(run, keys), run);
     };

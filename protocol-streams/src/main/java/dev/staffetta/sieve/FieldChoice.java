@@ -32,10 +32,16 @@ record FieldChoice(Optional<Long> index, boolean isLast) {
   List<String> values(List<String> names, Run run) throws RunFault {
     List<String> values = new ArrayList<>();
     List<Field> header = run.mail().header();
+    int length = 0;
     for (String name : names) {
-      run.look(header.size());
+      run.lookAtFieldNames();
       for (Field field : header) {
         if (field.name().equalsIgnoreCase(name)) {
+          length += field.value().length() + 1;
+          if (length > SieveLimits.LIST) {
+            throw new RunFault(
+                "a test selects more than " + SieveLimits.LIST + " octets of fields");
+          }
           values.add(field.value());
         }
       }

@@ -49,8 +49,8 @@ final class FlagCommands {
     List<Text> named = arguments.nextTexts("flags, as \"\\\\Seen\"");
     String name = variable;
     return run -> {
-      List<String> flags = FlagWords.of(List.of(run.variable(name)));
-      List<String> changed = change.of(flags, FlagWords.of(Text.in(run, named)));
+      List<String> flags = FlagWords.of(List.of(run.variable(name)), run);
+      List<String> changed = change.of(flags, FlagWords.of(Text.in(run, named), run));
       run.variable(name, String.join(" ", changed));
     };
   }
@@ -72,9 +72,9 @@ final class FlagCommands {
     return run -> {
       List<String> flags = new ArrayList<>();
       for (String variable : variables) {
-        flags.addAll(FlagWords.of(List.of(run.variable(variable))));
+        flags.addAll(FlagWords.of(List.of(run.variable(variable)), run));
       }
-      return matching.any(flags, FlagWords.of(Text.in(run, named)), run);
+      return matching.any(flags, FlagWords.of(Text.in(run, named), run), run);
     };
   }
 

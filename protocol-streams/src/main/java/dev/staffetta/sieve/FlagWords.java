@@ -17,9 +17,20 @@ final class FlagWords {
   /** The variable whose flags a mail gets if nothing else is said; no script can name it. */
   static final String INTERNAL = "";
 
+  /** Splitting and sorting an octet costs about as much as comparing this many. */
+  private static final int EFFORT_PER_OCTET = 100;
+
   private FlagWords() {}
 
   /** Each flag once, in the order in which they were named. */
+  static List<String> of(List<String> texts, Run run) throws RunFault {
+    for (String text : texts) {
+      run.look(EFFORT_PER_OCTET * text.length());
+    }
+    return of(texts);
+  }
+
+  /** The same without counting effort, for flags that were counted. */
   static List<String> of(List<String> texts) {
     TreeSet<String> seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     List<String> flags = new ArrayList<>();
@@ -44,6 +55,7 @@ final class FlagWords {
 
   /** The flags of a mail that is filed: those named there, else those of the internal variable. */
   static FlagSet ofMail(Optional<List<Text>> named, Run run) throws RunFault {
-    return set(of(named.isPresent() ? Text.in(run, named.get()) : List.of(run.variable(INTERNAL))));
+    return set(
+        of(named.isPresent() ? Text.in(run, named.get()) : List.of(run.variable(INTERNAL)), run));
   }
 }

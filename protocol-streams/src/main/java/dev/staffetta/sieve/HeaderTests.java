@@ -12,7 +12,7 @@ final class HeaderTests {
     List<Text> names = names(arguments);
     return run -> {
       for (String name : Text.in(run, names)) {
-        run.look(run.mail().header().size());
+        run.lookAtFieldNames();
         if (run.mail().header().stream().noneMatch(f -> f.name().equalsIgnoreCase(name))) {
           return false;
         }

@@ -8,6 +8,8 @@ import java.util.Map;
  * A script on its way over one mail: what it has found out and decided so far. Used by one thread.
  */
 final class Run {
+  private static final int EFFORT_PER_FIELD_NAME = 8;
+
   private final SieveMail mail;
   private final Decisions decisions = new Decisions();
   private final Map<String, String> variables = new HashMap<>();
@@ -45,6 +47,11 @@ final class Run {
     if (effort > SieveLimits.EFFORT) {
       throw new RunFault("the script compares more than a mail may cost");
     }
+  }
+
+  /** Counts one search for a name among all header fields. */
+  void lookAtFieldNames() throws RunFault {
+    look(EFFORT_PER_FIELD_NAME * mail.header().size());
   }
 
   /** The value of a variable by its name in lower case; an empty text: it was never set. */

@@ -26,6 +26,9 @@ public final class SieveLimits {
   /** Octets of a text once its variables are in it. */
   static final int TEXT = 256 * 1024;
 
+  /** Octets of a list once its variables are expanded, and of the fields that one test selects. */
+  static final int LIST = 1024 * 1024;
+
   /** What a run does with a mail, in all. */
   public static final int ACTIONS = 32;
 

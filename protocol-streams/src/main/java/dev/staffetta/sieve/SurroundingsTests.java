@@ -1,9 +1,9 @@
 package dev.staffetta.sieve;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.ports.SpecialUse;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -22,7 +22,7 @@ final class SurroundingsTests {
     Text name = arguments.nextText("the name of an item");
     List<Text> keys = matching.keys(arguments);
     return run -> {
-      String item = Octets.text(name.in(run)).toLowerCase(Locale.ROOT);
+      String item = Unicode.toLowerCase(Octets.text(name.in(run)));
       Optional<String> value =
           switch (item) {
             case "name" -> Optional.of("Staffetta");

@@ -130,8 +130,15 @@ final class Text {
   /** What several are now. */
   static List<String> in(Run run, List<Text> texts) throws RunFault {
     List<String> values = new ArrayList<>(texts.size());
+    int length = 0;
     for (Text text : texts) {
-      values.add(text.in(run));
+      String value = text.in(run);
+      length += value.length();
+      if (length > SieveLimits.LIST) {
+        throw new RunFault(
+            "a list with its variables is longer than " + SieveLimits.LIST + " octets");
+      }
+      values.add(value);
     }
     return values;
   }

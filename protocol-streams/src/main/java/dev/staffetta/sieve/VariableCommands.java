@@ -1,5 +1,6 @@
 package dev.staffetta.sieve;
 
+import dev.staffetta.config.Unicode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,9 +31,7 @@ final class VariableCommands {
   }
 
   private static UnaryOperator<String> letters(String modifier) {
-    return modifier.equals(":lower")
-        ? text -> text.toLowerCase(Locale.ROOT)
-        : text -> text.toUpperCase(Locale.ROOT);
+    return modifier.equals(":lower") ? Unicode::toLowerCase : Unicode::toUpperCase;
   }
 
   private static UnaryOperator<String> first(String modifier) {

@@ -35,8 +35,7 @@ record MacroString(List<Piece> pieces) {
 
   /** A name's end: a dot, and a label that is not all of digits (RFC 7208 7.1, domain-end). */
   private static final Pattern TOP_LABEL =
-      Pattern.compile(
-          "\\.(?:[A-Za-z0-9]*[A-Za-z][A-Za-z0-9]*|[A-Za-z0-9]+-[A-Za-z0-9-]*[A-Za-z0-9])\\.?$");
+      Pattern.compile("\\.(?![0-9]++\\.?$)[A-Za-z0-9][A-Za-z0-9-]*+(?<!-)\\.?$");
 
   private static final String OF_DOMAINS = "slodipvh";
   private static final String OF_EXPLANATIONS = OF_DOMAINS + "crt";

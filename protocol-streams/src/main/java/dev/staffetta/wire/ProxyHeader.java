@@ -1,5 +1,6 @@
 package dev.staffetta.wire;
 
+import com.google.common.net.InetAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -72,13 +73,9 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
   }
 
   private static InetAddress ip(String text) {
-    // Nothing that could be a name, which would be looked up.
-    if (text.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*")) {
-      try {
-        return InetAddress.getByName(text);
-      } catch (UnknownHostException e) {
-        throw new IllegalArgumentException("its PROXY line has no address", e);
-      }
+    // InetAddress.getByName would look up what is not an address, such as 999.1.1.1, in DNS.
+    if (!text.contains("%") && InetAddresses.isInetAddress(text)) {
+      return InetAddresses.forString(text);
     }
     throw new IllegalArgumentException("its PROXY line has no address");
   }

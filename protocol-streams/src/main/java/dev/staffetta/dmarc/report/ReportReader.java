@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipInputStream;
 import javax.xml.stream.XMLInputFactory;
@@ -32,12 +32,16 @@ public final class ReportReader {
   private static final int MOST_FIELDS = 200;
   private static final int LONGEST_TEXT = 500;
   private static final int DEEPEST = 16;
+  private static final int MAX_ATTRIBUTES = 100;
+  private static final int MAX_PATH_LENGTH = 100;
+  private static final String UNKNOWN_PATH = "?";
+  private static final String SIGNATURE = "record/auth_results/dkim";
 
   /** The elements that are open, from the root's children on, as {@code record/row}. */
   private final Deque<String> paths = new ArrayDeque<>();
 
   /** Texts by path. */
-  private final Map<String, String> fields = new HashMap<>();
+  private final SortedMap<String, String> fields = new TreeMap<>();
 
   private final StringBuilder text = new StringBuilder();
   private final List<ReportedMail.Signature> signatures = new ArrayList<>();
@@ -56,6 +60,9 @@ public final class ReportReader {
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     factory.setProperty("jdk.xml.cdataChunkSize", LONGEST_TEXT);
+    // The JDK compares each namespace declaration with all before it, and limits only attributes.
+    factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false);
+    factory.setProperty("jdk.xml.elementAttributeLimit", MAX_ATTRIBUTES);
     try {
       XMLStreamReader xml =
           factory.createXMLStreamReader(new BoundedStream(unpacked(in), MOST_BYTES));
@@ -88,7 +95,7 @@ public final class ReportReader {
   private AggregateReport read(XMLStreamReader xml) throws XMLStreamException, IOException {
     while (xml.hasNext()) {
       switch (xml.next()) {
-        case XMLStreamConstants.START_ELEMENT -> start(xml.getLocalName());
+        case XMLStreamConstants.START_ELEMENT -> start(withoutPrefix(xml.getLocalName()));
         case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> {
           int length = Math.min(xml.getTextLength(), LONGEST_TEXT - text.length());
           text.append(xml.getTextCharacters(), xml.getTextStart(), length);
@@ -102,6 +109,10 @@ public final class ReportReader {
     return new AggregateReport(header(), rows, omitted);
   }
 
+  private static String withoutPrefix(String name) {
+    return name.substring(name.indexOf(':') + 1);
+  }
+
   private void start(String name) throws IOException {
     if (paths.isEmpty() && !name.equals("feedback")) {
       throw new IOException("this is no report, but '" + name + "'");
@@ -110,14 +121,15 @@ public final class ReportReader {
       throw new IOException("the report is too deep");
     }
     String parent = paths.size() < 2 ? "" : paths.getLast() + "/";
-    paths.addLast(parent + name);
+    // Each element copies its parent's path, so long names must not add up.
+    paths.addLast(parent.length() + name.length() > MAX_PATH_LENGTH ? UNKNOWN_PATH : parent + name);
     text.setLength(0);
   }
 
   private void end() {
     String path = paths.removeLast();
     switch (path) {
-      case "record/auth_results/dkim" -> endSignature(path);
+      case SIGNATURE -> endSignature();
       case "record" -> endRow();
       default -> {
         if (fields.size() < MOST_FIELDS) {
@@ -133,13 +145,15 @@ public final class ReportReader {
     return fields.getOrDefault(path, "");
   }
 
-  private void endSignature(String path) {
+  private void endSignature() {
     if (signatures.size() < MOST_SIGNATURES) {
       signatures.add(
           new ReportedMail.Signature(
-              field(path + "/domain"), field(path + "/selector"), field(path + "/result")));
+              field(SIGNATURE + "/domain"),
+              field(SIGNATURE + "/selector"),
+              field(SIGNATURE + "/result")));
     }
-    fields.keySet().removeIf(field -> field.startsWith(path + "/"));
+    forget(SIGNATURE + "/");
   }
 
   private void endRow() {
@@ -150,7 +164,11 @@ public final class ReportReader {
       omitted += count;
     }
     signatures.clear();
-    fields.keySet().removeIf(field -> field.startsWith("record/"));
+    forget("record/");
+  }
+
+  private void forget(String prefix) {
+    fields.subMap(prefix, prefix + Character.MAX_VALUE).clear();
   }
 
   private ReportedMail mail() {

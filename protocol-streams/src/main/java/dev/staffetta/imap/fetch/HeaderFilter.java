@@ -1,9 +1,9 @@
 package dev.staffetta.imap.fetch;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.mime.HeaderReader;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
@@ -40,7 +40,7 @@ final class HeaderFilter implements ByteTransform, HeaderReader.Listener {
    */
   static Supplier<ByteTransform> of(Section section) {
     Set<String> names = new HashSet<>();
-    section.fields().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+    section.fields().forEach(name -> names.add(Unicode.toLowerCase(name)));
     boolean passesOthers = section.text() == Section.Text.HEADER_FIELDS_NOT;
     return () -> new HeaderFilter(names, passesOthers);
   }

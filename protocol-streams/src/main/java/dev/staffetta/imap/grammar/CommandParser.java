@@ -1,5 +1,6 @@
 package dev.staffetta.imap.grammar;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.fetch.FetchItem;
 import dev.staffetta.ports.Mailboxes.Access;
@@ -196,7 +197,7 @@ public final class CommandParser {
   private static Command authenticate(ImapReader reader) throws SyntaxException {
     reader.space();
     // Some clients send strings, where the grammar has an atom and Base64 alone.
-    String mechanism = reader.utf8Astring().toUpperCase(Locale.ROOT);
+    String mechanism = Unicode.toUpperCase(reader.utf8Astring());
     Optional<String> initial = Optional.empty();
     if (reader.take(' ')) {
       boolean isString = reader.isNext('"') || reader.isNext('{');

@@ -1,9 +1,9 @@
 package dev.staffetta.imap.grammar;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.search.SearchKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * A search of several mailboxes (RFC 7377 2.1).
@@ -79,7 +79,7 @@ public record MailboxSearch(List<Place> places, SearchOptions options, SearchKey
   private static Place place(ImapReader reader) throws SyntaxException {
     String name = reader.keyword();
     for (Kind kind : Kind.values()) {
-      if (kind.name().replace('_', '-').equals(name.toUpperCase(Locale.ROOT))) {
+      if (kind.name().replace('_', '-').equals(Unicode.toUpperCase(name))) {
         return new Place(kind, kind.hasNames() ? names(reader) : List.of());
       }
     }

@@ -1,10 +1,10 @@
 package dev.staffetta.imap.grammar;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchKey.AddressField;
 import dev.staffetta.imap.search.SearchKey.When;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,7 +34,7 @@ final class SearchGrammar {
 
   /** Takes a charset and a space; takes all that is left when it is said in one that is unknown. */
   static boolean knowsCharset(ImapReader reader) throws SyntaxException {
-    if (CHARSETS.contains(reader.utf8Astring().toUpperCase(Locale.ROOT))) {
+    if (CHARSETS.contains(Unicode.toUpperCase(reader.utf8Astring()))) {
       reader.space();
       return true;
     }

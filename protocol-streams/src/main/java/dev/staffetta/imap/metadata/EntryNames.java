@@ -11,7 +11,7 @@ public final class EntryNames {
 
   /** Printable ASCII without the wildcards; no level is empty. */
   private static final Pattern PATH =
-      Pattern.compile("(/(private|shared)(/[ -~&&[^/*%]]+)*)?", Pattern.CASE_INSENSITIVE);
+      Pattern.compile("(/(private|shared)(/[ -~&&[^/*%]]+)*+)?", Pattern.CASE_INSENSITIVE);
 
   /** What is a vendor's begins with his name (RFC 5464 3.2.1.2, 3.2.2.2). */
   private static final Pattern WITH_VALUE =

@@ -242,7 +242,9 @@ public final class MessageSearch {
         .map(
             search ->
                 readRegion(plan, account, candidate, search)
-                    .thenCompose(done -> readRegions(plan, account, candidate, regions)))
+                    // Async: where reads complete at once, each region would deepen the stack.
+                    .thenComposeAsync(
+                        done -> readRegions(plan, account, candidate, regions), executor))
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.search;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.ObjectIds;
 import dev.staffetta.imap.search.ContentText.Where;
 import dev.staffetta.imap.search.SearchKey.AddressField;
@@ -22,7 +23,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -290,7 +290,7 @@ final class SearchPlan {
 
     @Override
     public Term header(SearchKey.Header key) {
-      String name = key.name().toLowerCase(Locale.ROOT);
+      String name = Unicode.toLowerCase(key.name());
       Needle needle = new Needle(key.text());
       // What clients look for most is in the summary (RFC 5322 3.6: at most one of each).
       return switch (name) {

@@ -1,8 +1,8 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.reply.ResponseCode;
-import java.util.Locale;
 import java.util.Optional;
 
 /** IDLE (RFC 2177): what happens in the selected mailbox is told at once, until DONE. */
@@ -17,7 +17,7 @@ record Idling() implements Reading {
   public void on(Turn turn, ImapFrame frame) {
     if (frame instanceof ImapFrame.Line line) {
       turn.read(Reading.COMMAND);
-      if (line.text().utf8String().toUpperCase(Locale.ROOT).equals("DONE")) {
+      if (Unicode.toUpperCase(line.text().utf8String()).equals("DONE")) {
         turn.ok(ResponseCode.NONE, "IDLE completed");
       } else {
         turn.bad("IDLE ends with DONE");

@@ -74,7 +74,8 @@ record Composed(List<Piece> pieces) {
             details.set("notFound", Json.strings(missing));
             throw new SetRefused(new SetError("blobNotFound", "there are no such blobs", details));
           }
-          return list.stream().reduce(Source.empty(), Source::concat);
+          // A chain of concat stages would pass each chunk through a stage for every piece.
+          return Source.from(list).flatMapConcat(source -> source);
         });
   }
 

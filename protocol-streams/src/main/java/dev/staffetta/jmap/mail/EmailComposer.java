@@ -8,6 +8,7 @@ import dev.staffetta.jmap.SetRefused;
 import dev.staffetta.jmap.mail.Composed.Blob;
 import dev.staffetta.jmap.mail.Composed.Piece;
 import dev.staffetta.jmap.mail.Composed.Text;
+import dev.staffetta.mime.MimeLimits;
 import dev.staffetta.ports.ContentId;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -72,13 +73,18 @@ final class EmailComposer {
   /** Where the client gave each part, for what is said of it. */
   private final IdentityHashMap<JsonNode, String> paths = new IdentityHashMap<>();
 
+  private final long maxLength;
   private int boundaries;
+  private int partCount;
+  private long length;
 
   /**
    * @param id unique, for what is to be told apart from all others
    * @param domain whose message it is
+   * @param maxLength characters of body values and field names, each as often as it is used
    */
-  EmailComposer(ObjectNode email, ContentId id, Instant now, String domain) {
+  EmailComposer(ObjectNode email, ContentId id, Instant now, String domain, long maxLength) {
+    this.maxLength = maxLength;
     this.email = email;
     this.id = id;
     this.now = now;
@@ -115,8 +121,7 @@ final class EmailComposer {
    *
    * @param part where the part is whose property it is, with a slash; empty: it is the mail's
    */
-  private static void field(
-      String name, JsonNode value, StringBuilder to, Set<String> met, String part) {
+  private void field(String name, JsonNode value, StringBuilder to, Set<String> met, String part) {
     Optional<HeaderProperty> field;
     try {
       field = HeaderProperty.of(name);
@@ -137,7 +142,17 @@ final class EmailComposer {
     if (!met.add(fieldName)) {
       throw SetRefused.invalid("a header field is given twice", part + name);
     }
+    reserve((long) fieldName.length() * (field.get().isAll() ? value.size() : 1));
     to.append(HeaderComposer.compose(part + name, field.get(), value));
+  }
+
+  /** Counts what a short request can repeat many times, before it is copied. */
+  private void reserve(long characters) {
+    length += characters;
+    if (length > maxLength) {
+      throw new SetRefused(
+          "tooLarge", "the message repeats its texts to more than " + maxLength + " characters");
+    }
   }
 
   /** The parts as a tree, however the client gave them. */
@@ -200,6 +215,7 @@ final class EmailComposer {
     }
     if (!parts.isArray()
         || parts.size() != 1
+        || !parts.get(0).isObject()
         || !parts.get(0).path("type").asText(type).equalsIgnoreCase(type)) {
       throw SetRefused.invalid("it must be one part of type " + type, list);
     }
@@ -238,6 +254,10 @@ final class EmailComposer {
     String path = pathOf(part);
     if (!part.isObject() || depth > DEEPEST) {
       throw SetRefused.invalid("a part is an object, not too deep in others", "bodyStructure");
+    }
+    if (++partCount > MimeLimits.DEFAULT.parts()) {
+      throw new SetRefused(
+          "tooLarge", "a message has at most " + MimeLimits.DEFAULT.parts() + " parts");
     }
     StringBuilder typeField = new StringBuilder();
     for (Map.Entry<String, JsonNode> entry : part.properties()) {
@@ -332,6 +352,7 @@ final class EmailComposer {
         throw SetRefused.invalid("a text of its own is in UTF-8", pathOf(part) + "charset");
       }
     }
+    reserve(value.length());
     String lines = value.replaceAll("\r\n?|\n", "\r\n");
     byte[] bytes = lines.getBytes(StandardCharsets.UTF_8);
     boolean isPlain = isPlain(bytes);

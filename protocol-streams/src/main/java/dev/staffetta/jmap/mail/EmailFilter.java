@@ -2,6 +2,7 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.config.Unicode;
 import dev.staffetta.jmap.Arguments;
 import dev.staffetta.jmap.MethodError;
 import dev.staffetta.ports.MailFilter;
@@ -21,7 +22,6 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +56,9 @@ final class EmailFilter {
 
   /** Each is tried on every mail. */
   private static final int MOST_TERMS = 200;
+
+  /** Checked before a text is split into words. */
+  private static final int MAX_TEXT_LENGTH = 8 * 1024;
 
   private final List<Term> terms = new ArrayList<>();
 
@@ -183,6 +186,10 @@ final class EmailFilter {
     if (!value.isTextual()) {
       throw MethodError.invalidArguments(name + " must be a text");
     }
+    if (value.textValue().length() > MAX_TEXT_LENGTH) {
+      throw new MethodError(
+          "unsupportedFilter", name + " has at most " + MAX_TEXT_LENGTH + " characters");
+    }
     return value.textValue();
   }
 
@@ -214,11 +221,12 @@ final class EmailFilter {
   }
 
   private static String keyword(String name, JsonNode value) {
-    return text(name, value).toLowerCase(Locale.ROOT);
+    return Unicode.toLowerCase(text(name, value));
   }
 
   /** What must all be there: words, and phrases in quotes (RFC 8621 4.4.1). */
   static List<String> words(String text) {
+
     List<String> words = new ArrayList<>();
     StringBuilder word = new StringBuilder();
     char quote = 0;
@@ -262,7 +270,7 @@ final class EmailFilter {
           throw new MethodError(
               "unsupportedSort", "mails cannot be sorted by " + comparator.path("property"));
         }
-        String keyword = comparator.path("keyword").asText("").toLowerCase(Locale.ROOT);
+        String keyword = Unicode.toLowerCase(comparator.path("keyword").asText(""));
         if (BY_KEYWORD.contains(by) && keyword.isEmpty()) {
           throw MethodError.invalidArguments("to sort by a keyword takes the keyword");
         }

@@ -84,6 +84,7 @@ record EmailRequest(
   static EmailRequest of(Arguments arguments, List<String> usual) {
     Set<String> properties =
         new LinkedHashSet<>(arguments.optionalStrings("properties").orElse(usual));
+    HeaderProperty.checkCount(properties);
     Map<String, HeaderProperty> fields = new LinkedHashMap<>();
     for (String property : properties) {
       Optional<HeaderProperty> field = HeaderProperty.of(property);

@@ -151,7 +151,13 @@ final class EmailSet implements Method {
         email.hasNonNull("keywords") ? EmailChange.keywords(email.get("keywords")) : Set.of();
     Instant now = Instant.now();
     Composed composed =
-        new EmailComposer(email, ContentId.random(), now, context.account().domain()).compose();
+        new EmailComposer(
+                email,
+                ContentId.random(),
+                now,
+                context.account().domain(),
+                context.settings().maxRequestSizeInBytes())
+            .compose();
     return composed
         .bytes(context)
         .thenCompose(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.ImmutableSet;
+import dev.staffetta.config.Unicode;
 import dev.staffetta.jmap.Json;
 import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
@@ -120,7 +121,7 @@ enum HeaderForm {
   /** Text that a reader may see. A line that was folded at a tab has it still (RFC 5322 2.2.3). */
   static String text(String octets) {
     String text = EncodedWords.decode(unfolded(octets));
-    return Normalizer.normalize(text.replaceAll("[\\p{Cntrl}&&[^\t]]", ""), Normalizer.Form.NFC);
+    return Unicode.normalize(text.replaceAll("[\\p{Cntrl}&&[^\t]]", ""), Normalizer.Form.NFC);
   }
 
   private static ArrayNode addresses(List<Address> addresses) {

@@ -32,7 +32,10 @@ record HeaderList(List<Field> fields, boolean isWhole) {
     int at = 0;
     while (at < text.length()) {
       int end = endOfField(text, at);
-      int colon = text.indexOf(':', at);
+      int colon = at;
+      while (colon < end && text.charAt(colon) != ':') {
+        colon++;
+      }
       if (colon > at && colon < end) {
         String name = text.substring(at, colon).stripTrailing();
         if (name.chars().allMatch(c -> c > ' ' && c < 0x7F)) {

@@ -8,6 +8,7 @@ import dev.staffetta.jmap.MethodError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A property that stands for a header field (RFC 8621 4.1.3): {@code header:Subject:asText}, {@code
@@ -17,6 +18,12 @@ import java.util.Optional;
  */
 record HeaderProperty(String field, HeaderForm form, boolean isAll) {
   private static final String PREFIX = "header:";
+
+  /** A field name fits into a line (RFC 5322 2.1.1). */
+  private static final int MAX_LENGTH = 1024;
+
+  /** Each is searched for in every header that a call reads. */
+  private static final int MAX_PER_CALL = 100;
 
   /** Those that have names of their own. */
   static final Map<String, HeaderProperty> NAMED =
@@ -42,6 +49,9 @@ record HeaderProperty(String field, HeaderForm form, boolean isAll) {
     if (!property.startsWith(PREFIX)) {
       return Optional.ofNullable(NAMED.get(property));
     }
+    if (property.length() > MAX_LENGTH) {
+      throw MethodError.invalidArguments("a property has at most " + MAX_LENGTH + " characters");
+    }
     String[] pieces = property.substring(PREFIX.length()).split(":", -1);
     boolean isAll = pieces.length > 1 && pieces[pieces.length - 1].equals("all");
     int count = isAll ? pieces.length - 1 : pieces.length;
@@ -51,6 +61,14 @@ record HeaderProperty(String field, HeaderForm form, boolean isAll) {
       throw MethodError.invalidArguments("no header field can be had as " + property);
     }
     return Optional.of(new HeaderProperty(pieces[0], form.get(), isAll));
+  }
+
+  /** Refuses a list of properties that names too many header fields. */
+  static void checkCount(Set<String> properties) {
+    if (properties.stream().filter(property -> property.startsWith(PREFIX)).count()
+        > MAX_PER_CALL) {
+      throw new MethodError("requestTooLarge", "at most " + MAX_PER_CALL + " header properties");
+    }
   }
 
   /** Whether a property stands for a field in a form that it can have. */

@@ -30,7 +30,7 @@ public record MailBlob(ContentId mail, Optional<String> partId) {
   private static final int MAX_ID_LENGTH = 255;
 
   private static final Pattern ID =
-      Pattern.compile("B([0-9a-f]{16})([0-9a-f]{16})((?:_[1-9][0-9]{0,4})*)");
+      Pattern.compile("B([0-9a-f]{16})([0-9a-f]{16})((?:_[1-9][0-9]{0,4})*+)");
 
   /**
    * What a blob holds.

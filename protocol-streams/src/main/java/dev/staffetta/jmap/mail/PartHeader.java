@@ -4,10 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.jmap.SetRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Writes what a client says of a part into the part's header (RFC 8621 4.1.4, EmailBodyPart). */
 final class PartHeader {
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
   private PartHeader() {}
 
   /** Adds what the part's properties say, but for its type. */
@@ -58,7 +61,11 @@ final class PartHeader {
     StringBuilder encoded = new StringBuilder();
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
       boolean isPlain = b > 0 && (Character.isLetterOrDigit(b) || b == '.' || b == '-' || b == '_');
-      encoded.append(isPlain ? String.valueOf((char) b) : "%%%02X".formatted(b & 0xFF));
+      if (isPlain) {
+        encoded.append((char) b);
+      } else {
+        HEX.toHexDigits(encoded.append('%'), b);
+      }
     }
     return ";\r\n " + name + "*=utf-8''" + encoded;
   }

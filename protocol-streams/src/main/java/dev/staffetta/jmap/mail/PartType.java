@@ -1,11 +1,11 @@
 package dev.staffetta.jmap.mail;
 
+import dev.staffetta.config.Unicode;
 import dev.staffetta.mime.ContentType;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.Parameter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -33,7 +33,7 @@ record PartType(String name, List<Parameter> parameters) {
   }
 
   boolean isOf(String type) {
-    return name.toLowerCase(Locale.ROOT).startsWith(type + "/");
+    return Unicode.toLowerCase(name).startsWith(type + "/");
   }
 
   /** As a field has it, without a parameter that the server sets, and without a boundary. */

@@ -47,6 +47,7 @@ final class PartWriter {
 
   /** Refuses what parts do not have. */
   static void check(Set<String> properties) {
+    HeaderProperty.checkCount(properties);
     for (String property : properties) {
       if (property.startsWith("header:")) {
         HeaderProperty.of(property);

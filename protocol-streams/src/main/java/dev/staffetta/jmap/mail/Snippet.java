@@ -1,8 +1,9 @@
 package dev.staffetta.jmap.mail;
 
+import dev.staffetta.config.Unicode;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,6 +18,9 @@ final class Snippet {
   private static final int BEFORE = 40;
 
   private static final int AROUND = 160;
+
+  /** Of all words that are marked: each is tried at every position of the text. */
+  private static final int MAX_LENGTH_OF_WORDS = 1024;
 
   private final Pattern words;
 
@@ -84,10 +88,12 @@ final class Snippet {
 
   /** Whether there are words that can be shown at all. */
   static List<String> shown(List<String> words) {
+    AtomicInteger length = new AtomicInteger();
     return words.stream()
         .filter(word -> !word.isBlank())
-        .map(w -> w.toLowerCase(Locale.ROOT))
+        .map(w -> Unicode.toLowerCase(w))
         .distinct()
+        .takeWhile(word -> length.addAndGet(word.length()) <= MAX_LENGTH_OF_WORDS)
         .toList();
   }
 }

@@ -2,6 +2,7 @@ package dev.staffetta.jmap.push;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.CharMatcher;
 import dev.staffetta.jmap.Answer;
 import dev.staffetta.jmap.Arguments;
 import dev.staffetta.jmap.CallContext;
@@ -190,7 +191,7 @@ public final class PushSubscriptionSet implements Method {
 
   /** As clients write them: URL-safe, with or without padding. */
   public static byte[] bytes(String text) {
-    return Base64.getUrlDecoder().decode(text.replaceAll("=+$", ""));
+    return Base64.getUrlDecoder().decode(CharMatcher.is('=').trimTrailingFrom(text));
   }
 
   private static boolean isHttps(String url) {

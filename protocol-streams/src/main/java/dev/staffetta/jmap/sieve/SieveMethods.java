@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.sieve;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.config.Unicode;
 import dev.staffetta.jmap.Answer;
 import dev.staffetta.jmap.Arguments;
 import dev.staffetta.jmap.CallContext;
@@ -103,7 +104,7 @@ public final class SieveMethods {
     Predicate<SieveScript> all = script -> true;
     for (String name : (Iterable<String>) wanted::fieldNames) {
       if (name.equals("name") && wanted.path(name).isTextual()) {
-        String part = wanted.path(name).textValue().toLowerCase(Locale.ROOT);
+        String part = Unicode.toLowerCase(wanted.path(name).textValue());
         all = all.and(script -> script.name().toLowerCase(Locale.ROOT).contains(part));
       } else if (name.equals("isActive") && wanted.path(name).isBoolean()) {
         boolean isActive = wanted.path(name).booleanValue();

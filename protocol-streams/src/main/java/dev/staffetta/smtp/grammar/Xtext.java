@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 /** Values of parameters as they are encoded on a command line (RFC 3461 4, RFC 6533 3). */
 final class Xtext {
   /** RFC 3461 4, xtext. */
-  private static final Pattern XTEXT = Pattern.compile("(?:[!-*,-<>-~]|\\+[0-9A-F]{2})+");
+  private static final Pattern XTEXT = Pattern.compile("(?:[!-*,-<>-~]|\\+[0-9A-F]{2})++");
 
   /** RFC 6533 3, utf-8-addr-xtext and utf-8-addr-unitext. */
   private static final Pattern UTF8_ADDRESS =
-      Pattern.compile("(?:[!-*,-<>-\\[\\]-~]|[^\\x00-\\x9f]|\\\\x\\{[0-9A-F]{2,6}\\})+");
+      Pattern.compile("(?:[!-*,-<>-\\[\\]-~]|[^\\x00-\\x9f]|\\\\x\\{[0-9A-F]{2,6}\\})++");
 
   private static final Pattern UTF8_ESCAPE = Pattern.compile("\\\\x\\{([0-9A-F]{2,6})\\}");
 

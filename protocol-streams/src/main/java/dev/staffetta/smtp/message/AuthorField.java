@@ -1,6 +1,7 @@
 package dev.staffetta.smtp.message;
 
 import dev.staffetta.config.DomainName;
+import dev.staffetta.config.Unicode;
 import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.EncodedWords;
@@ -157,7 +158,7 @@ record AuthorField(
       return new Author(
           readable(EncodedWords.decode(read.name().orElse(""))),
           new MailAddress(
-              Normalizer.normalize(localPart, Normalizer.Form.NFC), DomainName.of(domain)));
+              Unicode.normalize(localPart, Normalizer.Form.NFC), DomainName.of(domain)));
     }
 
     /** On one line, without what changes how the rest is shown. */

@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.mail.index;
 
 import com.google.common.hash.Hashing;
+import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.sort.BaseSubject;
 import dev.staffetta.imap.sort.References;
 import dev.staffetta.jmap.mail.index.MailMemory.Threaded;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -41,7 +41,7 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
         BaseSubject.of(envelope.subject().orElse(""))
             .text()
             .transform(text -> SPACE.matcher(text).replaceAll(""))
-            .toLowerCase(Locale.ROOT);
+            .transform(Unicode::toLowerCase);
     Set<Long> mentioned = new LinkedHashSet<>();
     envelope.messageId().stream()
         .flatMap(field -> References.ids(field).stream().limit(1))
