@@ -60,6 +60,7 @@
     <selenium.version>4.53.0</selenium.version>
     <axe-core.version>4.10.2</axe-core.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <jazzer.version>0.30.0</jazzer.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>

@@ -72,6 +72,23 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- Only bin/fuzz asks for this: no test depends on Jazzer. -->
+          <execution>
+            <id>jazzer</id><phase>none</phase><goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></artifactItem>
+                <artifactItem><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId><version>${jazzer.version}</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/fuzz/lib</outputDirectory>
+              <stripVersion>true</stripVersion>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- So that what is started from there starts quickly. Where it cannot be done, all works without. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -96,6 +96,17 @@ public record DialogueScript(String name, List<String> text) {
     return name;
   }
 
+  /** All that the first client sends. */
+  public ByteString sent() {
+    ByteString sent = ByteString.emptyByteString();
+    for (DialogueLine line : lines()) {
+      if (line instanceof DialogueLine.Send send && send.connection() == 1) {
+        sent = sent.concat(send.bytes());
+      }
+    }
+    return sent;
+  }
+
   /** The lines that say something; a line that cannot be understood is an error. */
   List<DialogueLine> lines() {
     List<DialogueLine> lines = new ArrayList<>();

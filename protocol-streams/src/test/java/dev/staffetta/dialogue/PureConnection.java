@@ -43,7 +43,8 @@ public final class PureConnection<S, F, I, R, E> implements DialogueConnection {
     static final ActorSystem SYSTEM =
         ActorSystem.create(
             "dialogue",
-            ConfigFactory.parseString("pekko.daemonic = on, pekko.jvm-exit-on-fatal-error = off")
+            ConfigFactory.parseString(
+                    "pekko { daemonic = on, jvm-exit-on-fatal-error = off, actor.provider = local }")
                 .withFallback(ConfigFactory.load()));
   }
 
@@ -77,6 +78,7 @@ public final class PureConnection<S, F, I, R, E> implements DialogueConnection {
   private ByteString underTls = ByteString.emptyByteString();
 
   private boolean isPatient;
+  private Optional<Throwable> streamFailure = Optional.empty();
 
   /** Set by whoever ends the session from outside. */
   private volatile boolean isEndDue;
@@ -173,6 +175,25 @@ public final class PureConnection<S, F, I, R, E> implements DialogueConnection {
       framer.offer(bytes);
       settle();
     }
+  }
+
+  /**
+   * Sends bytes, waits for all effects, starts TLS if the server does, and takes all that the
+   * server has sent. Fails if a streamed reply does.
+   */
+  public ByteString exchange(ByteString bytes) {
+    send(bytes);
+    do {
+      if (isTlsAwaited) {
+        startTls();
+      }
+    } while (awaitAnswer());
+    if (streamFailure.isPresent()) {
+      throw new AssertionError("a streamed reply failed", streamFailure.get());
+    }
+    ByteString replies = unread;
+    unread = ByteString.emptyByteString();
+    return replies;
   }
 
   /** Takes every input and frame that can be taken now. */
@@ -283,6 +304,7 @@ public final class PureConnection<S, F, I, R, E> implements DialogueConnection {
         unread = unread.concat(chunk.get());
       }
     } catch (ExecutionException e) {
+      streamFailure = Optional.of(e.getCause());
       end();
     } catch (TimeoutException | InterruptedException e) {
       throw new AssertionError("a streamed reply does not come to its end", e);

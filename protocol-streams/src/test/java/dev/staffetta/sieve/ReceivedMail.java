@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /** A mail as text, for an account with a few mailboxes, that came on a Sunday in Berlin. */
-final class ReceivedMail implements SieveMail {
+public final class ReceivedMail implements SieveMail {
   private static final Map<String, Optional<SpecialUse>> MAILBOXES =
       Map.of(
           "INBOX", Optional.empty(),
@@ -41,7 +41,7 @@ final class ReceivedMail implements SieveMail {
   }
 
   /** From one address to another. */
-  static ReceivedMail of(String text) {
+  public static ReceivedMail of(String text) {
     return new ReceivedMail(
         Optional.of(new MailAddress("sender", "example.net")),
         new MailAddress("alice+shop", "example.com"),

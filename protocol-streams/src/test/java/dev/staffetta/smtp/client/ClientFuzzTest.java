@@ -140,7 +140,7 @@ class ClientFuzzTest {
 
   /** An answer has the type of its effect. */
   @SuppressWarnings("unchecked")
-  private static SessionInput<Turn> scanned(
+  static SessionInput<Turn> scanned(
       Asked<Turn, ClientSurroundings, ?> asked, ClientEffect.Scan scan) {
     return ((Asked<Turn, ClientSurroundings, ClientEffect.Scanned>) asked)
         .answered(new ClientEffect.Scanned(scan.mail(), ContentScan.ASCII));

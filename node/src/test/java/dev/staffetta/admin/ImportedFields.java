@@ -1,0 +1,27 @@
+package dev.staffetta.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Lets the fuzz target reach the parsers of a CSV row's fields. */
+public final class ImportedFields {
+  private ImportedFields() {}
+
+  /** Parses the fields as an import does, and the address also as the target of an alias. */
+  public static void validate(AccountTable.Row.Account row) {
+    List<Supplier<?>> parsers =
+        List.of(
+            () -> AddressSyntax.account(row.address()),
+            () -> TargetSyntax.address(row.address()),
+            () -> ImportedPassword.of(row.password()));
+    for (Supplier<?> parser : parsers) {
+      try {
+        assertThat(parser.get()).isNotNull();
+      } catch (IllegalArgumentException refused) {
+        assertThat(refused.getMessage()).isNotBlank();
+      }
+    }
+  }
+}

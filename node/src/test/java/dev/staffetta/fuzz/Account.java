@@ -1,0 +1,165 @@
+package dev.staffetta.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.Hashing;
+import dev.staffetta.config.ImapSettings;
+import dev.staffetta.config.JmapSettings;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.config.SmtpSettings;
+import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.imap.ImapPorts;
+import dev.staffetta.imap.ImapProtocol;
+import dev.staffetta.jmap.Capabilities;
+import dev.staffetta.jmap.Capability;
+import dev.staffetta.jmap.Ids;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.JmapProcessor;
+import dev.staffetta.jmap.JmapRequest;
+import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.Uploads;
+import dev.staffetta.jmap.blob.Blobs;
+import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.ContentId;
+import dev.staffetta.ports.MailboxId;
+import dev.staffetta.ports.Signatures;
+import dev.staffetta.ports.memory.MemoryAbsence;
+import dev.staffetta.ports.memory.MemoryMail;
+import dev.staffetta.ports.memory.MemoryNotes;
+import dev.staffetta.ports.memory.MemoryScripts;
+import dev.staffetta.smtp.DirectSubmission;
+import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.SmtpService;
+import dev.staffetta.smtp.session.SmtpFixture;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
+
+/** The account alice@example.com on the in-memory ports, new for each input. */
+final class Account {
+  static final ImapSettings IMAP = SettingsLoader.defaults().imap();
+  static final ByteString PLAIN_MESSAGE = Inputs.withCrlf(Inputs.resource("fuzz/mime/plain"));
+  static final ByteString MULTIPART_MESSAGE =
+      Inputs.withCrlf(Inputs.resource("fuzz/mime/multipart"));
+
+  private static final JmapSettings JMAP = SettingsLoader.defaults().jmap();
+  private static final SmtpSettings SMTP = SmtpFixture.settings("");
+  private static final String IDENTITY =
+      "I"
+          + Hashing.sha256()
+              .hashString("alice@example.com", StandardCharsets.UTF_8)
+              .toString()
+              .substring(0, 16);
+  private static final Instant RECEIVED = Instant.parse("2026-01-02T03:04:05Z");
+
+  private final Materializer materializer = PureConnection.materializer();
+  private final MemoryMail mail = new MemoryMail();
+  private final AccountId id = mail.addAccount("alice@example.com", "secret");
+  private final JmapPorts ports;
+  private ContentId newest = new ContentId(0, 0);
+
+  Account() {
+    mail.setChunkSize(16 * 1024);
+    SmtpService submission =
+        new SmtpService(
+            SmtpRole.SUBMISSION,
+            SmtpFixture.HOST,
+            SMTP,
+            mail.accounts(),
+            mail.deliveries(),
+            mail.spool(),
+            mail.directory(),
+            Signatures.NONE,
+            Optional.empty());
+    ports =
+        new JmapPorts(
+            mail.accounts(),
+            mail.folders(),
+            mail.directory(),
+            mail.mailboxes(),
+            mail.mails(materializer),
+            mail.contents(),
+            mail.spool(),
+            mail.deliveries(),
+            new DirectSubmission(submission, materializer, Clock.systemUTC()),
+            new MemoryNotes(),
+            new MemoryScripts(),
+            new MemoryAbsence(),
+            materializer);
+  }
+
+  static Account withSamples() {
+    Account account = new Account();
+    account.deliver(PLAIN_MESSAGE);
+    account.deliver(MULTIPART_MESSAGE);
+    return account;
+  }
+
+  MemoryMail mail() {
+    return mail;
+  }
+
+  void deliver(ByteString message) {
+    MailboxId inbox = MailboxId.inboxOf(id);
+    long uid = mail.put(inbox, message, Set.of(), RECEIVED);
+    newest = mail.view(inbox).messages().find(uid).orElseThrow().content();
+  }
+
+  PureConnection<?, ?, ?, ?, ?> imap() {
+    ImapPorts imap =
+        new ImapPorts(
+            mail.accounts(),
+            mail.folders(),
+            mail.directory(),
+            ports.notes(),
+            mail.mailboxes(),
+            ports.mails(),
+            mail.contents(),
+            mail.spool());
+    return PureConnection.open(
+        new ImapProtocol(IMAP, imap, materializer), PureConnection.fromLoopback());
+  }
+
+  /** Fills in what differs from run to run: the ids of the account and of its newest message. */
+  String withIds(String text) {
+    return text.replace("$ACCOUNT", Ids.of(id))
+        .replace("$EMAIL", "M" + newest)
+        .replace("$BLOB", Ids.ofBlob(newest))
+        .replace("$IDENTITY", IDENTITY)
+        .replace("$INBOX", "F" + MailboxId.inboxOf(id).number())
+        .replace(
+            "$USING",
+            Json.strings(Capabilities.ALL.stream().map(Capability::uri).toList()).toString());
+  }
+
+  /** The method responses to a JMAP request; throws {@link RequestError} if it is refused. */
+  JsonNode jmap(ByteString request) {
+    JsonNode json = Json.read(Inputs.bytes(withIds(Inputs.octets(request))).toArrayUnsafe());
+    JsonNode response =
+        new JmapProcessor(ports, JMAP, new Uploads(JMAP, ports))
+            .answer(JmapRequest.read(json), id, "state")
+            .toCompletableFuture()
+            .join()
+            .json();
+    assertThat(Json.write(response)).isNotEmpty();
+    return response.get("methodResponses");
+  }
+
+  /** Reads a blob to its end, as a download does; empty if there is none. */
+  Optional<Long> download(String blobId) {
+    return Blobs.open(ports, id, blobId)
+        .toCompletableFuture()
+        .join()
+        .map(
+            blob ->
+                blob.bytes()
+                    .runFold(0L, (size, chunk) -> size + chunk.size(), materializer)
+                    .toCompletableFuture()
+                    .join());
+  }
+}

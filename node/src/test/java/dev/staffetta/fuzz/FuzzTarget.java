@@ -1,0 +1,15 @@
+package dev.staffetta.fuzz;
+
+import java.util.List;
+import org.apache.pekko.util.ByteString;
+
+/** Feeds arbitrary bytes to the parsers behind one entrance. */
+interface FuzzTarget {
+  /** Returns normally for any input, valid or not; whatever it throws is a finding. */
+  void run(ByteString input) throws Exception;
+
+  /** Seeds taken from the resources of other tests, in addition to the target's own corpus. */
+  default List<ByteString> borrowedSeeds() {
+    return List.of();
+  }
+}

@@ -1,0 +1,23 @@
+package dev.staffetta.fuzz;
+
+import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.managesieve.ManageSieveProtocol;
+import dev.staffetta.ports.memory.MemoryScripts;
+import java.util.List;
+import org.apache.pekko.util.ByteString;
+
+/** A ManageSieve session. */
+final class ManageSieveTarget implements FuzzTarget {
+  @Override
+  public void run(ByteString input) {
+    ManageSieveProtocol protocol =
+        new ManageSieveProtocol(Account.IMAP, new Account().mail().accounts(), new MemoryScripts());
+    Sessions.run(
+        PureConnection.open(protocol, PureConnection.fromLoopback()), Inputs.withCrlf(input));
+  }
+
+  @Override
+  public List<ByteString> borrowedSeeds() {
+    return Sessions.dialogues("managesieve");
+  }
+}

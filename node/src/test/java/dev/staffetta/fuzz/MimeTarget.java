@@ -1,0 +1,95 @@
+package dev.staffetta.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.junk.FeatureReader;
+import dev.staffetta.mime.EightBitSurvey;
+import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.MessageDate;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.mime.MessageParser;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.NulSurvey;
+import dev.staffetta.mime.Preview;
+import dev.staffetta.mime.SevenBitEncoder;
+import dev.staffetta.mime.SevenBitForm;
+import dev.staffetta.mime.generated.MessageShape;
+import dev.staffetta.sieve.MailReader;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
+
+/** A message, and everything that reads it on its way in or out. */
+final class MimeTarget implements FuzzTarget {
+  private static final int GENERATED_SEEDS = 20;
+  private static final int MAX_SEED_SIZE_IN_BYTES = 4096;
+
+  @Override
+  public void run(ByteString input) {
+    ByteString message = Inputs.withCrlf(input);
+    List<ByteString> segments = Inputs.segments(message);
+    MessageParser parser = new MessageParser();
+    segments.forEach(parser::offer);
+    MessageSummary summary = parser.finish();
+    assertThat(MessageSummary.fromBytes(summary.toBytes())).isEqualTo(summary);
+    preview(summary, message);
+    recode(summary, segments);
+    classify(summary, segments);
+    filter(summary, segments);
+    decode(summary.envelope());
+  }
+
+  private static void preview(MessageSummary summary, ByteString message) {
+    Preview.textOf(summary.body())
+        .ifPresent(
+            part -> {
+              Preview preview = new Preview(part);
+              int start = (int) part.bodyOffset();
+              preview.offer(message.slice(start, start + (int) Preview.sizeIn(part)).toArray());
+              assertThat(preview.finish(200).codePoints().count()).isLessThanOrEqualTo(200);
+            });
+  }
+
+  private static void recode(MessageSummary summary, List<ByteString> segments) {
+    EightBitSurvey eightBit = new EightBitSurvey(summary);
+    NulSurvey nul = new NulSurvey(summary);
+    segments.forEach(eightBit::offer);
+    segments.forEach(nul::offer);
+    for (SevenBitForm form : List.of(eightBit.finish(), nul.finish())) {
+      SevenBitEncoder encoder = form.encoder();
+      segments.forEach(encoder::offer);
+      encoder.finish();
+    }
+  }
+
+  private static void classify(MessageSummary summary, List<ByteString> segments) {
+    FeatureReader features = new FeatureReader(summary);
+    segments.forEach(features::offer);
+    features.finish();
+  }
+
+  private static void filter(MessageSummary summary, List<ByteString> segments) {
+    MailReader sieve = new MailReader(summary, true);
+    segments.forEach(sieve::offer);
+    sieve.header();
+    sieve.body();
+  }
+
+  private static void decode(MessageEnvelope envelope) {
+    envelope.subject().ifPresent(EncodedWords::decode);
+    envelope.date().ifPresent(MessageDate::instant);
+  }
+
+  @Override
+  public List<ByteString> borrowedSeeds() {
+    return generatedMessages();
+  }
+
+  static List<ByteString> generatedMessages() {
+    return IntStream.range(0, MessageShape.COUNT)
+        .mapToObj(seed -> MessageShape.of(seed).bytes())
+        .filter(message -> message.size() <= MAX_SEED_SIZE_IN_BYTES)
+        .limit(GENERATED_SEEDS)
+        .toList();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.staffetta.fuzz;
+
+import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.pop3.Pop3Fixture;
+import dev.staffetta.pop3.Pop3Protocol;
+import dev.staffetta.ports.memory.MemoryMail;
+import java.util.List;
+import org.apache.pekko.util.ByteString;
+
+/** A POP3 session on a maildrop with two messages. */
+final class Pop3Target implements FuzzTarget {
+  @Override
+  public void run(ByteString input) {
+    MemoryMail mail = Account.withSamples().mail();
+    Pop3Protocol protocol =
+        new Pop3Protocol(Pop3Fixture.SETTINGS, mail.accounts(), mail.mailboxes(), mail.contents());
+    Sessions.run(
+        PureConnection.open(protocol, PureConnection.fromLoopback()), Inputs.withCrlf(input));
+  }
+
+  @Override
+  public List<ByteString> borrowedSeeds() {
+    return Sessions.dialogues("pop3");
+  }
+}
