@@ -15,11 +15,11 @@ export const rowsOf = (/** @type {Iterable<string>} */ ids) => {
   return state.list.rows.filter((/** @type {Row | undefined} */ row) => row && wanted.has(row.id));
 };
 
-/** What a button or key is about: what is chosen, else what is read. @returns {Row[]} */
-export function meant() {
-  if (state.chosen.size) {
-    return rowsOf(state.chosen);
-  }
+/** What a key is about: what is chosen, else what is read. A narrow screen hides the list while one reads. @returns {Row[]} */
+export const meant = () => (state.chosen.size && (state.isWide || !state.thread) ? rowsOf(state.chosen) : openRows());
+
+/** The conversation that is open, if any. @returns {Row[]} */
+export function openRows() {
   const {thread} = state;
   const [known] = thread ? rowsOf([thread.id]) : [];
   return known ? [known] : thread?.mails?.length ? [{id: thread.id, mail: thread.mails.at(-1), mails: thread.mails}] : [];
@@ -58,7 +58,7 @@ function hide(/** @type {Row[]} */ rows) {
       left.splice(index, 1);
     }
   }
-  change({list: {...state.list, total: left.length, rows: left}, chosen: new Set()});
+  change({list: {...state.list, total: left.length, rows: left}, chosen: new Set([...state.chosen].filter((id) => !gone.has(id)))});
 }
 
 /** Moves conversations, with a way back from the first moment on. */
@@ -82,24 +82,22 @@ export async function moveTo(/** @type {Row[]} */ rows, /** @type {string} */ to
   await moved.catch(failed);
 }
 
-const toRole = async (/** @type {string} */ role, /** @type {any} */ text) => {
-  const rows = meant();
+const toRole = async (/** @type {string} */ role, /** @type {any} */ text, /** @type {Row[]} */ rows) => {
   if (rows.length) {
     await moveTo(rows, (await folderFor(role)).id, t(text, rows.length));
   }
 };
 
-export const archive = () => toRole('archive', 'archived');
+export const archive = (rows = meant()) => toRole('archive', 'archived', rows);
 
 /** To Junk, or out of it again: the server learns from either. */
-export const junk = () => (here().folder === folderOf('junk')?.id ? toRole('inbox', 'notJunkDone') : toRole('junk', 'junkDone'));
+export const junk = (rows = meant()) => (here().folder === folderOf('junk')?.id ? toRole('inbox', 'notJunkDone', rows) : toRole('junk', 'junkDone', rows));
 
 /** To the trash; from there for good, which is asked before. */
-export function remove() {
+export function remove(rows = meant()) {
   const trash = folderOf('trash')?.id;
-  const rows = meant();
   if (!rows.length || here().folder !== trash) {
-    return toRole('trash', 'deleted');
+    return toRole('trash', 'deleted', rows);
   }
   const mails = mailsHere(rows);
   begin({
@@ -128,8 +126,8 @@ export async function mark(/** @type {Mail[]} */ mails, /** @type {string} */ ke
 }
 
 /** Everything of these conversations, or the newest of each for a star. */
-export const toggleSeen = () => {
-  const mails = meant().flatMap((row) => row.mails);
+export const toggleSeen = (rows = meant()) => {
+  const mails = rows.flatMap((row) => row.mails);
   return mark(mails, '$seen', mails.some((mail) => !mail.keywords.$seen));
 };
 export const toggleStar = (rows = meant()) => {

@@ -2,23 +2,27 @@ import {bytes} from '../parts/amounts.js';
 import {html, nothing, repeat} from '../parts/html.js';
 import {icon, iconButton} from '../parts/icons.js';
 import {change, state} from '../parts/state.js';
-import {completed, firstBad, lastPiece, nameOf, read, wayOf} from './addresses.js';
+import {completed, lastPiece, nameOf, wayOf} from './addresses.js';
 import {attach} from './attach.js';
-import {close, discard, edit, send} from './draft.js';
+import {close, discard, edit, focusOn, send} from './draft.js';
 import {editorView, formatView} from './editor.js';
 import {t} from './texts.js';
 
 const SUGGESTED = 6;
 
-function sent(/** @type {Event} */ event) {
-  event.preventDefault();
-  const {to, cc, bcc} = state.letter;
-  const all = [to, cc, bcc].join(', ');
-  const bad = firstBad(all);
-  const wrong = state.uploads.length ? t('stillAttaching') : bad ? t('badAddress', bad) : read(all).length ? '' : t('noRecipient');
-  change({letterTrouble: wrong});
-  if (!wrong) {
+/** Ctrl+Enter sends. Enter in a header field goes on to the next field. */
+function entered(/** @type {KeyboardEvent} */ event) {
+  if (event.key !== 'Enter' || event.defaultPrevented || event.isComposing) {
+    return;
+  }
+  const fields = /** @type {HTMLElement[]} */ ([...document.querySelectorAll('.compose .entry input, .compose .editor')]);
+  const at = fields.indexOf(/** @type {HTMLElement} */ (event.target));
+  if (event.ctrlKey || event.metaKey) {
+    event.preventDefault();
     send();
+  } else if (at >= 0) {
+    event.preventDefault();
+    fields[at + 1].focus();
   }
 }
 
@@ -41,7 +45,7 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
     return '';
   }
   const hasCopies = isCopyShown || letter.cc || letter.bcc;
-  return html`<form class="compose" aria-label=${t('newLetter')} @submit=${sent} @drop=${dropped} @dragover=${(/** @type {Event} */ event) => event.preventDefault()}>
+  return html`<form class="compose" aria-label=${t('newLetter')} @submit=${(/** @type {Event} */ event) => event.preventDefault()} @keydown=${entered} @drop=${dropped} @dragover=${(/** @type {Event} */ event) => event.preventDefault()}>
     <header class="line"><b class="grow cut" dir=${wayOf(letter.subject)}>${letter.subject || t('newLetter')}</b>
       <span class="soft small" role="status">${isSaved ? t('saved') : ''}</span>
       ${iconButton('close', t('closeLetter'), close)}</header>
@@ -49,7 +53,7 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
       ? html`<label class="entry"><span>${t('fieldFrom')}</span><select @change=${(/** @type {any} */ event) => edit({identity: event.target.value})}>
           ${identities.map((/** @type {any} */ each) => html`<option value=${each.id} ?selected=${each.id === letter.identity}>${each.email}</option>`)}</select></label>`
       : ''}
-    ${peopleView('to', letter.to, hasCopies ? '' : html`<button type="button" class="link small" @click=${() => change({isCopyShown: true})}>${t('copies')}</button>`)}
+    ${peopleView('to', letter.to, hasCopies ? '' : html`<button type="button" class="link small" @click=${() => (change({isCopyShown: true}), focusOn('[name=cc]'))}>${t('copies')}</button>`)}
     ${hasCopies ? html`${peopleView('cc', letter.cc)}${peopleView('bcc', letter.bcc)}` : ''}
     <label class="entry"><span>${t('fieldSubject')}</span>
       <input name="subject" dir=${letter.subject ? wayOf(letter.subject) : nothing} autocomplete="off" .value=${letter.subject} @input=${(/** @type {any} */ event) => edit({subject: event.target.value})}></label>
@@ -62,7 +66,7 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
       : ''}
     ${letterTrouble ? html`<p class="wrong pad" role="alert">${letterTrouble}</p>` : ''}
     <footer class="line">
-      <button class="first" title="Ctrl+Enter">${icon('sent')} ${t('send')}</button>
+      <button type="button" class="first" title="Ctrl+Enter" @click=${send}>${icon('sent')} ${t('send')}</button>
       <label class="button plain only-icon" title=${t('attach')}>${icon('attach')}<input class="unseen" type="file" multiple aria-label=${t('attach')} @change=${picked}></label>
       <span class="format">${formatView()}</span>
       <span class="grow"></span>

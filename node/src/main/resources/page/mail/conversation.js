@@ -3,7 +3,7 @@ import {guard, html, repeat} from '../parts/html.js';
 import {icon, iconButton} from '../parts/icons.js';
 import {change, state} from '../parts/state.js';
 import {decoded} from '../parts/text.js';
-import {mark, rowsOf, toggleStar} from './actions.js';
+import {mark, openRows, rowsOf, toggleStar} from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
 import {answer, forward, resume} from './draft.js';
 import {SIEVE, capability, downloadPath} from './jmap.js';
@@ -22,9 +22,9 @@ export function conversationView(/** @type {any} */ {thread}) {
   return html`<main class="conversation">
     <div class="tools" role="toolbar" aria-label=${t('conversation')}>
       <span class="back">${iconButton('back', `${t('back')} (u)`, () => go(threadLink('')))}</span>
-      ${toolsView()}
+      ${toolsView(openRows)}
       <span class="grow"></span>
-      <span class=${thread.mails.some((/** @type {any} */ mail) => mail.keywords.$flagged) ? 'star' : ''}>${iconButton('star', `${t('star')} (s)`, () => toggleStar())}</span>
+      <span class=${thread.mails.some((/** @type {any} */ mail) => mail.keywords.$flagged) ? 'star' : ''}>${iconButton('star', `${t('star')} (s)`, () => toggleStar(openRows()))}</span>
     </div>
     ${thread.isGone
       ? html`<p class="soft pad">${t('gone')}</p>`

@@ -3,6 +3,7 @@ import {mark} from '../parts/icons.js';
 import {change, state} from '../parts/state.js';
 import {close} from './draft.js';
 import {reach} from './reach.js';
+import {clearStorage} from './storage.js';
 import {t} from './texts.js';
 
 /**
@@ -28,6 +29,7 @@ export async function logOut() {
     await close();
   }
   await reach('/login', {method: 'DELETE'});
+  clearStorage();
   location.reload();
 }
 

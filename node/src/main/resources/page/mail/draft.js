@@ -1,11 +1,12 @@
 import {notify, patience} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {allWritten, clean, nameOf, read, written} from './addresses.js';
+import {allWritten, clean, firstBad, nameOf, read, written} from './addresses.js';
 import {folderFor} from './folders.js';
 import {cleaned} from './letter.js';
 import {SUBMISSION, ask, call, capability, from, set, userName} from './jmap.js';
 import {wholeMails} from './mails.js';
 import {Unreachable} from './reach.js';
+import {signature} from './signature.js';
 import {escaped, isPlain} from './text.js';
 import {longTime, t} from './texts.js';
 
@@ -45,16 +46,34 @@ const newId = () => `${crypto.randomUUID()}@${userName().split('@')[1] ?? 'local
 
 /** Begins a letter. @param {Partial<Letter> & {text?: string}} about */
 export function write({text = '', ...about} = {}) {
-  const signature = localStorage.getItem('staffetta-signature');
-  const end = signature && !about.draft ? `<div><br></div><div>-- <br>${escaped(signature)}</div>` : '';
-  open({id: newId(), to: '', cc: '', bcc: '', subject: '', files: [], ...about, text: '', html: `${text ? `<div>${escaped(text)}</div>` : '<div><br></div>'}${end}${about.html ?? ''}`});
+  const body = () => {
+    const end = signature() && !about.draft ? `<div><br></div><div>-- <br>${escaped(signature())}</div>` : '';
+    return `${text ? `<div>${escaped(text)}</div>` : '<div><br></div>'}${end}${about.html ?? ''}`;
+  };
+  const first = body();
+  const letter = {id: newId(), to: '', cc: '', bcc: '', subject: '', files: [], ...about, text: '', html: first};
+  open(letter);
+  // The form does not wait for the signature, or keys typed meanwhile would run shortcuts. A new id gives it a new editor.
+  loadIdentities().then(() => {
+    if (state.letter === letter && letter.html === first && !letter.draft && body() !== first) {
+      const hadFocus = document.activeElement?.matches('.editor');
+      Object.assign(letter, {id: newId(), html: body()});
+      change();
+      hadFocus && focusOn('.editor');
+    }
+  }, () => {});
 }
+
+/** Moves the focus within the form, once that is drawn. */
+export const focusOn = (/** @type {string} */ selector) =>
+  queueMicrotask(() => /** @type {HTMLElement | null} */ (document.querySelector(`.compose ${selector}`))?.focus());
 
 function open(/** @type {Letter} */ letter) {
   if (state.letter) {
     save();
   }
-  change({letter, isSaved: Boolean(letter.draft), isMenuOpen: false});
+  change({letter, isSaved: Boolean(letter.draft), isMenuOpen: false, letterTrouble: ''});
+  focusOn(letter.to ? '.editor' : '[name=to]');
   loadPeople();
 }
 
@@ -107,8 +126,8 @@ async function mailOf(/** @type {Letter} */ letter) {
 let identities = {of: '', loaded: Promise.resolve()};
 
 /** As whom the reader may write: nothing is saved or sent before that is known. */
-export function loadIdentities() {
-  if (identities.of !== userName()) {
+export function loadIdentities(isRefresh = false) {
+  if (isRefresh || identities.of !== userName()) {
     const loaded = call(['Identity/get', {ids: null}]).then(([{list}]) => change({identities: list}));
     identities = {of: userName(), loaded};
     loaded.catch(() => (identities.of = ''));
@@ -192,9 +211,16 @@ export async function discard() {
   notify(t('discarded'), t('undo'), () => open({...letter, draft: undefined}));
 }
 
-/** Sends it; for some seconds it can be had back. */
+/** Sends it, unless a file or a recipient is missing; for some seconds it can be had back. */
 export async function send() {
   const {letter} = state;
+  const all = [letter.to, letter.cc, letter.bcc].join(', ');
+  const bad = firstBad(all);
+  const wrong = state.uploads.length ? t('stillAttaching') : bad ? t('badAddress', bad) : read(all).length ? '' : t('noRecipient');
+  change({letterTrouble: wrong});
+  if (wrong) {
+    return;
+  }
   end();
   keep(letter);
   try {
@@ -276,14 +302,28 @@ export async function answer(/** @type {any} */ mail, /** @type {boolean} */ toA
   });
 }
 
+/**
+ * All parts of a message that are not its text. Only an image that the text shows is inline: a Content-ID alone says nothing.
+ * @param {any} mail
+ * @param {string} html its text, as it is quoted
+ */
+function filesOf(mail, html) {
+  const parts = [...mail.htmlBody.filter((/** @type {any} */ part) => !mail.bodyValues[part.partId]), ...mail.attachments];
+  return [...new Map(parts.map((part) => [part.partId, part])).values()].map((part) =>
+    part.cid && /^image\//.test(part.type) && html.includes(`"cid:${part.cid}"`)
+      ? {...part, disposition: 'inline'}
+      : {...part, cid: null, disposition: 'attachment'});
+}
+
 /** Sends a mail on, with all that is attached. */
 export async function forward(/** @type {any} */ mail) {
+  const html = await quoted(mail);
   const fields = [[t('fieldFrom'), (mail.from ?? []).map(written)], [t('fieldDate'), [longTime(mail.receivedAt)]], [t('fieldSubject'), [clean(mail.subject)]], [t('fieldTo'), (mail.to ?? []).map(written)]];
   write({
     subject: prefixed('Fwd', mail.subject),
-    files: mail.attachments.map((/** @type {any} */ part) => ({...part, disposition: part.cid ? 'inline' : 'attachment'})),
+    files: filesOf(mail, html),
     answered: {id: mail.id, keyword: '$forwarded'},
-    html: `<div><br></div><div>— ${escaped(t('forwarded'))} —</div>${fields.map(([name, values]) => `<div>${escaped(`${name}: ${/** @type {string[]} */ (values).join(', ')}`)}</div>`).join('')}<div><br></div>${await quoted(mail)}`,
+    html: `<div><br></div><div>— ${escaped(t('forwarded'))} —</div>${fields.map(([name, values]) => `<div>${escaped(`${name}: ${/** @type {string[]} */ (values).join(', ')}`)}</div>`).join('')}<div><br></div>${html}`,
   });
 }
 
@@ -291,10 +331,11 @@ export async function forward(/** @type {any} */ mail) {
 export async function resume(/** @type {string} */ id) {
   const [mail] = await wholeMails([id]);
   if (mail) {
+    const html = await quoted(mail);
     open({
       id: mail.messageId?.[0] ?? newId(), draft: id, to: allWritten(mail.to), cc: allWritten(mail.cc), bcc: allWritten(mail.bcc),
-      subject: mail.subject ?? '', text: '', html: await quoted(mail), inReplyTo: mail.inReplyTo ?? undefined, references: mail.references ?? undefined,
-      files: mail.attachments.map((/** @type {any} */ part) => ({...part, disposition: part.cid ? 'inline' : 'attachment'})),
+      subject: mail.subject ?? '', text: '', html, inReplyTo: mail.inReplyTo ?? undefined, references: mail.references ?? undefined,
+      files: filesOf(mail, html),
     });
   }
 }

@@ -43,10 +43,12 @@ function fill(/** @type {import('./draft.js').Letter} */ letter) {
   body.addEventListener('drop', dropped);
   body.addEventListener('keydown', (event) => {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
+      event.preventDefault();
       send();
     }
   });
-  if (letter.to) {
+  field.defaultView?.addEventListener('focus', () => body.focus());
+  if (document.activeElement?.matches('.editor')) {
     body.focus();
   }
 }

@@ -58,7 +58,7 @@ let before = '';
 /** Keys of who reads; who writes only writes. */
 export function pressed(/** @type {KeyboardEvent} */ event) {
   const target = /** @type {Element | Window | null} */ (event.target);
-  const isWriting = target instanceof Element && target.matches('input, textarea, select, [contenteditable], dialog *');
+  const isWriting = target instanceof Element && target.matches('input, textarea, select, [contenteditable], dialog *, .compose *');
   if (event.ctrlKey || event.metaKey || event.altKey || isWriting || !state.list) {
     return;
   }

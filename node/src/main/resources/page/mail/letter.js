@@ -128,7 +128,12 @@ async function fill(/** @type {HTMLIFrameElement} */ frame, /** @type {any} */ m
   page.addEventListener('load', measure, true);
   page.addEventListener('toggle', measure, true);
   page.addEventListener('click', followed);
-  page.addEventListener('keydown', (event) => dispatchEvent(new KeyboardEvent('keydown', event)));
+  page.addEventListener('keydown', (event) => {
+    // A shortcut may move the focus into a field, which must not get its character.
+    if (!dispatchEvent(new KeyboardEvent('keydown', event)) && event.key.length === 1) {
+      event.preventDefault();
+    }
+  });
   let width = 0;
   new ResizeObserver(([{contentRect}]) => {
     if (contentRect.width !== width) {

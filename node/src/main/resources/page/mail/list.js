@@ -80,22 +80,21 @@ const titleView = (/** @type {any} */ mailbox, /** @type {string} */ sought, /**
 
 const chosenView = (/** @type {Set<string>} */ chosen) => html`<div class="title" role="toolbar" aria-label=${t('chosen', chosen.size)}>
   ${iconButton('close', t('chooseNone'), () => change({chosen: new Set()}))}<b class="grow">${chosen.size}</b>
-  ${toolsView()}</div>`;
+  ${toolsView(() => actions.rowsOf(state.chosen))}</div>`;
 
 /** What can be done with conversations, chosen or read. */
-export const toolsView = () => {
+export const toolsView = (/** @type {() => Row[]} */ rows) => {
   const isJunk = here().folder === folders.folderOf('junk')?.id;
   return html`
-    ${iconButton('archive', `${t('toArchive')} (e)`, actions.archive)}
-    ${iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, actions.junk)}
-    ${iconButton('trash', `${t('delete')} (#)`, actions.remove)}
-    ${iconButton('move', `${t('move')} (v)`, askWhere)}
-    ${iconButton('read', `${t('toggleSeen')} (m)`, actions.toggleSeen)}`;
+    ${iconButton('archive', `${t('toArchive')} (e)`, () => actions.archive(rows()))}
+    ${iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, () => actions.junk(rows()))}
+    ${iconButton('trash', `${t('delete')} (#)`, () => actions.remove(rows()))}
+    ${iconButton('move', `${t('move')} (v)`, () => askWhere(rows()))}
+    ${iconButton('read', `${t('toggleSeen')} (m)`, () => actions.toggleSeen(rows()))}`;
 };
 
 /** Asks for a folder. */
-export function askWhere() {
-  const rows = actions.meant();
+export function askWhere(rows = actions.meant()) {
   const others = state.folders.filter((/** @type {any} */ each) => each.id !== here().folder);
   if (rows.length) {
     begin({

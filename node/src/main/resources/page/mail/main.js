@@ -10,13 +10,14 @@ import {doorView} from './door.js';
 import {goOn, keep, loadIdentities, write} from './draft.js';
 import {moveToNode, takeCarriedDraft} from './failover.js';
 import {folderOf, foldersView, loadFolders} from './folders.js';
-import {connect, listen} from './jmap.js';
+import {connect, listen, userName} from './jmap.js';
 import {pressed} from './keys.js';
 import {prepare, trustedSenders} from './letter.js';
 import {listView, seen} from './list.js';
 import {UNKNOWN, isBehind, openList, openThread, refreshList} from './mails.js';
 import {folderLink, go, here} from './place.js';
 import {loadSettings, settingsView} from './settings.js';
+import {claimStorage} from './storage.js';
 import {loadTexts, t} from './texts.js';
 
 /** All that the page knows, before it knows anything. */
@@ -24,7 +25,7 @@ change({
   isIn: null, isBusy: false, wantsCode: false, doorTrouble: '', question: null, notice: null, isAlone: false,
   folders: [], list: null, first: 0, chosen: new Set(), cursor: '', thread: null, trouble: '', isMenuOpen: false, isHelpOpen: false, isWide: false,
   letter: null, isSaved: false, uploads: [], letterTrouble: '', identities: [], people: null, writtenTo: '', offered: 0,
-  sheet: null, picturesIn: new Set(), picturesOf: trustedSenders(), hasNotices: localStorage.getItem('staffetta-notices') === 'yes',
+  sheet: null, picturesIn: new Set(), picturesOf: new Set(), hasNotices: false,
 });
 
 const WORDS = () => ({cancel: t('cancel'), copy: t('copy'), copied: t('copied'), show: t('showPassword')});
@@ -72,6 +73,20 @@ async function arrive() {
   }
 }
 
+/** Whose data this page has loaded. */
+let user = '';
+
+/** Starts afresh if somebody else is logged in now: nothing that the page holds is theirs. Returns whether it does. */
+function reloadForAnotherUser() {
+  const isAnother = Boolean(user) && user !== userName();
+  if (isAnother) {
+    change({isIn: null, letter: null});
+    history.replaceState(null, '', '#');
+    location.reload();
+  }
+  return isAnother;
+}
+
 let isDoubted = false;
 
 /** The login has ended, wherever that was done: what is being written waits for the next one. */
@@ -83,9 +98,10 @@ async function shutOut() {
     const isIn = await connect().catch(() => true);
     isDoubted = false;
     if (isIn) {
+      reloadForAnotherUser();
       return;
     }
-    change({isIn: false, folders: [], list: null, thread: null, letter: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: t('logInAgain')});
+    change({isIn: false, folders: [], list: null, thread: null, letter: null, notice: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: t('logInAgain')});
   }
 }
 
@@ -98,6 +114,12 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
     change({isIn: false});
     return;
   }
+  if (reloadForAnotherUser()) {
+    return;
+  }
+  user = userName();
+  claimStorage(user);
+  change({picturesOf: trustedSenders(), hasNotices: localStorage.getItem('staffetta-notices') === 'yes'});
   const {folder, sought, isSettings} = here();
   const folders = loadFolders();
   if (!folder && !sought && !isSettings) {

@@ -1,13 +1,15 @@
 import {begin} from '../parts/dialog.js';
 import {html} from '../parts/html.js';
 import {iconButton} from '../parts/icons.js';
-import {choosePatience, notify, patience} from '../parts/notice.js';
+import {choosePatience, patience} from '../parts/notice.js';
 import {codeView} from '../parts/qr.js';
 import {change, state} from '../parts/state.js';
 import {logOut} from './door.js';
+import {loadIdentities} from './draft.js';
 import {trust} from './letter.js';
 import {folderLink, go} from './place.js';
 import {reach} from './reach.js';
+import {signatureView} from './signature.js';
 import {chooseLanguage, languages, t} from './texts.js';
 
 /**
@@ -34,7 +36,7 @@ const said = (/** @type {string} */ refusal, /** @type {boolean} */ hasCode) =>
     : refusal.startsWith('there is an app password') ? t('nameTaken') : refusal;
 
 export async function loadSettings() {
-  const [{isOn}, programs] = await Promise.all([own('GET two-factor'), own('GET programs')]);
+  const [{isOn}, programs] = await Promise.all([own('GET two-factor'), own('GET programs'), loadIdentities(true)]);
   change({isTwoFactorOn: isOn, programs});
   // Only here is it needed.
   await (await import('./rules/cards.js')).load();
@@ -138,8 +140,7 @@ const PATIENCES = [10, 30, 60, 120];
 export const settingsView = (/** @type {any} */ {isTwoFactorOn, programs, hasNotices, picturesOf, folders, cards, ...all}) => html`<main class="settings">
   <header class="line">${iconButton('back', t('back'), () => go(folderLink(folders[0].id)))}<h1 class="grow">${t('settings')}</h1><button @click=${logOut}>${t('logOut')}</button></header>
   <section class="card">
-    <label>${t('signature')}<textarea rows="3" dir="auto" .value=${localStorage.getItem('staffetta-signature') ?? ''}
-      @change=${(/** @type {any} */ event) => (localStorage.setItem('staffetta-signature', event.target.value), notify(t('saved')))}></textarea></label>
+    ${signatureView()}
     <label>${t('language')}<select @change=${(/** @type {any} */ event) => chooseLanguage(event.target.value).then(() => change())}>
       ${languages.map((each) => html`<option value=${each} ?selected=${each === t.language}>${new Intl.DisplayNames(each, {type: 'language'}).of(each)}</option>`)}</select></label>
     <label>${t('patience')}<select @change=${(/** @type {any} */ event) => choosePatience(event.target.value)}>

@@ -1,0 +1,40 @@
+// What webmail stores in the browser about a user. The next person at this browser must get none of it. Language and undo
+// time are settings of the browser, and stay.
+
+const OWNER = 'staffetta-owner';
+const DRAFT = 'staffetta-letter';
+const PREFERENCES = ['staffetta-pictures', 'staffetta-notices'];
+
+/** Where release 6960ab24 kept the signature, without saying whose it was. */
+export const OLD_SIGNATURE = 'staffetta-signature';
+
+/**
+ * Removes what was stored for anybody but this user, who has just logged in.
+ * @param {string} user
+ */
+export function claimStorage(user) {
+  const owner = localStorage.getItem(OWNER);
+  if (owner !== user) {
+    [...PREFERENCES, ...(owner ? [OLD_SIGNATURE] : [])].forEach((key) => localStorage.removeItem(key));
+    localStorage.setItem(OWNER, user);
+  }
+  // A draft names its own owner, since it may have come from another node.
+  if (!isDraftOf(user)) {
+    localStorage.removeItem(DRAFT);
+  }
+}
+
+/** @param {string} user */
+function isDraftOf(user) {
+  try {
+    return (JSON.parse(localStorage.getItem(DRAFT) ?? '{}').owner ?? user) === user;
+  } catch {
+    // Release 6960ab24 stored whatever text a link had.
+    return false;
+  }
+}
+
+/** Removes all of it, at logout. */
+export function clearStorage() {
+  [OWNER, DRAFT, OLD_SIGNATURE, ...PREFERENCES].forEach((key) => localStorage.removeItem(key));
+}
