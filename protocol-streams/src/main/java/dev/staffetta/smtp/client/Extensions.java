@@ -26,7 +26,8 @@ record Extensions(Map<String, List<String>> parameters) {
     Map<String, List<String>> parameters = new HashMap<>();
     for (String line : reply.lines().subList(1, reply.lines().size())) {
       // AUTH=LOGIN PLAIN is how some wrote it before RFC 2554.
-      String[] words = line.strip().replaceFirst("=", " ").toUpperCase(Locale.ROOT).split("\\s+");
+      String[] words =
+          line.replaceFirst("=", " ").strip().toUpperCase(Locale.ROOT).split("\\s+", -1);
       parameters.merge(
           words[0],
           Arrays.asList(words).subList(1, words.length),
