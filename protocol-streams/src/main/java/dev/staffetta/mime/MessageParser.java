@@ -356,14 +356,18 @@ public final class MessageParser {
     long end = Math.max(lastEnd, open.get(remaining).bodyOffset());
     for (int i = open.size() - 1; i >= remaining; i--) {
       OpenPart part = open.remove(i);
-      if (!part.headerEnded()) {
+      boolean hasBody = part.headerEnded();
+      if (!hasBody) {
         // A delimiter ends a header too, just before its own line.
         endHeader(part, Math.max(end, lineStart), i);
       } else if (part.boundary().length > 0) {
         boundaries--;
       }
       if (part.kind() == OpenPart.Kind.ENCODED_MESSAGE) {
-        encoded.take(chunk, chunkFrom, chunkTo, offset);
+        if (hasBody) {
+          // Without a body, this is still the start of an earlier part.
+          encoded.take(chunk, chunkFrom, chunkTo, offset);
+        }
         lookInto(part, Math.max(0, end - part.bodyOffset()));
       }
       BodyPart ended = part.end(end, newlinesBefore, endsWithinLine, i > remaining);
