@@ -51,7 +51,8 @@ const changePassword = () => begin({
   title: t('newPassword'),
   text: t('passwordText'),
   button: t('change'),
-  fields: [ownPassword(t('oldPassword')), {name: 'next', label: t('newPassword'), type: 'password', complete: 'new-password', hint: t('passwordHint'), least: SHORTEST}],
+  fields: [ownPassword(t('oldPassword')), {name: 'next', label: t('newPassword'), type: 'password', complete: 'new-password', hint: t('passwordHint'), least: SHORTEST},
+    ...(state.isTwoFactorOn ? [{name: 'code', label: t('code'), complete: 'one-time-code'}] : [])],
   run: async (values) => {
     await own('PUT password', values);
     return t('passwordChanged');
@@ -78,7 +79,7 @@ const confirmDevice = (/** @type {any} */ {secret, uri}) => {
     fields: [{name: 'code', label: t('code'), complete: 'one-time-code'}],
     run: async ({code}) => {
       const codes = await own('PUT two-factor', {code});
-      await loadSettings();
+      change({isTwoFactorOn: true});
       show(t('recoveryCodes'), t('recoveryCodesText'), codes.join('\n'));
     },
   });

@@ -4,6 +4,7 @@ import dev.staffetta.account.AccountState.Chore;
 import dev.staffetta.journal.EntityPartition;
 import dev.staffetta.journal.KeyChanges;
 import dev.staffetta.ports.ContentId;
+import dev.staffetta.ports.Notes;
 import dev.staffetta.ports.SpecialUse;
 import dev.staffetta.sharding.StateChange;
 import dev.staffetta.store.keys.Keys;
@@ -205,8 +206,27 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
-  /** What opens it beside its password is this from now on. */
-  record LoginsChanged(Logins logins) implements AccountChange {
+  /**
+   * What opens it beside its password is this from now on.
+   *
+   * @param endsPushSubscriptions deletes them in the event's own batch
+   */
+  record LoginsChanged(Logins logins, boolean endsPushSubscriptions)
+      implements AccountChange, KeyChanges {
+    public LoginsChanged(Logins logins) {
+      this(logins, false);
+    }
+
+    @Override
+    public List<KeyChange> keys(String persistenceId) {
+      String account = EntityPartition.nameOf(persistenceId);
+      return endsPushSubscriptions
+          ? List.of(
+              KeyChange.delete(Keys.note(account, Notes.PUSH)),
+              KeyChange.delete(Keys.accountWithNote(Notes.PUSH, account)))
+          : List.of();
+    }
+
     @Override
     public AccountState applyTo(AccountState state) {
       return state.with(logins);

@@ -65,8 +65,8 @@ final class AccountDecisions {
             : new AccountChange.PasswordChanged(command.passwordHash()));
     boolean isSamePassword = command.insteadOf().isPresent();
     Logins closed = state.logins().withoutPages().withElsewhere(Optional.empty());
-    if (!isSamePassword && !closed.equals(state.logins())) {
-      changes.add(new AccountChange.LoginsChanged(closed));
+    if (!isSamePassword) {
+      changes.add(new AccountChange.LoginsChanged(closed, true));
     }
     return Decision.answer(Done.getInstance(), changes);
   }

@@ -123,9 +123,14 @@ public final class AccountSerializer extends VersionedSerializer {
     form(
         "logins-changed.1",
         AccountChange.LoginsChanged.class,
-        change -> LoginsEncoding.logins(change.logins()),
+        change ->
+            LoginsEncoding.logins(change.logins()).toBuilder()
+                .setEndsPushSubscriptions(change.endsPushSubscriptions())
+                .build(),
         AccountProto.Logins.parser(),
-        logins -> new AccountChange.LoginsChanged(LoginsEncoding.logins(logins)));
+        logins ->
+            new AccountChange.LoginsChanged(
+                LoginsEncoding.logins(logins), logins.getEndsPushSubscriptions()));
     form(
         "maildrop-locked.1",
         AccountChange.MaildropLocked.class,

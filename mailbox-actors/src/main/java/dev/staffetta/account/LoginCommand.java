@@ -23,10 +23,13 @@ sealed interface LoginCommand<R>
     extends AccountCommand, DecidedCommand<AccountState, AccountChange, AccountContext, R> {
 
   /** What becomes of all that opens the account. */
-  private static <R> Decision<AccountChange, R> become(AccountState state, Logins after, R answer) {
+  private static <R> Decision<AccountChange, R> become(
+      AccountState state, Logins after, boolean endsPush, R answer) {
     return Decision.answer(
         answer,
-        state.logins().equals(after) ? List.of() : List.of(new AccountChange.LoginsChanged(after)));
+        state.logins().equals(after)
+            ? List.of()
+            : List.of(new AccountChange.LoginsChanged(after, endsPush)));
   }
 
   /** A command that says only what the account's {@link Logins} become. */
@@ -34,10 +37,19 @@ sealed interface LoginCommand<R>
     /** They afterwards; throws {@link Refusal} for no. */
     Logins changed(Logins logins, Instant now);
 
+    /** Whether the account's push subscriptions end if it changes anything. */
+    default boolean endsPushSubscriptions() {
+      return false;
+    }
+
     @Override
     default Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
       AccountDecisions.requireActive(state);
-      return become(state, changed(state.logins(), context.now()), Done.getInstance());
+      return become(
+          state,
+          changed(state.logins(), context.now()),
+          endsPushSubscriptions(),
+          Done.getInstance());
     }
   }
 
@@ -109,6 +121,11 @@ sealed interface LoginCommand<R>
           : logins.withElsewhere(Optional.empty()).withoutPages();
     }
 
+    @Override
+    public boolean endsPushSubscriptions() {
+      return true;
+    }
+
     /** Without the hash. */
     @Override
     public String toString() {
@@ -145,7 +162,7 @@ sealed interface LoginCommand<R>
               .plusPage(new Page(token, until), context.now())
               .after(MailProtocol.JMAP, Optional.empty(), context.now());
       if (!logins.wantsCode()) {
-        return become(state, open, PageAnswer.OPEN);
+        return become(state, open, false, PageAnswer.OPEN);
       }
       if (code.isEmpty()) {
         return Decision.answer(PageAnswer.CODE_WANTED);
@@ -153,7 +170,7 @@ sealed interface LoginCommand<R>
       return logins
           .secondFactor()
           .flatMap(factor -> factor.used(code, context.now()))
-          .map(used -> become(state, open.with(Optional.of(used)), PageAnswer.OPEN))
+          .map(used -> become(state, open.with(Optional.of(used)), false, PageAnswer.OPEN))
           .orElseGet(() -> Decision.answer(PageAnswer.WRONG_CODE));
     }
   }
@@ -187,11 +204,16 @@ sealed interface LoginCommand<R>
   }
 
   /**
-   * Turns it on.
+   * Turns it on, and ends the browser sessions that were opened without it.
    *
    * @param recovery digests of the codes that do without the device
+   * @param keptSession the one that stays, as {@link CredentialIds} names it
    */
-  record ConfirmSecondFactor(String code, List<String> recovery, ActorRef<Answer<Done>> replyTo)
+  record ConfirmSecondFactor(
+      String code,
+      List<String> recovery,
+      Optional<String> keptSession,
+      ActorRef<Answer<Done>> replyTo)
       implements Simple {
     @Override
     public Logins changed(Logins logins, Instant now) {
@@ -206,12 +228,25 @@ sealed interface LoginCommand<R>
       if (factor.isOn()) {
         throw new Refusal(Refusal.Code.ALREADYEXISTS, "the account has a second factor already");
       }
-      return logins.with(
+      Logins closed =
+          logins.pages().stream()
+              .filter(
+                  page ->
+                      keptSession.equals(Optional.of(CredentialIds.ofBrowserSession(page.token()))))
+              .findFirst()
+              .map(kept -> logins.withoutPages().plusPage(kept, now))
+              .orElseGet(logins::withoutPages);
+      return closed.with(
           Optional.of(
               factor
                   .used(code, now)
                   .orElseThrow(() -> new Refusal(Refusal.Code.NOPERM, "the code is wrong"))
                   .confirmed(recovery)));
+    }
+
+    @Override
+    public boolean endsPushSubscriptions() {
+      return true;
     }
   }
 

@@ -77,9 +77,16 @@ public final class ShardedAccounts implements Accounts {
                     .<CompletionStage<Admission>>map(
                         admission -> {
                           note(who);
-                          return CompletableFuture.completedStage(admission);
+                          return CompletableFuture.completedStage(
+                              admission.withCredential(credentialId(who, password)));
                         })
                     .orElseGet(() -> admitted(visitor, password, end)));
+  }
+
+  private static String credentialId(Identified who, String password) {
+    return who.appPassword().isPresent()
+        ? CredentialIds.ofAppPassword(RandomSecret.digestOfLetters(password))
+        : Admission.OWN_PASSWORD;
   }
 
   /** By what somebody comes; refused where that does not open this protocol. */
@@ -107,6 +114,11 @@ public final class ShardedAccounts implements Accounts {
     if (!before.after(protocol, appPassword, clock.instant()).equals(before)) {
       stored.changeLater(who.account(), replyTo -> new NoteLogin(protocol, appPassword, replyTo));
     }
+  }
+
+  @Override
+  public CompletionStage<Set<String>> validCredentials(AccountId account) {
+    return stored.of(account).thenApply(known -> CredentialIds.of(known.logins(), clock.instant()));
   }
 
   @Override

@@ -111,22 +111,33 @@ public final class ShardedPageLogins implements PageLogins {
 
   @Override
   public CompletionStage<Admission> resume(String token, InetAddress client, Runnable end) {
-    long began = System.nanoTime();
     Optional<Token> read = Token.parse(token);
     Visitor visitor = entrance.visitor(read.map(t -> t.account().address()).orElse(""), client);
     return entrance.attempt(
         visitor,
         () ->
-            read.map(known -> stored.find(known.account()))
-                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
-                .thenApply(
-                    credentials ->
-                        credentials
-                            .flatMap(
-                                all ->
-                                    all.logins().page(read.orElseThrow().digest(), clock.instant()))
-                            .flatMap(page -> admit(read.orElseThrow(), page, client, began, end))
-                            .orElseThrow(Entrance::loggedOut)));
+            read.map(known -> resume(known, client, end))
+                .orElseGet(() -> CompletableFuture.failedStage(Entrance.loggedOut())));
+  }
+
+  /** Reads again after a concurrent revocation: it may have been meant for other sessions. */
+  private CompletionStage<Admission> resume(Token token, InetAddress client, Runnable end) {
+    long began = System.nanoTime();
+    return stored
+        .find(token.account())
+        .thenCompose(
+            credentials -> {
+              Page page =
+                  credentials
+                      .flatMap(all -> all.logins().page(token.digest(), clock.instant()))
+                      .orElseThrow(Entrance::loggedOut);
+              return admit(token, page, client, began, end)
+                  .map(
+                      admitted ->
+                          admitted.withCredential(CredentialIds.ofBrowserSession(page.token())))
+                  .map(CompletableFuture::completedStage)
+                  .orElseGet(() -> resume(token, client, end));
+            });
   }
 
   private Optional<Admission> admit(

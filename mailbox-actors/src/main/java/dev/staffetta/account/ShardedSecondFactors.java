@@ -6,6 +6,7 @@ import dev.staffetta.account.LoginCommand.ForgetSecondFactor;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.SecondFactors;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -38,15 +39,19 @@ public final class ShardedSecondFactors implements SecondFactors {
   }
 
   @Override
-  public CompletionStage<List<String>> confirm(AccountId account, String code) {
+  public CompletionStage<List<String>> confirm(
+      AccountId account, String code, Optional<String> keptSession) {
     List<String> recovery =
         Stream.generate(() -> RandomSecret.letters(GROUPS)).limit(RECOVERY_CODES).toList();
     List<String> digests = recovery.stream().map(RandomSecret::digestOfLetters).toList();
     return stored
-        .change(account, replyTo -> new ConfirmSecondFactor(code.strip(), digests, replyTo))
+        .change(
+            account,
+            replyTo -> new ConfirmSecondFactor(code.strip(), digests, keptSession, replyTo))
         .thenApply(
             done -> {
-              revocations.revoke(account, LoginMeans.password());
+              // The session that is kept resumes by its token.
+              revocations.revoke(account, LoginMeans.ofOwnPassword());
               return recovery;
             });
   }

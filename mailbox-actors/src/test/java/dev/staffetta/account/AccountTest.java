@@ -194,7 +194,10 @@ class AccountTest extends AccountFixture {
         .<Answer<Done>>runCommand(
             r ->
                 new ConfirmSecondFactor(
-                    code(secret), List.of(RandomSecret.digestOfLetters(recovery)), r))
+                    code(secret),
+                    List.of(RandomSecret.digestOfLetters(recovery)),
+                    Optional.empty(),
+                    r))
         .reply()
         .orRefuse();
     clock.pass(Duration.ofMinutes(5));

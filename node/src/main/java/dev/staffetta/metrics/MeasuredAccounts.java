@@ -6,6 +6,7 @@ import dev.staffetta.ports.Refusal;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Counts who logs in over a protocol, and who does not. */
@@ -41,6 +42,11 @@ public final class MeasuredAccounts implements Accounts {
 
   private Counter reason(Throwable failure) {
     return Refusal.of(failure).code() == Refusal.Code.NOPERM ? wrong : failed;
+  }
+
+  @Override
+  public CompletionStage<Set<String>> validCredentials(AccountId account) {
+    return accounts.validCredentials(account);
   }
 
   @Override

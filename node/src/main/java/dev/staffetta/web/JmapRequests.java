@@ -59,6 +59,7 @@ final class JmapRequests extends JmapPath {
                 processor.answer(
                     JmapRequest.read(json),
                     login.account(),
+                    login.credential(),
                     context().session(login.account()).state()))
         .thenApply(response -> JmapReplies.json(response.json(), Farewell.of(request), taken));
   }

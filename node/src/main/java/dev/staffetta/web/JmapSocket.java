@@ -182,7 +182,11 @@ final class JmapSocket extends JmapPath {
         account,
         taken ->
             processor
-                .answer(JmapRequest.read(json), account, context().session(account).state())
+                .answer(
+                    JmapRequest.read(json),
+                    account,
+                    login.credential(),
+                    context().session(account).state())
                 .thenApply(
                     response -> {
                       ObjectNode said = response.json().put("@type", "Response");

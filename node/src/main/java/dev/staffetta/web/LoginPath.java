@@ -12,6 +12,7 @@ import dev.staffetta.ports.PageLogins.Outcome;
 import dev.staffetta.ports.Refusal;
 import java.net.InetAddress;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -62,7 +63,7 @@ final class LoginPath extends JmapPath {
                         concat(
                             get(() -> own((who, json) -> isOn(who.account()))),
                             post(() -> own(this::enrol)),
-                            put(() -> own((who, json) -> confirm(who.account(), json))),
+                            put(() -> own(this::confirm)),
                             delete(() -> own(this::turnOff)))),
                 pathPrefix("programs", this::programs)));
   }
@@ -88,7 +89,7 @@ final class LoginPath extends JmapPath {
   }
 
   /** Who asks, as far as it matters here. */
-  private record Asker(AccountId account, InetAddress client) {}
+  private record Asker(AccountId account, String session, InetAddress client) {}
 
   /** With the request's JSON, and whence it comes. */
   private Route told(BiFunction<InetAddress, JsonNode, CompletionStage<HttpResponse>> answer) {
@@ -112,7 +113,9 @@ final class LoginPath extends JmapPath {
     return loggedIn(
         login ->
             login.isOfPage()
-                ? told((client, json) -> answer.apply(new Asker(login.account(), client), json))
+                ? told(
+                    (client, json) ->
+                        answer.apply(new Asker(login.account(), login.credential(), client), json))
                 : complete(text(StatusCodes.FORBIDDEN, "log in at /login for this")));
   }
 
@@ -161,15 +164,15 @@ final class LoginPath extends JmapPath {
 
   private CompletionStage<HttpResponse> changePassword(Asker who, JsonNode json) {
     String next = text(json, "next");
-    return checked(who, json, false)
-        .thenCompose(
-            right ->
-                next.codePointCount(0, next.length()) < SHORTEST_PASSWORD
-                    ? CompletableFuture.failedStage(
-                        new Refusal(
-                            Refusal.Code.CANNOT,
-                            "a new password has " + SHORTEST_PASSWORD + " characters at least"))
-                    : context().ports().directory().setPassword(who.account(), next))
+    // Before the code is checked, which uses it up.
+    if (next.codePointCount(0, next.length()) < SHORTEST_PASSWORD) {
+      return CompletableFuture.failedStage(
+          new Refusal(
+              Refusal.Code.CANNOT,
+              "a new password has " + SHORTEST_PASSWORD + " characters at least"));
+    }
+    return checked(who, json)
+        .thenCompose(right -> context().ports().directory().setPassword(who.account(), next))
         .thenCompose(changed -> goOn(who, next));
   }
 
@@ -200,7 +203,7 @@ final class LoginPath extends JmapPath {
   }
 
   private CompletionStage<HttpResponse> enrol(Asker who, JsonNode json) {
-    return checked(who, json, true)
+    return checked(who, json)
         .thenCompose(right -> context().access().secondFactors().enrol(who.account()))
         .thenApply(
             enrolment ->
@@ -211,21 +214,23 @@ final class LoginPath extends JmapPath {
                         .put("uri", enrolment.uri().toString())));
   }
 
-  private CompletionStage<HttpResponse> confirm(AccountId account, JsonNode json) {
+  private CompletionStage<HttpResponse> confirm(Asker who, JsonNode json) {
     return context()
         .access()
         .secondFactors()
-        .confirm(account, text(json, "code"))
+        .confirm(who.account(), text(json, "code"), Optional.of(who.session()))
         .thenApply(codes -> JmapReplies.json(StatusCodes.OK, Json.strings(codes)));
   }
 
   private CompletionStage<HttpResponse> turnOff(Asker who, JsonNode json) {
-    return checked(who, json, true)
+    return checked(who, json)
         .thenCompose(right -> done(context().access().secondFactors().turnOff(who.account())));
   }
 
-  /** Makes sure that it is the owner, not somebody at his open page. */
-  private CompletionStage<Void> checked(Asker who, JsonNode json, boolean withCode) {
+  /**
+   * Makes sure that it is the owner, not somebody at their open page: by password and TOTP code.
+   */
+  private CompletionStage<Void> checked(Asker who, JsonNode json) {
     if (text(json, "password").isEmpty()) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.NOPERM, "this needs your password"));
@@ -239,10 +244,8 @@ final class LoginPath extends JmapPath {
               if (outcome instanceof Outcome.LoggedIn in) {
                 return context().access().pages().logOut(in.token());
               }
-              return withCode
-                  ? CompletableFuture.failedStage(
-                      new Refusal(Refusal.Code.NOPERM, "this needs a code of your device"))
-                  : CompletableFuture.completedStage(null);
+              return CompletableFuture.failedStage(
+                  new Refusal(Refusal.Code.NOPERM, "this needs a code of your device"));
             });
   }
 
@@ -264,7 +267,7 @@ final class LoginPath extends JmapPath {
   }
 
   private CompletionStage<HttpResponse> addProgram(Asker who, JsonNode json) {
-    return checked(who, json, true)
+    return checked(who, json)
         .thenCompose(
             right ->
                 context()

@@ -192,7 +192,7 @@ final class PushDesk {
       synchronized (this) {
         states = now;
       }
-      Subscriptions.of(account, ports.notes())
+      Subscriptions.withoutRevoked(account, ports)
           .thenCompose(
               all -> {
                 CompletionStage<Void> told = CompletableFuture.completedStage(null);

@@ -5,6 +5,7 @@ import dev.staffetta.ports.AccountId;
 /** Somebody who is logged in, by whichever way. Safe for threads. */
 public final class WebLogin {
   private final AccountId account;
+  private final String credential;
   private final boolean isOfPage;
   private final Farewell farewell = new Farewell();
 
@@ -13,13 +14,19 @@ public final class WebLogin {
    *
    * @param isOfPage whether its owner logged in to a page, by all that his account asks for
    */
-  WebLogin(AccountId account, boolean isOfPage) {
+  WebLogin(AccountId account, String credential, boolean isOfPage) {
     this.account = account;
+    this.credential = credential;
     this.isOfPage = isOfPage;
   }
 
   public AccountId account() {
     return account;
+  }
+
+  /** Identifies the password, app password or browser session that it came by. */
+  String credential() {
+    return credential;
   }
 
   /** Whether it may change what opens the account; app passwords may not. */

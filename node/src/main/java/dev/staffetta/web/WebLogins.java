@@ -124,7 +124,7 @@ public final class WebLogins {
                 mine.login().completeExceptionally(failure);
                 return;
               }
-              WebLogin login = new WebLogin(admission.account(), isOfPage);
+              WebLogin login = new WebLogin(admission.account(), admission.credential(), isOfPage);
               mine.then(login::end);
               mine.then(admission.left());
               mine.login().complete(login);

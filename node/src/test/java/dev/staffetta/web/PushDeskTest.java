@@ -7,6 +7,7 @@ import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.Json;
 import dev.staffetta.jmap.push.Subscriptions;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Accounts.Admission;
 import dev.staffetta.ports.Mails;
 import dev.staffetta.ports.Notes;
 import dev.staffetta.ports.memory.MemoryAbsence;
@@ -50,7 +51,7 @@ final class PushDeskTest {
     memory.addAccount(ALICE.address(), "secret");
     Notes notes = new MemoryNotes();
     ObjectNode devices = Json.object();
-    for (String id : List.of("dead", "phone")) {
+    for (String id : List.of("dead", "phone", "revoked")) {
       devices
           .putObject(id)
           .put("id", id)
@@ -58,6 +59,9 @@ final class PushDeskTest {
           .put("code", "c")
           .put("verificationCode", "c");
     }
+    // "dead" has no credential, as release 6960ab24 stored subscriptions.
+    devices.withObjectProperty("phone").put("credential", Admission.OWN_PASSWORD);
+    devices.withObjectProperty("revoked").put("credential", "a removed app password");
     notes
         .change(
             ALICE,
@@ -69,7 +73,7 @@ final class PushDeskTest {
         .join();
     JmapPorts ports =
         new JmapPorts(
-            null,
+            memory.accounts(),
             null,
             memory.directory(),
             null,
@@ -105,6 +109,12 @@ final class PushDeskTest {
     later.remove().run();
     trying.run();
     assertThat(sent).hasSize(4).endsWith("dead2");
+  }
+
+  @Test
+  void nothingIsPushedForARevokedCredential() {
+    change("1");
+    assertThat(sent).contains("phone1").doesNotContain("revoked1");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.staffetta.jmap;
 
 import dev.staffetta.config.JmapSettings;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Accounts.Admission;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param uploads takes what calls upload
  * @param created what the request has created so far
  * @param using the capabilities that the client knows
+ * @param credential what the client logged in by, see {@link Admission#credential}
  */
 public record CallContext(
     AccountId account,
@@ -18,9 +20,21 @@ public record CallContext(
     JmapSettings settings,
     Uploads uploads,
     CreatedIds created,
-    List<String> using) {
+    List<String> using,
+    String credential) {
   public CallContext {
     using = List.copyOf(using);
+  }
+
+  /** Of a client that logged in by the account's own password. */
+  public CallContext(
+      AccountId account,
+      JmapPorts ports,
+      JmapSettings settings,
+      Uploads uploads,
+      CreatedIds created,
+      List<String> using) {
+    this(account, ports, settings, uploads, created, using, Admission.OWN_PASSWORD);
   }
 
   /** By which clients know the account: addresses are no ids (RFC 8620 1.2). */

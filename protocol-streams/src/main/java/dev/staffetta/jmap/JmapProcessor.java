@@ -3,6 +3,7 @@ package dev.staffetta.jmap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Accounts.Admission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,15 +44,22 @@ public final class JmapProcessor {
     this.methods = methods;
   }
 
+  /** Answers a request of a client that logged in by the account's own password. */
+  public CompletionStage<JmapResponse> answer(
+      JmapRequest request, AccountId account, String sessionState) {
+    return answer(request, account, Admission.OWN_PASSWORD, sessionState);
+  }
+
   /**
    * Answers a request.
    *
    * @param account who asks
+   * @param credential what they logged in by, see {@link Admission#credential}
    * @param sessionState of his session object
    * @throws RequestError when the request as a whole is refused
    */
   public CompletionStage<JmapResponse> answer(
-      JmapRequest request, AccountId account, String sessionState) {
+      JmapRequest request, AccountId account, String credential, String sessionState) {
     for (String capability : request.using()) {
       if (!Capabilities.isKnown(capability)) {
         throw RequestError.unknownCapability("this server has no " + capability);
@@ -63,7 +71,7 @@ public final class JmapProcessor {
     }
     CreatedIds created = new CreatedIds(request.createdIds().orElse(Map.of()));
     CallContext context =
-        new CallContext(account, ports, settings, uploads, created, request.using());
+        new CallContext(account, ports, settings, uploads, created, request.using(), credential);
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
     for (Invocation call : request.methodCalls()) {
       responses = responses.thenCompose(before -> call(call, request.using(), before, context));

@@ -1,6 +1,7 @@
 package dev.staffetta.ports;
 
 import java.net.InetAddress;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Who may log in. */
@@ -17,6 +18,12 @@ public interface Accounts {
    */
   CompletionStage<Admission> authenticate(
       String user, String password, InetAddress client, Runnable end);
+
+  /**
+   * The ids of the account's credentials that are valid now, see {@link Admission#credential}. It
+   * always includes {@link Admission#OWN_PASSWORD}.
+   */
+  CompletionStage<Set<String>> validCredentials(AccountId account);
 
   /**
    * Locks an account's maildrop for one POP3 session (RFC 1939 8); {@link Refusal.Code#INUSE} when
@@ -37,8 +44,23 @@ public interface Accounts {
    * A session was let in.
    *
    * @param left to be run when it has ended
+   * @param credential identifies the app password or browser session that it came by, or is {@link
+   *     #OWN_PASSWORD}; may be stored, since nobody can log in with it
    */
-  record Admission(AccountId account, Runnable left) {}
+  record Admission(AccountId account, Runnable left, String credential) {
+    /** The id of the account's own password, whatever it is. */
+    public static final String OWN_PASSWORD = "password";
+
+    /** By the account's own password. */
+    public Admission(AccountId account, Runnable left) {
+      this(account, left, OWN_PASSWORD);
+    }
+
+    /** The same session, by another credential. */
+    public Admission withCredential(String id) {
+      return new Admission(account, left, id);
+    }
+  }
 
   /** A held lock. */
   interface MaildropLock {

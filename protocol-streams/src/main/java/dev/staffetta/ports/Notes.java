@@ -13,9 +13,12 @@ import org.apache.pekko.util.ByteString;
  * Every answered change is durable, and seen by all nodes.
  */
 public interface Notes {
+  /** The name of the note with the push subscriptions: a password change deletes it. */
+  String PUSH = "push";
+
   /** The names of all notes there are: they go with their account. */
   List<String> NAMES =
-      List.of("answers", "identities", "metadata", "push", "rules", "search", "submissions");
+      List.of("answers", "identities", "metadata", PUSH, "rules", "search", "submissions");
 
   /** The largest note, in bytes. */
   int MOST_BYTES = 512 * 1024;

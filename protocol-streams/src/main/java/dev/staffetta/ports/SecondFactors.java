@@ -2,6 +2,7 @@ package dev.staffetta.ports;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -20,12 +21,20 @@ public interface SecondFactors {
   CompletionStage<Enrolment> enrol(AccountId account);
 
   /**
-   * Turns it on, with the first code that the device shows. Who is logged in by the password
-   * without a page is not any more.
+   * Turns it on, with the first code that the device shows. Ends all sessions that came by the
+   * password alone, in browsers too, and all push subscriptions.
    *
+   * @param keptSession the {@link Accounts.Admission#credential} of the browser that asks, which
+   *     stays logged in
    * @return recovery codes, each good for one login without the device; nobody can tell them again
    */
-  CompletionStage<List<String>> confirm(AccountId account, String code);
+  CompletionStage<List<String>> confirm(
+      AccountId account, String code, Optional<String> keptSession);
+
+  /** The same, and no browser stays logged in. */
+  default CompletionStage<List<String>> confirm(AccountId account, String code) {
+    return confirm(account, code, Optional.empty());
+  }
 
   /** Turns it off, and forgets the secret. Whoever asks for it has made sure who he is. */
   CompletionStage<Void> turnOff(AccountId account);

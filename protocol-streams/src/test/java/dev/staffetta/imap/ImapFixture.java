@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
@@ -179,6 +180,11 @@ public final class ImapFixture {
         String user, String password, InetAddress client, Runnable end) {
       return accounts.authenticate(
           user.indexOf('@') < 0 ? user + "@example.com" : user, password, client, end);
+    }
+
+    @Override
+    public CompletionStage<Set<String>> validCredentials(AccountId account) {
+      return accounts.validCredentials(account);
     }
 
     @Override

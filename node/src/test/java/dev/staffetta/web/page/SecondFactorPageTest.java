@@ -67,6 +67,15 @@ class SecondFactorPageTest {
     browser().write("input[name=code]", recovery.get(0));
     browser().click("button.first");
     browser().see(".list h1", "Inbox");
+
+    browser().click(".user");
+    browser().see(".settings p", "On: a login needs your phone");
+    browser().click(".settings .card button", "Change");
+    browser().write("dialog input[autocomplete=current-password]", Pages.PASSWORD);
+    browser().write("dialog input[autocomplete=new-password]", "another-horse-battery");
+    browser().write("dialog input[autocomplete=one-time-code]", recovery.get(1));
+    browser().click("dialog .first");
+    browser().see(".door [role=alert]", "Log in again");
   }
 
   /** The file is what another encoder makes of the same text. */

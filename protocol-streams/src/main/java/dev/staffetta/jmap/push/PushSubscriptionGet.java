@@ -48,6 +48,7 @@ public final class PushSubscriptionGet implements Method {
               all.forgetExpired(Instant.now());
               Map<String, ObjectNode> byId = new LinkedHashMap<>();
               all.all().forEach((id, each) -> byId.put(id, (ObjectNode) each));
+              byId.values().removeIf(each -> !Subscriptions.belongsTo(each, context.credential()));
               ObjectNode response = call.response(context, "", byId);
               response.remove(List.of("accountId", "state"));
               return Answer.of(response);

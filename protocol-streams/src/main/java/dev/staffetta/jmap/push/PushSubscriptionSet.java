@@ -62,6 +62,12 @@ public final class PushSubscriptionSet implements Method {
   @Override
   public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
     SetCall call = SetCall.read(PushSubscriptionGet.ofUser(arguments, context), context);
+    return Subscriptions.withoutRevoked(context.account(), context.ports())
+        .thenCompose(valid -> apply(call, context));
+  }
+
+  private static CompletionStage<Answer> apply(SetCall call, CallContext context) {
+    String credential = context.credential();
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     return Subscriptions.change(
             context.account(),
@@ -71,10 +77,13 @@ public final class PushSubscriptionSet implements Method {
               all.forgetExpired(now);
               // Made anew when somebody else was quicker.
               SetResponse response = new SetResponse(context);
-              call.create().forEach((id, wanted) -> create(id, wanted, all, now, response));
-              call.update().forEach((id, patch) -> update(id, patch, all, now, response));
+              call.create()
+                  .forEach((id, wanted) -> create(id, wanted, credential, all, now, response));
+              call.update()
+                  .forEach((id, patch) -> update(id, patch, credential, all, now, response));
               for (String id : call.destroy()) {
-                if (all.byId().remove(id) != null) {
+                if (Subscriptions.belongsTo(all.byId().path(id), credential)
+                    && all.byId().remove(id) != null) {
                   response.destroyed(id);
                 } else {
                   response.notDestroyed(id, SetError.notFound());
@@ -91,7 +100,12 @@ public final class PushSubscriptionSet implements Method {
   }
 
   private static void create(
-      String creationId, ObjectNode wanted, Subscriptions all, Instant now, SetResponse response) {
+      String creationId,
+      ObjectNode wanted,
+      String credential,
+      Subscriptions all,
+      Instant now,
+      SetResponse response) {
     Optional<SetError> fault =
         all.byId().size() >= Subscriptions.MOST
             ? Optional.of(new SetError("rateLimit", "at most " + Subscriptions.MOST + " devices"))
@@ -107,6 +121,7 @@ public final class PushSubscriptionSet implements Method {
         wanted
             .deepCopy()
             .put("id", id)
+            .put(Subscriptions.CREDENTIAL, credential)
             .put("code", HexFormat.of().formatHex(code))
             .put("expires", expires(wanted, now).toString());
     subscription.putNull("verificationCode");
@@ -123,8 +138,14 @@ public final class PushSubscriptionSet implements Method {
   }
 
   private static void update(
-      String id, ObjectNode given, Subscriptions all, Instant now, SetResponse response) {
-    Optional<ObjectNode> there = all.find(id, now);
+      String id,
+      ObjectNode given,
+      String credential,
+      Subscriptions all,
+      Instant now,
+      SetResponse response) {
+    Optional<ObjectNode> there =
+        all.find(id, now).filter(found -> Subscriptions.belongsTo(found, credential));
     ObjectNode patch =
         Patch.changes(there.map(is -> is.deepCopy().retain(KNOWN)).orElseGet(Json::object), given);
     Optional<SetError> fault =

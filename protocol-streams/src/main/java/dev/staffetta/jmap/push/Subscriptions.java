@@ -2,13 +2,17 @@ package dev.staffetta.jmap.push;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.Json;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Notes;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
@@ -16,12 +20,19 @@ import org.apache.pekko.util.ByteString;
 /**
  * The devices of an account that are to be told of changes, as they are noted: by their ids, with
  * what the client said, and {@code code} (what it has to repeat) and {@code isAsked} besides.
+ *
+ * <p>A subscription is tied to the credential that created it (RFC 8620 7.2), whose id it keeps.
+ * The account deletes the whole note when its password changes. Those of a removed app password or
+ * an ended browser session are destroyed by {@link #withoutRevoked}, before anything is pushed.
  */
 public record Subscriptions(ObjectNode byId) {
   /** The name of the note. */
-  public static final String NOTE = "push";
+  public static final String NOTE = Notes.PUSH;
 
   static final int MOST = 20;
+
+  /** Missing in subscriptions of release 6960ab24, which belong to any credential. */
+  static final String CREDENTIAL = "credential";
 
   /** Those that are noted. */
   public static Subscriptions read(Optional<ByteString> note) {
@@ -32,6 +43,41 @@ public record Subscriptions(ObjectNode byId) {
   /** Those of an account. */
   public static CompletionStage<Subscriptions> of(AccountId account, Notes notes) {
     return notes.read(account, NOTE).thenApply(Subscriptions::read);
+  }
+
+  /** Destroys those of an account whose credential is no longer valid; returns the others. */
+  public static CompletionStage<Subscriptions> withoutRevoked(AccountId account, JmapPorts ports) {
+    // Credentials are read second, so that they include that of every subscription read.
+    return of(account, ports.notes())
+        .thenCompose(
+            all ->
+                all.byId.findValue(CREDENTIAL) == null
+                    ? CompletableFuture.completedStage(all)
+                    : ports
+                        .accounts()
+                        .validCredentials(account)
+                        .thenCompose(valid -> all.destroyAllBut(valid, account, ports.notes())));
+  }
+
+  private CompletionStage<Subscriptions> destroyAllBut(
+      Set<String> valid, AccountId account, Notes notes) {
+    List<String> revoked =
+        byId.properties().stream()
+            .filter(
+                each ->
+                    valid.stream().noneMatch(credential -> belongsTo(each.getValue(), credential)))
+            .map(Map.Entry::getKey)
+            .toList();
+    return revoked.isEmpty()
+        ? CompletableFuture.completedStage(this)
+        : change(account, notes, Optional.empty(), stored -> stored.byId.remove(revoked))
+            .thenApply(done -> new Subscriptions(byId.deepCopy().remove(revoked)));
+  }
+
+  /** Whether a client that logged in by this credential may see and change it. */
+  static boolean belongsTo(JsonNode subscription, String credential) {
+    return !subscription.has(CREDENTIAL)
+        || subscription.get(CREDENTIAL).asText().equals(credential);
   }
 
   /** Changes them; without any, nothing is noted. */

@@ -194,4 +194,23 @@ public interface LoginsContract extends PortsUnderTest {
     assertRefused(pageLogins().logIn(account.address(), "secret", "", CLIENT), Refusal.Code.NOPERM);
     await(pageLogins().resume(token(account, "other secret"), CLIENT, () -> {}));
   }
+
+  @Test
+  default void aCredentialIsValidUntilItIsRevoked() {
+    AccountId account = newAccount();
+    Accounts accounts = accounts(MailProtocol.JMAP);
+    String phone = await(appPasswords().add(account, "phone", Set.of(MailProtocol.JMAP)));
+    String token = token(account, "secret");
+    String own = logIn(account, MailProtocol.JMAP, "secret", () -> {}).credential();
+    String app = logIn(account, MailProtocol.JMAP, phone, () -> {}).credential();
+    String session = await(pageLogins().resume(token, CLIENT, () -> {})).credential();
+    assertThat(await(accounts.validCredentials(account)))
+        .containsExactlyInAnyOrder(own, app, session);
+    await(pageLogins().logOut(token));
+    await(appPasswords().remove(account, "phone"));
+    await(appPasswords().add(account, "phone", Set.of(MailProtocol.JMAP)));
+    assertThat(await(accounts.validCredentials(account)))
+        .contains(own)
+        .doesNotContain(app, session);
+  }
 }

@@ -8,8 +8,10 @@ import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.ports.Refusal;
 import java.net.InetAddress;
 import java.time.LocalDate;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -32,7 +34,7 @@ final class MemoryAccounts implements Accounts {
           Optional<AppPassword> app =
               Optional.ofNullable(account).map(found -> found.appPasswords.get(password));
           if (app.filter(found -> found.opens().contains(protocol)).isPresent()) {
-            return admit(account, app.get().name(), end);
+            return admit(account, app.get().name(), end).withCredential(password);
           }
           if (account == null || account.wantsCode || !account.password.equals(password)) {
             throw new Refusal(Refusal.Code.NOPERM, "user or password is wrong");
@@ -49,6 +51,20 @@ final class MemoryAccounts implements Accounts {
   @Override
   public CompletionStage<Void> countRecipient(AccountId account) {
     return mail.call(PortCall.COUNT_RECIPIENT, () -> null);
+  }
+
+  @Override
+  public CompletionStage<Set<String>> validCredentials(AccountId id) {
+    return mail.call(
+        PortCall.AUTHENTICATE,
+        () -> {
+          Set<String> valid = new HashSet<>(mail.account(id).appPasswords.keySet());
+          valid.add(Admission.OWN_PASSWORD);
+          mail.pages.keySet().stream()
+              .filter(token -> mail.pages.get(token).equals(id))
+              .forEach(valid::add);
+          return valid;
+        });
   }
 
   @Override

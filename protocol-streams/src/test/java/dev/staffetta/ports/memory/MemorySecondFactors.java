@@ -5,6 +5,7 @@ import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SecondFactors;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Every device shows {@link MemoryMail#CODE}, always. */
@@ -32,7 +33,8 @@ final class MemorySecondFactors implements SecondFactors {
   }
 
   @Override
-  public CompletionStage<List<String>> confirm(AccountId account, String code) {
+  public CompletionStage<List<String>> confirm(
+      AccountId account, String code, Optional<String> keptSession) {
     return mail.call(
         PortCall.SECOND_FACTORS,
         () -> {
@@ -41,6 +43,12 @@ final class MemorySecondFactors implements SecondFactors {
             throw new Refusal(Refusal.Code.NOPERM, "the code is wrong");
           }
           mail.account(account).wantsCode = true;
+          mail.pages
+              .entrySet()
+              .removeIf(
+                  page ->
+                      page.getValue().equals(account)
+                          && !keptSession.equals(Optional.of(page.getKey())));
           return List.of("recovery-code");
         });
   }

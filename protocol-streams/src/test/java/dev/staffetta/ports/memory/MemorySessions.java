@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /** Who is logged in to accounts, and by what. For any thread. */
 final class MemorySessions {
   /** What the account's own password is called here. */
-  static final String PASSWORD = "password";
+  static final String PASSWORD = Admission.OWN_PASSWORD;
 
   private final Set<Session> all = ConcurrentHashMap.newKeySet();
 
@@ -30,7 +30,7 @@ final class MemorySessions {
   Admission admit(AccountId account, String means, Runnable end) {
     Session session = new Session(account, means, end);
     all.add(session);
-    return new Admission(account, () -> all.remove(session));
+    return new Admission(account, () -> all.remove(session), means);
   }
 
   /** Ends those of an account that came by some means. */
