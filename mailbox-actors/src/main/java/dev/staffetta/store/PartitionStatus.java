@@ -44,8 +44,10 @@ public record PartitionStatus(
    *
    * @param matchIndex of the last entry that it surely has on its disk
    * @param lag entries of the leader's log that it has not confirmed yet
+   * @param inSync whether it has all that the leader had a few seconds ago; empty: the leader is of
+   *     a release that does not say
    */
-  public record Follower(String node, long matchIndex, long lag) {}
+  public record Follower(String node, long matchIndex, long lag, Optional<Boolean> inSync) {}
 
   /**
    * A snapshot on its way.

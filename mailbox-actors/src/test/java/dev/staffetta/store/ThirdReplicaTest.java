@@ -52,6 +52,10 @@ class ThirdReplicaTest {
                 return spared.get() > 100;
               });
 
+      assertThat(cluster.leader(0).status().get(0).followers())
+          .as("batching is not falling behind")
+          .hasSize(2)
+          .allMatch(follower -> follower.inSync().orElseThrow());
       StoreCluster.soon().until(() -> cluster.all().stream().allMatch(this::hasAll));
     }
   }

@@ -7,6 +7,7 @@ import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,7 +34,33 @@ record Diagnosis(ClusterStatus status) {
     all.addAll(without(p -> !p.state().equals("ready") && hasMajority(p), PartitionStatus::state));
     all.addAll(fewer());
     all.addAll(illReplicas());
+    all.addAll(newReplicas());
     return all;
+  }
+
+  /** What a healthy status does not promise in a cluster that is too small for it. */
+  Optional<String> caveat() {
+    return status.partitions().stream().anyMatch(partition -> partition.replicas().size() == 2)
+        ? Optional.of(
+            "with two replicas, no mail is taken or read while either node is stopped; add a third"
+                + " node")
+        : Optional.empty();
+  }
+
+  /** Copies to nodes that are listed among a partition's replicas only when they have it all. */
+  private List<String> newReplicas() {
+    return status.moves().stream()
+        .filter(move -> move.what().startsWith("copying to "))
+        .filter(move -> !isReplica(move.partition(), move.node()))
+        .map(move -> "partition %d on %s: copying".formatted(move.partition(), move.node()))
+        .toList();
+  }
+
+  private boolean isReplica(int number, String node) {
+    return status.partitions().stream()
+        .filter(partition -> partition.number() == number)
+        .flatMap(partition -> partition.replicas().stream())
+        .anyMatch(replica -> replica.node().equals(node));
   }
 
   /** Why partitions take nothing, and the two ways out of it; nothing: each has its majority. */

@@ -28,8 +28,10 @@ import picocli.CommandLine.Spec;
     description = {
       "How the cluster stands: nodes, partitions of the store with leader and lag, listeners with"
           + " their connections, mail that waits for other servers, who gets postmasters' mail.",
-      "The exit code is 1 when a node is not up, a partition has no leader, or a replica is missing"
-          + " or not ready; what is wrong and what can be done stands below."
+      "The exit code is 1 when a node is not up, a partition has no leader, or a replica is missing,"
+          + " being copied or more than a few seconds behind; what is wrong and what can be done"
+          + " stands below. With three nodes or more, exit code 0 means that any one node may be"
+          + " stopped now."
     })
 final class StatusCommand implements Callable<Integer> {
   @Mixin private AdminAccess access;
@@ -181,9 +183,12 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean isWell(ClusterStatus status) {
-    List<String> ills = new Diagnosis(status).all();
-    if (!ills.isEmpty()) {
-      PrintWriter err = spec.commandLine().getErr();
+    Diagnosis diagnosis = new Diagnosis(status);
+    List<String> ills = diagnosis.all();
+    PrintWriter err = spec.commandLine().getErr();
+    if (ills.isEmpty()) {
+      diagnosis.caveat().filter(text -> !isJson).ifPresent(text -> err.println("note: " + text));
+    } else {
       err.println("staffetta: not all nodes are up and all replicas ready:");
       ills.forEach(ill -> err.println("  " + ill));
     }

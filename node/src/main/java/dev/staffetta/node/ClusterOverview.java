@@ -37,6 +37,12 @@ record ClusterOverview(
   /** In Pekko's word's place: the node is in no actors' cluster. */
   private static final String NO_MEMBER = "none";
 
+  /** About what is batched for a follower under full load; for leaders that report no more. */
+  private static final long MAX_LAG_ENTRIES = 256;
+
+  /** A replica must apply what it has before it can serve as the leader. */
+  private static final long MAX_UNAPPLIED_ENTRIES = 2_000;
+
   /**
    * What a node knows that has opened its store and waits for its cluster.
    *
@@ -193,18 +199,38 @@ record ClusterOverview(
                 .mapToLong(PartitionStatus.Follower::lag)
                 .findFirst()
                 .orElse(-1);
-    String state =
-        own.isEmpty()
-            ? "no answer"
-            : own.get().ailment().isPresent()
-                ? own.get().ailment().get()
-                : own.get().hasReplica() ? "ready" : "lost";
+    String state = own.map(replica -> state(node, replica, told)).orElse("no answer");
     return new ReplicaStatus(
         node,
         state,
         own.map(PartitionStatus::appliedIndex).orElse(0L),
         lag,
         own.map(PartitionStatus::diskBytes).orElse(0L));
+  }
+
+  /** Ready means that the partition could count on this replica if another one stopped now. */
+  private static String state(String node, PartitionStatus own, PartitionStatus told) {
+    if (own.ailment().isPresent()) {
+      return own.ailment().get();
+    }
+    if (!own.hasReplica()) {
+      return "lost";
+    }
+    if (own.transfer().isPresent()) {
+      return "copying";
+    }
+    if (own.peers().stream().noneMatch(peer -> peer.node().equals(node))) {
+      return "joining";
+    }
+    boolean lacksEntries =
+        told.leads()
+            && !own.leads()
+            && told.followers().stream().noneMatch(f -> f.node().equals(node) && isInSync(f));
+    return lacksEntries || own.lag() > MAX_UNAPPLIED_ENTRIES ? "behind" : "ready";
+  }
+
+  private static boolean isInSync(PartitionStatus.Follower follower) {
+    return follower.inSync().orElse(follower.lag() <= MAX_LAG_ENTRIES);
   }
 
   /** What is being done and copied. */

@@ -3,6 +3,7 @@ package dev.staffetta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.ClusterStatus.PartitionStatus;
 import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
@@ -29,6 +30,25 @@ class DiagnosisTest {
                 .all())
         .as("one node that is all there is")
         .isEmpty();
+  }
+
+  @Test
+  void aCopyToANodeThatIsNoReplicaYetIsNotHealthy() {
+    ClusterStatus whole =
+        diagnosis(
+                List.of(node("node1", "up"), node("node2", "up"), node("node3", "up")),
+                partition(0, "ready", "node1", "node2", "node3"))
+            .status();
+    List<MoveStatus> moves = List.of(new MoveStatus(0, "node4", "copying to node4", 123, 811, 9));
+    ClusterStatus copying =
+        new ClusterStatus(
+            whole.nodes(),
+            whole.spread(),
+            whole.partitions(),
+            whole.listeners(),
+            moves,
+            whole.queue());
+    assertThat(new Diagnosis(copying).all()).containsExactly("partition 0 on node4: copying");
   }
 
   @Test

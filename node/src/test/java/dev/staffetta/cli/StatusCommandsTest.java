@@ -33,6 +33,7 @@ class StatusCommandsTest {
             "not counted: 1 queues that do not answer",
             "",
             "moving: partition 0, copying to node2: 1.0 MiB of 4.0 MiB, some 6 s left");
+    assertThat(node.err()).startsWith("note: with two replicas, no mail is taken");
   }
 
   @Test

@@ -55,9 +55,73 @@ class ClusterOverviewTest {
     assertThat(node.roomBytes()).isEqualTo(5);
   }
 
+  @Test
+  void aReplicaIsReadyOnlyIfItCouldReplaceAnotherInTheQuorum() {
+    PartitionStatus whole = replica(PEERS, List.of(), 5_000, Optional.empty());
+    Optional<Boolean> inSync = Optional.of(true);
+    assertThat(stateOfThird(whole, 300, inSync)).as("batched under load").isEqualTo("ready");
+    assertThat(stateOfThird(whole, 3, Optional.of(false))).isEqualTo("behind");
+    assertThat(stateOfThird(whole, 3, Optional.empty())).as("older leader").isEqualTo("ready");
+    assertThat(stateOfThird(whole, 900, Optional.empty())).as("older leader").isEqualTo("behind");
+    assertThat(stateOfThird(replica(PEERS, List.of(), 1, Optional.empty()), 0, inSync))
+        .as("has the log, but has not applied it")
+        .isEqualTo("behind");
+    assertThat(stateOfThird(replica(List.of(), List.of(), 5_000, Optional.empty()), 0, inSync))
+        .as("gives no vote yet")
+        .isEqualTo("joining");
+    Optional<PartitionStatus.Transfer> copy = Optional.of(new PartitionStatus.Transfer(123, 811));
+    assertThat(stateOfThird(replica(PEERS, List.of(), 5_000, copy), 0, inSync))
+        .isEqualTo("copying");
+  }
+
+  private static String stateOfThird(PartitionStatus third, long lag, Optional<Boolean> inSync) {
+    PartitionStatus leader =
+        replica(
+            PEERS,
+            List.of(new PartitionStatus.Follower("node3", 5_000 - lag, lag, inSync)),
+            5_000,
+            Optional.empty());
+    List<NodeMember> members =
+        List.of(member("node1", List.of(leader)), member("node3", List.of(third)));
+    return new ClusterOverview(members, List.of(), Map.of())
+        .partitions()
+        .get(0)
+        .replicas()
+        .get(2)
+        .state();
+  }
+
+  /** It leads if it has followers. */
+  private static PartitionStatus replica(
+      List<StorePeer> peers,
+      List<PartitionStatus.Follower> followers,
+      long applied,
+      Optional<PartitionStatus.Transfer> transfer) {
+    return new PartitionStatus(
+        0,
+        true,
+        Optional.empty(),
+        peers,
+        Optional.of("node1"),
+        !followers.isEmpty(),
+        followers,
+        1,
+        applied,
+        5_000,
+        1,
+        transfer,
+        0,
+        0,
+        0,
+        0);
+  }
+
   private static NodeMember member(String node, int leads, long bytesOfEach) {
-    List<PartitionStatus> partitions =
-        IntStream.range(0, 4).mapToObj(p -> partition(p, p < leads, bytesOfEach)).toList();
+    return member(
+        node, IntStream.range(0, 4).mapToObj(p -> partition(p, p < leads, bytesOfEach)).toList());
+  }
+
+  private static NodeMember member(String node, List<PartitionStatus> partitions) {
     return new NodeMember(
         node,
         "up",

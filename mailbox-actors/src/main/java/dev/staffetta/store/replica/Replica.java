@@ -149,11 +149,14 @@ final class Replica implements PartitionStateMachine.Listener {
     long last = lastIndex();
     return IntStream.range(0, matches.length)
         .mapToObj(
-            i ->
-                new PartitionStatus.Follower(
-                    nodes.get(i).getId().getId().toStringUtf8(),
-                    matches[i],
-                    Math.max(0, last - matches[i])))
+            i -> {
+              String node = nodes.get(i).getId().getId().toStringUtf8();
+              return new PartitionStatus.Follower(
+                  node,
+                  matches[i],
+                  Math.max(0, last - matches[i]),
+                  Optional.of(LinkServer.isInSync(server, group, node)));
+            })
         .toList();
   }
 

@@ -177,6 +177,24 @@ class RaftGuardsTest {
         .hasMessageContaining("this is node2, not node3");
   }
 
+  @Test
+  void aFollowerThatTakesNoEntriesFallsOutOfSync() throws Exception {
+    CompletableFuture<Void> stall = stallAppends(3);
+    try {
+      write(1, "second");
+      soon().until(() -> !isInSync(3));
+      assertThat(isInSync(2)).isTrue();
+    } finally {
+      stall.complete(null);
+    }
+    soon().until(() -> isInSync(3));
+  }
+
+  private boolean isInSync(int follower) {
+    return cluster.node(1).status().get(0).followers().stream()
+        .anyMatch(f -> f.node().equals(StoreCluster.name(follower)) && f.inSync().orElseThrow());
+  }
+
   private interface Call {
     void run() throws IOException;
   }
