@@ -17,6 +17,7 @@ import java.util.Set;
  * @param tls what nodes prove to each other who they are with; empty: they do not
  * @param hasSharedKey whether nodes on several machines know each other by copies of one file
  * @param allowPlaintext whether it may be empty though addresses are not loopback
+ * @param founding whether a node without data may found a cluster
  * @param foundingPatience for which the first seed waits for others to answer
  * @param lonelyAfter without the leader of partition 0 in its cluster a node joins anew
  */
@@ -26,6 +27,7 @@ public record ClusterSettings(
     Optional<Tls> tls,
     boolean hasSharedKey,
     boolean allowPlaintext,
+    Founding founding,
     Duration foundingPatience,
     Duration lonelyAfter,
     Discovery discovery,
@@ -47,6 +49,16 @@ public record ClusterSettings(
     if (!holds) {
       throw new IllegalArgumentException(otherwise);
     }
+  }
+
+  /** Whether a node without data may found a cluster. */
+  public enum Founding {
+    /** Unless something shows that its cluster exists. */
+    AUTO,
+    /** Whenever it is its turn and no cluster answers. */
+    ALLOWED,
+    /** It waits for its cluster. */
+    NEVER
   }
 
   /**
@@ -142,6 +154,7 @@ public record ClusterSettings(
         tls(section.getConfig("tls")),
         section.getBoolean("shared-key"),
         section.getBoolean("allow-plaintext"),
+        founding(section),
         section.getDuration("founding-patience"),
         section.getDuration("lonely-after"),
         discovery(section.getConfig("discovery")),
@@ -150,6 +163,20 @@ public record ClusterSettings(
             failures.getDuration("acceptable-pause"),
             failures.getDuration("stable-after"),
             failures.getDuration("handover-margin")));
+  }
+
+  /**
+   * {@code staffetta setup} founds the cluster itself, so its settings are always those of an
+   * existing one. They are known by their file, or else by what it writes for the first machine.
+   */
+  private static Founding founding(Config section) {
+    Founding wanted = section.getEnum(Founding.class, "founding");
+    String file = section.getValue("shared-key").origin().filename();
+    boolean isOfSetup =
+        section.getBoolean("shared-key")
+            && (section.getStringList("seed-nodes").size() == 1
+                || (file != null && Path.of(file).endsWith("setup.conf")));
+    return wanted == Founding.AUTO && isOfSetup ? Founding.NEVER : wanted;
   }
 
   private static Optional<Tls> tls(Config section) {

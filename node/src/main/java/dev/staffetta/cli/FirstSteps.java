@@ -1,6 +1,7 @@
 package dev.staffetta.cli;
 
 import dev.staffetta.admin.AddressSyntax;
+import dev.staffetta.cluster.FoundingPolicy;
 import dev.staffetta.config.NodeAddress;
 import dev.staffetta.config.Service;
 import dev.staffetta.config.Settings;
@@ -103,6 +104,10 @@ final class FirstSteps {
       throw new CommandFailure(
           "this is a node of a cluster, and does not run; start it and type the same again: "
               + start(file));
+    }
+    Optional<String> prohibition = new FoundingPolicy(settings).prohibition();
+    if (prohibition.isPresent() && !Node.hasData(settings)) {
+      throw new CommandFailure(prohibition.get());
     }
     try {
       return Node.startWithoutListeners(settings);

@@ -45,19 +45,28 @@ final class Admission {
    */
   static ActorRef<Command> start(
       ActorSystem<?> system, Applicant self, Supplier<Optional<String>> leader) {
+    return start(system, self, leader, new Callers());
+  }
+
+  /** The same, noting who asks. */
+  static ActorRef<Command> start(
+      ActorSystem<?> system, Applicant self, Supplier<Optional<String>> leader, Callers callers) {
     return system.systemActorOf(
-        Behaviors.setup(context -> answering(Cluster.get(context.getSystem()), self, leader)),
+        Behaviors.setup(
+            context -> answering(Cluster.get(context.getSystem()), self, leader, callers)),
         NAME,
         Props.empty());
   }
 
   private static Behavior<Command> answering(
-      Cluster cluster, Applicant self, Supplier<Optional<String>> leader) {
+      Cluster cluster, Applicant self, Supplier<Optional<String>> leader, Callers callers) {
     return Behaviors.receive(Command.class)
-        .onMessage(HasData.class, told -> answering(cluster, self.of(told.cluster()), leader))
+        .onMessage(
+            HasData.class, told -> answering(cluster, self.of(told.cluster()), leader, callers))
         .onMessage(
             AdmissionRequest.class,
             request -> {
+              callers.add(request.applicant());
               AdmissionAnswer answer = rules(cluster, self, leader).answer(request.applicant());
               if (answer instanceof AdmissionAnswer.Refused refused) {
                 tell(request.applicant(), refused);

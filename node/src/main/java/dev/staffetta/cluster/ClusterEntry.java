@@ -5,8 +5,10 @@ import dev.staffetta.config.NodeAddress;
 import dev.staffetta.config.Settings;
 import dev.staffetta.store.identity.ClusterHistory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +58,8 @@ public final class ClusterEntry {
   private final Knock knock;
   private final ActorRef<Admission.Command> admission;
   private final KnownMembers known;
+  private final Callers callers;
+  private final FoundingPolicy founding;
   private final Supplier<Collection<NodeAddress>> discovery;
   private final CompletableFuture<?> stopAsked;
   private final CompletableFuture<?> terminated;
@@ -75,6 +79,7 @@ public final class ClusterEntry {
       Applicant applicant,
       ActorRef<Admission.Command> admission,
       KnownMembers known,
+      Callers callers,
       Supplier<Collection<NodeAddress>> discovery,
       CompletionStage<?> stopAsked) {
     this.system = system;
@@ -86,6 +91,8 @@ public final class ClusterEntry {
     this.applicant = applicant;
     this.admission = admission;
     this.known = known;
+    this.callers = callers;
+    this.founding = new FoundingPolicy(settings);
     this.discovery = discovery;
     this.stopAsked = stopAsked.toCompletableFuture();
     this.terminated = system.getWhenTerminated().toCompletableFuture();
@@ -120,13 +127,15 @@ public final class ClusterEntry {
             settings.node().name(),
             settings.store().partitions(),
             Members.self(system));
+    Callers callers = new Callers();
     return new ClusterEntry(
         system,
         new Knock(tls),
         settings,
         self,
-        Admission.start(system, self.withoutData(), leader),
+        Admission.start(system, self.withoutData(), leader, callers),
         known,
+        callers,
         NodeDiscovery.of(system, settings.cluster()),
         stopAsked);
   }
@@ -158,6 +167,7 @@ public final class ClusterEntry {
   /** The node has data of a cluster from now on. */
   public void hasData(String ofCluster) {
     applicant = applicant.of(ofCluster);
+    founding.usePermit();
     admission.tell(new Admission.HasData(ofCluster));
   }
 
@@ -242,17 +252,28 @@ public final class ClusterEntry {
     Formation.Discovered discovered = discovered();
     Set<NodeAddress> others = others(discovered);
     Map<NodeAddress, AdmissionAnswer> answers = answers(others);
-    return new Formation(
-            applicant.address(),
-            hasData ? applicant.cluster() : Optional.empty(),
-            settings.seedNodes(),
-            others,
-            discovered,
-            answers,
-            hasData && leads.getAsBoolean(),
-            Duration.ofNanos(System.nanoTime() - begin),
-            settings.foundingPatience())
-        .next();
+    Duration waited = Duration.ofNanos(System.nanoTime() - begin);
+    Formation.Step next =
+        new Formation(
+                applicant.address(),
+                hasData ? applicant.cluster() : Optional.empty(),
+                settings.seedNodes(),
+                others,
+                discovered,
+                answers,
+                hasData && leads.getAsBoolean(),
+                waited,
+                settings.foundingPatience())
+            .next();
+    if (next instanceof Formation.Found) {
+      List<NodeAddress> evidence = new ArrayList<>(known.addresses());
+      evidence.addAll(callers.of(Optional.empty()));
+      return founding
+          .objection(evidence, waited)
+          .<Formation.Step>map(Formation.Wait::new)
+          .orElse(next);
+    }
+    return next;
   }
 
   private Set<NodeAddress> others(Formation.Discovered discovered) {
@@ -260,6 +281,9 @@ public final class ClusterEntry {
     others.addAll(known.addresses());
     others.addAll(discovered.found());
     others.remove(applicant.address());
+    if (others.isEmpty() && !settings.seedNodes().isEmpty()) {
+      others.addAll(callers.of(applicant.cluster()));
+    }
     return others;
   }
 

@@ -79,7 +79,7 @@ record Backend(Store store, MailSystem mail) {
               readers(system),
               LeaderBoard.of(system)
                   .listening(why -> ending.accept(new NodeRun.Ending.Failure(why))));
-      store = opening.hasData() ? opening.open() : opening.create(entry.find());
+      store = StoreOpening.hasData(directory) ? opening.open() : opening.create(entry.find());
       steps.addClosing("store", store::close);
       opened.set(Optional.of(store));
       hasStore.accept(store);

@@ -100,6 +100,11 @@ public final class Node {
     return started(begin(settings, true));
   }
 
+  /** Whether the node of these settings has a store already. */
+  public static boolean hasData(Settings settings) {
+    return StoreOpening.hasData(settings.node().directory());
+  }
+
   private static Node started(Node node) throws StartFailure {
     if (!node.awaitStart()) {
       throw new StartFailure("asked to stop while it started");

@@ -38,9 +38,9 @@ final class StoreOpening {
     this.listener = listener;
   }
 
-  /** Whether it has been decided whose data the node has. */
-  boolean hasData() {
-    return Files.exists(directory.resolve("founding"));
+  /** Whether it has been decided whose data the node of a directory has. */
+  static boolean hasData(Path node) {
+    return Files.exists(node.resolve("store/founding"));
   }
 
   /** Opens what there is. */

@@ -1,5 +1,6 @@
 package dev.staffetta.setup;
 
+import dev.staffetta.cluster.FoundingPolicy;
 import dev.staffetta.config.InvalidSettingsException;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
@@ -83,11 +84,30 @@ public final class SettingsFile {
                 + CHOSEN
                 + "\")\n");
       }
+      permitFounding(choices);
       OwnerOnlyFile.createIfMissing(chosen(), choices.text());
     } catch (IOException e) {
       throw new SetupFailure(
           "cannot write to %s: %s; mend that or choose another place with --config"
               .formatted(file.getParent(), Reason.of(e)),
+          e);
+    }
+  }
+
+  /** Before the settings, so that a setup that is interrupted can be finished. */
+  private static void permitFounding(NodeChoices choices) throws SetupFailure {
+    Path permit = choices.data().resolve(FoundingPolicy.PERMIT);
+    try {
+      if (choices.seeds().isEmpty()) {
+        OwnerOnlyFile.createIfMissing(
+            permit, "The next start founds a cluster and deletes this.\n");
+      } else {
+        Files.deleteIfExists(permit);
+      }
+    } catch (IOException e) {
+      throw new SetupFailure(
+          "cannot write to %s: %s; fix that or choose another place with --data"
+              .formatted(choices.data(), Reason.of(e)),
           e);
     }
   }

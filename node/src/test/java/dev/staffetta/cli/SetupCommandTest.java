@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.config.IpAddresses;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.node.Node;
+import dev.staffetta.store.identity.StoreIdentity;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -192,11 +193,35 @@ class SetupCommandTest {
                   assertThat(out.toString())
                       .contains("MX 10 mail1.example.com.", "MX 10 mail2.example.com.");
                 });
+        one.stop();
+        theFirstMachineComesBackEmpty(offset);
       } finally {
         two.stop();
       }
     } finally {
       one.stop();
+    }
+  }
+
+  /** With its settings, in which it is its own only seed, while the other node holds the mail. */
+  private void theFirstMachineComesBackEmpty(int offset) throws Exception {
+    Path data = directory.resolve("one/data");
+    Path lost = Files.move(data, directory.resolve("lost"));
+    assertThat(setUp("one", offset, "example.com")).as(out.toString()).isEqualTo(1);
+    assertThat(out.toString()).contains("does not found a new cluster", "setup --join");
+    assertThat(data.resolve("node1/store")).doesNotExist();
+
+    Files.createDirectories(data);
+    Files.copy(lost.resolve("cluster-key"), data.resolve("cluster-key"));
+    Node empty = Node.begin(SettingsLoader.load(config("one")));
+    try {
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> Files.exists(data.resolve("node1/store/identity")));
+      assertThat(StoreIdentity.existing(data.resolve("node1/store")).cluster())
+          .isEqualTo(StoreIdentity.existing(lost.resolve("node1/store")).cluster());
+    } finally {
+      empty.stop();
     }
   }
 

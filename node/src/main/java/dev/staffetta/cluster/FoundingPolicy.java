@@ -1,0 +1,89 @@
+package dev.staffetta.cluster;
+
+import dev.staffetta.config.ClusterSettings;
+import dev.staffetta.config.NodeAddress;
+import dev.staffetta.config.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether a node without data may found a cluster at all; {@link Formation} decides when.
+ *
+ * <p>The first node of a cluster has the same settings after it has lost its disk as before its
+ * first start, and an empty cluster beside the real one would reject its mail. So {@code staffetta
+ * setup} leaves a permit in the data directory, which the first start uses up.
+ */
+public final class FoundingPolicy {
+  private static final Logger LOG = LoggerFactory.getLogger(FoundingPolicy.class);
+
+  /** The file in the data directory that allows one founding. */
+  public static final String PERMIT = "found-cluster";
+
+  /** Times {@code founding-patience}: running nodes call a missing seed every five seconds. */
+  private static final int LISTENING_FACTOR = 3;
+
+  private final ClusterSettings cluster;
+  private final Path data;
+
+  public FoundingPolicy(Settings settings) {
+    this.cluster = settings.cluster();
+    this.data = settings.node().dataDirectory();
+  }
+
+  /** Why the settings keep this node from founding, and what to do; empty: they do not. */
+  public Optional<String> prohibition() {
+    if (cluster.founding() != ClusterSettings.Founding.NEVER || hasPermit()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("this node's settings are those of an existing cluster and it has no data in %s, so it"
+                + " does not found a new cluster. If its disk is not mounted, mount it. If other"
+                + " nodes hold the mail, join them: move this machine's settings and data directory"
+                + " away and run the 'staffetta setup --join' line that 'staffetta node invite'"
+                + " prints there (docs/cluster.md, \"Replacing a machine\"). If it was the only"
+                + " node, restore its backup; to start over with no mail, move its settings away"
+                + " and run 'staffetta setup'")
+            .formatted(data));
+  }
+
+  /**
+   * Why the node must not found now; empty: it may.
+   *
+   * @param evidence nodes of a cluster that it has been in, or that have called it
+   * @param waited since its start
+   */
+  Optional<String> objection(List<NodeAddress> evidence, Duration waited) {
+    if (cluster.founding() == ClusterSettings.Founding.ALLOWED || hasPermit()) {
+      return Optional.empty();
+    }
+    if (!evidence.isEmpty()) {
+      return Optional.of("for the existing cluster of " + evidence + ", so it founds no new one");
+    }
+    boolean mayHaveUnlistedPeers = cluster.tls().isPresent() && cluster.seedNodes().size() == 1;
+    if (prohibition().isEmpty()
+        && mayHaveUnlistedPeers
+        && waited.compareTo(cluster.foundingPatience().multipliedBy(LISTENING_FACTOR)) < 0) {
+      return Optional.of("for a call from an existing cluster, before it founds a new one");
+    }
+    return prohibition();
+  }
+
+  /** The node has a store: should that ever be missing, it is lost, not new. */
+  void usePermit() {
+    try {
+      Files.deleteIfExists(data.resolve(PERMIT));
+    } catch (IOException e) {
+      LOG.warn("cannot delete {}; delete it by hand: {}", data.resolve(PERMIT), e.toString());
+    }
+  }
+
+  private boolean hasPermit() {
+    return Files.exists(data.resolve(PERMIT));
+  }
+}
