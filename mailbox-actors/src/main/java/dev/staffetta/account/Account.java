@@ -52,6 +52,7 @@ public final class Account
   private final AccountId id;
   private final AccountSettings settings;
   private final Clock clock;
+  private final long epoch;
   private final ActorContext<AccountCommand> context;
   private final TimerScheduler<AccountCommand> timers;
 
@@ -84,6 +85,7 @@ public final class Account
     this.id = id;
     this.settings = settings;
     this.clock = clock;
+    this.epoch = neighbours.place().recoveryEpoch();
     this.context = start.context();
     this.timers = start.timers();
     this.recipients = new RecipientCount(settings.submission());
@@ -104,11 +106,15 @@ public final class Account
 
   @Override
   protected AccountContext circumstances(long lastChange) {
-    return new AccountContext(clock.instant(), settings, lastChange);
+    return new AccountContext(clock.instant(), settings, lastChange, epoch);
   }
 
   @Override
   protected void recovered(AccountState state) {
+    if (state.stage() == Stage.ACTIVE && state.epoch() < epoch) {
+      // Written before any question is answered: its flush is queued ahead of the store's reply.
+      gather(new AccountCommand.Renew(context.getSystem().ignoreRef()));
+    }
     chores.start(state);
     if (state.maildropLease().isPresent()) {
       maildropHolder.await();

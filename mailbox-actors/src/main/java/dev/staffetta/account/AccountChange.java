@@ -295,4 +295,24 @@ public sealed interface AccountChange extends StateChange<AccountState> {
       return true;
     }
   }
+
+  /**
+   * The store was rolled back, and clients may know UIDs and mailbox ids that it has forgotten.
+   * Every mailbox gets a new UIDVALIDITY (RFC 9051 2.3.1.1).
+   *
+   * @param epoch when, in seconds since 1970
+   * @param first UIDVALIDITY to be given, and the lowest number of a new mailbox
+   */
+  record Renewed(long epoch, long first) implements AccountChange {
+    @Override
+    public AccountState applyTo(AccountState state) {
+      return state.renewed(epoch, first);
+    }
+
+    /** Nothing of the account may be read before it, also on a full disk. */
+    @Override
+    public boolean makesRoom() {
+      return true;
+    }
+  }
 }

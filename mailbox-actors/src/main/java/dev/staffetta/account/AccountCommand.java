@@ -306,6 +306,14 @@ public sealed interface AccountCommand extends EntityMessage
   record CountRecipients(int recipients, ActorRef<Answer<Done>> replyTo)
       implements AccountCommand, Question<Done> {}
 
+  /** The first thing that an account does after a rollback of the store. */
+  record Renew(ActorRef<Answer<Done>> replyTo) implements Change<Done>, ToItself {
+    @Override
+    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+      return Decision.answer(Done.getInstance(), AccountDecisions.renewal(state, context));
+    }
+  }
+
   /** The UIDVALIDITY of a mailbox; empty: it is not there. */
   record FindMailbox(long number, ActorRef<Answer<OptionalLong>> replyTo)
       implements Read<OptionalLong> {

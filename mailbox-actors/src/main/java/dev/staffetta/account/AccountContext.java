@@ -7,5 +7,6 @@ import java.time.Instant;
  * What an account's decisions depend on beside its state.
  *
  * @param lastChange sequence number of its last change; 0: it has none
+ * @param epoch when the store was last rolled back, in seconds since 1970; 0: never
  */
-record AccountContext(Instant now, AccountSettings settings, long lastChange) {}
+record AccountContext(Instant now, AccountSettings settings, long lastChange, long epoch) {}

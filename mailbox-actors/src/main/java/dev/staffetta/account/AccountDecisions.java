@@ -6,6 +6,7 @@ import dev.staffetta.ports.MailboxId;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpecialUse;
 import dev.staffetta.sharding.Decision;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,12 @@ final class AccountDecisions {
     FIRST_FOLDERS.put("Trash", SpecialUse.TRASH);
   }
 
+  /**
+   * How far UIDVALIDITYs of the lost history may be ahead of the clock: they count seconds, but
+   * rise by one for each folder that is made, and clocks differ.
+   */
+  private static final Duration RENEWAL_MARGIN = Duration.ofDays(1);
+
   private AccountDecisions() {}
 
   static Decision<AccountChange, Boolean> create(
@@ -39,16 +46,29 @@ final class AccountDecisions {
       throw new Refusal(
           Refusal.Code.UNAVAILABLE, state.id() + " is still being removed, try again in a moment");
     }
-    long uidValidity = nextUidValidity(state, context);
+    // An account of this name may have been made in the history that was lost.
+    List<AccountChange> changes = new ArrayList<>(renewal(state, context));
+    AccountState renewed = changes.isEmpty() ? state : changes.get(0).applyTo(state);
+    long uidValidity = nextUidValidity(renewed, context);
     List<NewFolder> folders = new ArrayList<>();
     folders.add(new NewFolder(INBOX, MailboxId.INBOX, uidValidity, Optional.empty()));
-    long number = state.nextNumber();
+    long number = renewed.nextNumber();
     for (Map.Entry<String, SpecialUse> folder : FIRST_FOLDERS.entrySet()) {
       folders.add(
           new NewFolder(folder.getKey(), number++, ++uidValidity, Optional.of(folder.getValue())));
     }
-    return Decision.answer(
-        true, List.of(new AccountChange.Created(command.passwordHash(), folders)));
+    changes.add(new AccountChange.Created(command.passwordHash(), folders));
+    return Decision.answer(true, changes);
+  }
+
+  /** What is due after a rollback of the store: one change, or none. */
+  static List<AccountChange> renewal(AccountState state, AccountContext context) {
+    if (state.epoch() >= context.epoch()) {
+      return List.of();
+    }
+    long first =
+        Math.max(context.epoch() + RENEWAL_MARGIN.toSeconds(), state.lastUidValidity() + 1);
+    return List.of(new AccountChange.Renewed(context.epoch(), first));
   }
 
   static Decision<AccountChange, Done> changePassword(

@@ -116,6 +116,7 @@ final class AccountEncoding {
             .setPasswordHash(state.passwordHash())
             .addAllSubscriptions(state.subscriptions())
             .setNextNumber(state.nextNumber())
+            .setEpoch(state.epoch())
             .setLastUidValidity(state.lastUidValidity());
     state.folders().forEach((name, folder) -> result.addFolders(folder(name, folder)));
     state.chores().forEach(chore -> result.addChores(chore(chore)));
@@ -199,6 +200,7 @@ final class AccountEncoding {
             snapshot.getSubmittedList().stream()
                 .map(slot -> new SubmittedRecipients.Slot(slot.getSlot(), slot.getRecipients()))
                 .toList()),
-        LoginsEncoding.logins(snapshot.getLogins()));
+        LoginsEncoding.logins(snapshot.getLogins()),
+        snapshot.getEpoch());
   }
 }

@@ -24,6 +24,16 @@ public final class AccountSerializer extends VersionedSerializer {
                 change.getPasswordHash(),
                 change.getFoldersList().stream().map(AccountEncoding::folder).toList()));
     form(
+        "renewed.1",
+        AccountChange.Renewed.class,
+        change ->
+            AccountProto.Renewed.newBuilder()
+                .setEpoch(change.epoch())
+                .setFirst(change.first())
+                .build(),
+        AccountProto.Renewed.parser(),
+        change -> new AccountChange.Renewed(change.getEpoch(), change.getFirst()));
+    form(
         "password-changed.1",
         AccountChange.PasswordChanged.class,
         change ->

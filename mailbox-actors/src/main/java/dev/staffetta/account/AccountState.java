@@ -10,6 +10,7 @@ import dev.staffetta.sharding.Operations;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * @param operations changes of late that must not be made twice
  * @param submitted to how many recipients it has sent of late
  * @param logins what opens it beside its password
+ * @param epoch the last rollback of the store that it has been renewed for; 0: none
  */
 record AccountState(
     AccountId id,
@@ -47,7 +49,8 @@ record AccountState(
     Optional<ContentId> maildropLease,
     Operations<Long> operations,
     SubmittedRecipients submitted,
-    Logins logins) {
+    Logins logins,
+    long epoch) {
 
   /** Whether the account is there. */
   enum Stage {
@@ -99,7 +102,8 @@ record AccountState(
         Optional.empty(),
         Operations.none(Operations.FEW),
         SubmittedRecipients.NONE,
-        Logins.NONE);
+        Logins.NONE,
+        0);
   }
 
   /** As LIST sees it. */
@@ -147,6 +151,27 @@ record AccountState(
       state = state.withFolder(folder).withSubscription(folder.name());
     }
     return state;
+  }
+
+  /** See {@link AccountChange.Renewed}. */
+  AccountState renewed(long newEpoch, long first) {
+    SortedMap<String, Folder> result = new TreeMap<>(folders);
+    long next = first;
+    for (Map.Entry<String, Folder> entry : result.entrySet()) {
+      Folder folder = entry.getValue();
+      if (folder.mailbox().isPresent()) {
+        Mailbox mailbox = new Mailbox(folder.mailbox().get().number(), next++);
+        entry.setValue(new Folder(Optional.of(mailbox), folder.use(), folder.sortOrder()));
+      }
+    }
+    long last = next;
+    return copy(
+        copy -> {
+          copy.epoch = newEpoch;
+          copy.folders = result;
+          copy.lastUidValidity = last;
+          copy.nextNumber = Math.max(nextNumber, first);
+        });
   }
 
   AccountState withPassword(String hash) {
@@ -302,6 +327,7 @@ record AccountState(
     private Operations<Long> operations;
     private SubmittedRecipients submitted;
     private Logins logins;
+    private long epoch;
 
     Copy(AccountState from) {
       id = from.id;
@@ -316,6 +342,7 @@ record AccountState(
       operations = from.operations;
       submitted = from.submitted;
       logins = from.logins;
+      epoch = from.epoch;
     }
 
     AccountState made() {
@@ -331,7 +358,8 @@ record AccountState(
           maildropLease,
           operations,
           submitted,
-          logins);
+          logins,
+          epoch);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.staffetta.account;
 import dev.staffetta.account.AccountCommand.Create;
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.journal.FirstEvents;
+import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.sharding.Shards;
@@ -22,6 +23,7 @@ public final class NewAccounts {
   private final AccountSettings settings;
   private final Clock clock;
   private final FirstEvents events;
+  private final long epoch;
 
   public NewAccounts(ActorSystem<?> system, Shards shards, AccountSettings settings, Clock clock) {
     this.system = system;
@@ -29,6 +31,7 @@ public final class NewAccounts {
     this.settings = settings;
     this.clock = clock;
     this.events = new FirstEvents(system);
+    this.epoch = StoreExtension.of(system).store().recoveryEpoch();
   }
 
   /** Makes an account; whether it is new. */
@@ -36,7 +39,7 @@ public final class NewAccounts {
     // By this id the entity knows again what was written here.
     ContentId operation = ContentId.random();
     Create create = new Create(operation, hash.toString(), system.ignoreRef());
-    AccountContext context = new AccountContext(clock.instant(), settings, 0);
+    AccountContext context = new AccountContext(clock.instant(), settings, 0, epoch);
     return events
         .write(
             Account.persistenceId(account),

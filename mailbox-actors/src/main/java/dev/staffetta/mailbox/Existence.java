@@ -21,14 +21,26 @@ final class Existence {
 
   private boolean isAsked;
 
+  /** When the store was last rolled back; 0: never. */
+  private final long epoch;
+
+  Existence(long epoch) {
+    this.epoch = epoch;
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
   /** See {@link MailboxState#opened}. */
   long newUidValidity() {
     return newUidValidity;
   }
 
-  /** Whether it is known that the mailbox is there. */
+  /** Whether it is known that the mailbox is there, and under which UIDVALIDITY. */
   boolean isOpen(MailboxState state) {
-    return state.opened(newUidValidity).stage() == Stage.OPEN;
+    return state.opened(newUidValidity).stage() == Stage.OPEN
+        && (state.epoch() >= epoch || newUidValidity > 0);
   }
 
   /** Has a command wait until the account has answered. */
@@ -58,7 +70,11 @@ final class Existence {
     isAsked = false;
     List<MailboxCommand> commands = waiting.release();
     boolean isNew = uidValidity.orElse(0) > Math.max(state.uidValidity(), deletedUpTo);
-    if (isNew && state.messages().isEmpty()) {
+    boolean isRenewed =
+        state.stage() == Stage.OPEN
+            && state.epoch() < epoch
+            && uidValidity.orElse(0) >= Math.max(state.uidValidity(), deletedUpTo + 1);
+    if (isRenewed || (isNew && state.messages().isEmpty())) {
       newUidValidity = uidValidity.getAsLong();
       return commands;
     }

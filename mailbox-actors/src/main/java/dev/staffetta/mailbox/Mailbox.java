@@ -36,7 +36,8 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  *
  * <p><b>Existence.</b> An empty mailbox has written nothing. One that finds nothing of itself asks
  * its account whether it exists before it takes a command, so that nobody can make a mailbox by
- * writing to it.
+ * writing to it. So does one that has written nothing since the store was rolled back: its account
+ * has a new UIDVALIDITY for it.
  *
  * <p><b>Moves.</b> A move notes what it is about to do ({@code MoveStarted}), copies at the target
  * under its operation id, and only then removes ({@code MoveFinished}): found started after a
@@ -58,7 +59,7 @@ public final class Mailbox
 
   // What follows is this incarnation's alone and is used on the actor's thread only.
 
-  private final Existence existence = new Existence();
+  private final Existence existence;
   private final LongWaits waits = new LongWaits();
   private final Offers offers;
   private final Subscribers subscribers = new Subscribers();
@@ -89,6 +90,7 @@ public final class Mailbox
     this.neighbours = neighbours;
     this.context = start.context();
     this.timers = start.timers();
+    this.existence = new Existence(neighbours.place().recoveryEpoch());
     this.offers = new Offers(neighbours, context);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
@@ -100,7 +102,8 @@ public final class Mailbox
 
   @Override
   protected MailboxContext circumstances(long lastChange) {
-    return new MailboxContext(limits, existence.newUidValidity(), subscribers, context.getSelf());
+    return new MailboxContext(
+        limits, existence.newUidValidity(), existence.epoch(), subscribers, context.getSelf());
   }
 
   @Override

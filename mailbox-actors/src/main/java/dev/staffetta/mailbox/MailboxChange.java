@@ -80,6 +80,19 @@ public sealed interface MailboxChange
   }
 
   /**
+   * The store was rolled back, and the mailbox goes on under the UIDVALIDITY that its account gave
+   * it since.
+   *
+   * @param epoch when, in seconds since 1970
+   */
+  record Renewed(long epoch, long uidValidity, long uidNext) implements MailboxChange {
+    @Override
+    public MailboxState applyTo(MailboxState state) {
+      return state.renewed(epoch, uidValidity, uidNext);
+    }
+  }
+
+  /**
    * Keywords met for the first time.
    *
    * @param dropped known until now, and no message's any more

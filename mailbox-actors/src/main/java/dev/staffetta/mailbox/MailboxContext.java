@@ -6,11 +6,13 @@ import org.apache.pekko.actor.typed.ActorRef;
  * What a mailbox's decisions and answers depend on beside its state.
  *
  * @param newUidValidity what its account gave last, see {@link MailboxState#opened}; 0: nothing yet
+ * @param epoch when the store was last rolled back, in seconds since 1970; 0: never
  * @param subscribers to be asked only
  * @param mailbox its actor
  */
 record MailboxContext(
     MailboxLimits limits,
     long newUidValidity,
+    long epoch,
     Subscribers subscribers,
     ActorRef<MailboxCommand> mailbox) {}

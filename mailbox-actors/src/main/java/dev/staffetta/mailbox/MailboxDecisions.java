@@ -30,16 +30,23 @@ import org.apache.pekko.Done;
 final class MailboxDecisions {
   private MailboxDecisions() {}
 
-  /** What an empty mailbox writes first is that it is there. */
+  /** What an empty mailbox writes first is that it is there; after a rollback, how it goes on. */
   static <R> Decision<MailboxChange, R> decide(
       MailboxState state, MailboxCommand.Change<R> command, MailboxContext context) {
     MailboxState open = state.opened(context.newUidValidity());
     Decision<MailboxChange, R> decision = command.decide(open, context.limits());
-    if (open.stage() == state.stage() || decision.changes().isEmpty()) {
+    boolean isNew = open.stage() != state.stage();
+    boolean isRenewed = state.epoch() < context.epoch() && context.newUidValidity() > 0;
+    if (!(isNew || isRenewed) || decision.changes().isEmpty()) {
       return decision;
     }
     List<MailboxChange> changes = new ArrayList<>();
-    changes.add(new MailboxChange.Created(open.uidValidity()));
+    if (isNew) {
+      changes.add(new MailboxChange.Created(open.uidValidity()));
+    }
+    if (isRenewed) {
+      changes.add(new MailboxChange.Renewed(context.epoch(), open.uidValidity(), open.uidNext()));
+    }
     changes.addAll(decision.changes());
     return new Decision<>(changes, decision.answer());
   }

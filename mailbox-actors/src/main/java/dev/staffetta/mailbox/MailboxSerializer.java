@@ -18,6 +18,19 @@ public final class MailboxSerializer extends VersionedSerializer {
         MailboxProto.Created.parser(),
         MailboxEncoding::created);
     form(
+        "renewed.1",
+        MailboxChange.Renewed.class,
+        change ->
+            MailboxProto.Renewed.newBuilder()
+                .setEpoch(change.epoch())
+                .setUidValidity(change.uidValidity())
+                .setUidNext(change.uidNext())
+                .build(),
+        MailboxProto.Renewed.parser(),
+        change ->
+            new MailboxChange.Renewed(
+                change.getEpoch(), change.getUidValidity(), change.getUidNext()));
+    form(
         "keywords-added.1",
         MailboxChange.KeywordsAdded.class,
         MailboxEncoding::keywordsAdded,

@@ -30,6 +30,7 @@ import java.util.function.Consumer;
  * @param transfers copies and moves of late
  * @param moves under way from here
  * @param stores conditional ones of late
+ * @param epoch the last rollback of the store that it has been renewed for; 0: none
  */
 record MailboxState(
     MailboxId id,
@@ -43,12 +44,19 @@ record MailboxState(
     RecentIds placed,
     Operations<Transfer> transfers,
     Map<ContentId, Move> moves,
-    Operations<Stored> stores)
+    Operations<Stored> stores,
+    long epoch)
     implements SegmentedSnapshot {
   /** A client may have many copies and moves under way, each of which may be asked for again. */
   static final Operations<Transfer> NO_TRANSFERS = Operations.none(1024);
 
   static final Operations<Stored> NO_STORES = Operations.none(Operations.FEW);
+
+  /**
+   * UIDs that are skipped after a rollback. The new UIDVALIDITY is what makes it safe; this is for
+   * clients such as mbsync, which keep their UIDs if the old messages still have theirs.
+   */
+  private static final long UID_GAP = 1_000_000;
 
   /** Whether the mailbox is there. */
   enum Stage {
@@ -85,7 +93,8 @@ record MailboxState(
         RecentIds.NONE,
         NO_TRANSFERS,
         Map.of(),
-        NO_STORES);
+        NO_STORES,
+        0);
   }
 
   @Override
@@ -130,12 +139,30 @@ record MailboxState(
   }
 
   /**
-   * As the next command finds it: a mailbox that has written nothing yet is empty.
+   * As the next command finds it: a mailbox that has written nothing yet is empty, and one whose
+   * account was renewed after a rollback has its new UIDVALIDITY.
    *
    * @param newUidValidity what the account gave last
    */
   MailboxState opened(long newUidValidity) {
-    return stage != Stage.OPEN && newUidValidity > uidValidity ? created(newUidValidity) : this;
+    if (newUidValidity <= uidValidity) {
+      return this;
+    }
+    if (stage != Stage.OPEN) {
+      return created(newUidValidity);
+    }
+    // Some clients keep UIDs in signed 32 bits.
+    boolean hasRoom = uidNext + UID_GAP < Integer.MAX_VALUE;
+    return renewed(epoch, newUidValidity, hasRoom ? uidNext + UID_GAP : uidNext);
+  }
+
+  MailboxState renewed(long newEpoch, long newUidValidity, long newUidNext) {
+    return copy(
+        copy -> {
+          copy.epoch = newEpoch;
+          copy.uidValidity = newUidValidity;
+          copy.uidNext = newUidNext;
+        });
   }
 
   MailboxState created(long newUidValidity) {
@@ -241,6 +268,7 @@ record MailboxState(
     private Operations<Transfer> transfers;
     private Map<ContentId, Move> moves;
     private Operations<Stored> stores;
+    private long epoch;
 
     Copy(MailboxState from) {
       id = from.id;
@@ -255,6 +283,7 @@ record MailboxState(
       transfers = from.transfers;
       moves = from.moves;
       stores = from.stores;
+      epoch = from.epoch;
     }
 
     MailboxState made() {
@@ -270,7 +299,8 @@ record MailboxState(
           placed,
           transfers,
           moves,
-          stores);
+          stores,
+          epoch);
     }
   }
 }

@@ -39,6 +39,7 @@ final class SnapshotEncoding {
             .setUidNext(state.uidNext())
             .setHighestModseq(state.highestModseq())
             .setRecentFrom(state.recentFrom())
+            .setEpoch(state.epoch())
             .addAllKeywords(state.keywords());
     state
         .placed()
@@ -119,7 +120,8 @@ final class SnapshotEncoding {
                             new Operations.Entry<>(
                                 MailboxEncoding.id(store.getOperation()),
                                 MailboxEncoding.stored(store)))
-                    .toList())));
+                    .toList()),
+            head.getEpoch()));
   }
 
   static Segment segment(MessageSegment segment) {

@@ -19,6 +19,11 @@ public interface Place<M> {
   /** Whether the disk here has room for more. */
   boolean hasRoom();
 
+  /** When the store's history was last rolled back, in seconds since 1970; 0: never. */
+  default long recoveryEpoch() {
+    return 0;
+  }
+
   /** Asks the shard to stop an entity, losing no message to it. */
   void passivate(ActorRef<M> entity);
 }

@@ -3,6 +3,7 @@ package dev.staffetta.store;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.store.disk.DiskWatch;
+import dev.staffetta.store.identity.ClusterHistory;
 import dev.staffetta.store.identity.SoleSurvivor;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.PartitionHash;
@@ -47,6 +48,7 @@ public final class Store implements AutoCloseable {
   private static final Duration MEASURE = Duration.ofSeconds(10);
 
   private final StoreIdentity identity;
+  private final long recoveryEpoch;
   private final StoreListener listener;
   private final List<Partition> partitions;
   private final Replicas replicas;
@@ -60,6 +62,7 @@ public final class Store implements AutoCloseable {
 
   private Store(StoreBuilder setup, StoreIdentity identity, Replicas replicas) {
     this.identity = identity;
+    this.recoveryEpoch = ClusterHistory.of(identity.cluster()).epoch();
     this.listener = setup.listener();
     this.partitions = replicas.partitions();
     this.replicas = replicas;
@@ -125,6 +128,11 @@ public final class Store implements AutoCloseable {
   /** The name of the cluster that the data belongs to. */
   public String cluster() {
     return identity.cluster();
+  }
+
+  /** See {@link ClusterHistory#epoch}; the same on all nodes, and for as long as it is open. */
+  public long recoveryEpoch() {
+    return recoveryEpoch;
   }
 
   /**

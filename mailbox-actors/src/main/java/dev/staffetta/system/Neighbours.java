@@ -58,6 +58,11 @@ final class Neighbours {
     }
 
     @Override
+    public long recoveryEpoch() {
+      return store.recoveryEpoch();
+    }
+
+    @Override
     public void passivate(ActorRef<M> entity) {
       shard.tell(new ClusterSharding.Passivate<>(entity));
     }

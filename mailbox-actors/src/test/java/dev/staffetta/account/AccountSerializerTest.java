@@ -58,7 +58,8 @@ class AccountSerializerTest {
           Optional.empty(),
           Operations.none(Operations.FEW),
           SubmittedRecipients.NONE,
-          Logins.NONE);
+          Logins.NONE,
+          0);
 
   private static final Logins LOGINS =
       new Logins(
@@ -108,6 +109,7 @@ class AccountSerializerTest {
           Map.entry("maildrop-unlocked.1", new AccountChange.MaildropUnlocked()),
           Map.entry("operation-done.1", new AccountChange.OperationDone(new ContentId(3, 4), 11)),
           Map.entry("recipients-submitted.1", new AccountChange.RecipientsSubmitted(2_980_000, 25)),
+          Map.entry("renewed.1", new AccountChange.Renewed(1, 2)),
           Map.entry("removed.1", new AccountChange.Removed()),
           Map.entry("rewritten.1", new AccountChange.Rewritten(STATE, 1, 17)),
           Map.entry("snapshot.1", STATE));
@@ -133,6 +135,7 @@ class AccountSerializerTest {
         AccountState.absent(new AccountId("alice@example.com"))
             .withLease(Optional.of(new ContentId(1, 2)))
             .withFolder(FOLDER)
+            .renewed(1_790_000_100L, 1_790_086_500L)
             .arranged(FOLDER.name(), Optional.of(SpecialUse.JUNK), OptionalInt.of(17))
             .remembering(new ContentId(3, 4), 5)
             .remembering(new ContentId(6, 7), 0)

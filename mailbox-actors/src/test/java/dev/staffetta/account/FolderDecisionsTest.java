@@ -42,7 +42,7 @@ class FolderDecisionsTest {
   }
 
   private AccountContext context() {
-    return new AccountContext(Instant.ofEpochSecond(NOW), settings, 2);
+    return new AccountContext(Instant.ofEpochSecond(NOW), settings, 2, 0);
   }
 
   private <R> Optional<R> run(Decision<AccountChange, R> decision) {

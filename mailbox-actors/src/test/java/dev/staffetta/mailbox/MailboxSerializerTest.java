@@ -86,6 +86,7 @@ class MailboxSerializerTest {
               new MailboxChange.MoveFinished(OPERATION, 19, 1_790_000_001L, 77, 20, List.of(), 0)),
           Map.entry("move-abandoned.1", new MailboxChange.MoveAbandoned(OPERATION)),
           Map.entry("recent-taken.1", new MailboxChange.RecentTaken(12)),
+          Map.entry("renewed.1", new MailboxChange.Renewed(1, 2, 3)),
           Map.entry("deleted.1", new MailboxChange.Deleted()),
           Map.entry(
               "segment.1", MessageSegment.of(List.of(message(1), message(5), message(70_000)))),
@@ -104,7 +105,8 @@ class MailboxSerializerTest {
         RecentIds.NONE.plus(OPERATION, 1).plus(CONTENT, 498),
         MailboxState.NO_TRANSFERS.plus(OPERATION, new Transfer(UidSet.of(1, 2), 5, 6, 7, 8)),
         Map.of(CONTENT, new Move(UidSet.of(3, 4), 2)),
-        MailboxState.NO_STORES);
+        MailboxState.NO_STORES,
+        0);
   }
 
   @Test
@@ -125,7 +127,9 @@ class MailboxSerializerTest {
   @Test
   void snapshotComesBackWithItsSegments() throws NotSerializableException {
     MailboxState before =
-        state().withMessages(MessageTable.of(List.of(message(2), message(3))), 1000);
+        state()
+            .withMessages(MessageTable.of(List.of(message(2), message(3))), 1000)
+            .renewed(7, 8, 9);
     SnapshotRoot root =
         (SnapshotRoot) serializer.fromBinary(serializer.toBinary(before.root()), "snapshot-root.1");
     Object segment =
@@ -133,6 +137,7 @@ class MailboxSerializerTest {
     MailboxState after = root.withSegments(List.of(segment));
     assertThat(after.view().messages().stream()).containsExactly(message(2), message(3));
     assertThat(after.view().keywords()).isEqualTo(before.keywords());
+    assertThat(after.epoch()).isEqualTo(7);
     assertThat(after.moves()).isEqualTo(before.moves());
     assertThat(after.transfers()).isEqualTo(before.transfers());
     assertThat(after.placed().uid(CONTENT)).hasValue(498);

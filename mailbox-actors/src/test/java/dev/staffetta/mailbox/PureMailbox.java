@@ -14,7 +14,7 @@ import org.apache.pekko.util.ByteString;
 final class PureMailbox {
   private static final MailboxContext CONTEXT =
       new MailboxContext(
-          new MailboxLimits(10_000, 1000, 7, 9), 0, new Subscribers(), NoActor.ref());
+          new MailboxLimits(10_000, 1000, 7, 9), 0, 0, new Subscribers(), NoActor.ref());
 
   private final MailboxSerializer serializer = new MailboxSerializer();
   private final MailboxId id;

@@ -1,6 +1,7 @@
 package dev.staffetta.cluster;
 
 import dev.staffetta.config.NodeAddress;
+import dev.staffetta.store.identity.ClusterHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -44,10 +45,19 @@ record AdmissionRules(
         && applicant.cluster().isPresent()
         && !self.cluster().equals(applicant.cluster())) {
       return new AdmissionAnswer.Refused(
-          "%s at %s is of cluster %s, this node's data is of cluster %s; correct"
+          "%s at %s is of cluster %s, this node's data is of cluster %s: these are two clusters."
                   .formatted(
                       self.node(), self.address(), self.cluster().get(), applicant.cluster().get())
-              + " cluster.seed-nodes, or give the node an empty data directory",
+              + " Delete no data. Check cluster.seed-nodes; if a node has founded a cluster by"
+              + " mistake, after it lost its disk, stop that one (docs/trouble.md, \"Two clusters\")",
+          false);
+    }
+    if (applicant.protocol() < Applicant.RENEWING_PROTOCOL
+        && self.cluster().filter(id -> ClusterHistory.of(id).epoch() > 0).isPresent()) {
+      return new AdmissionAnswer.Refused(
+          "the cluster of %s at %s was recovered by a later release, whose data this node cannot"
+                  .formatted(self.node(), self.address())
+              + " read; upgrade it first",
           false);
     }
     if (applicant.partitions() != self.partitions()) {

@@ -25,7 +25,10 @@ public record Applicant(
   /**
    * Rises with each release that says, or writes into the store, what the one before cannot take.
    */
-  public static final int PROTOCOL = 4;
+  public static final int PROTOCOL = 5;
+
+  /** The first that renews UIDVALIDITYs and JMAP states after a recovery. */
+  static final int RENEWING_PROTOCOL = 5;
 
   /**
    * That of the release before, so that a cluster is upgraded node by node; the same as {@link

@@ -5,6 +5,7 @@ import dev.staffetta.config.Settings;
 import dev.staffetta.imap.ImapPorts;
 import dev.staffetta.imap.ImapProtocol;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.listen.ProtocolFactory;
 import dev.staffetta.listen.SessionFactory;
 import dev.staffetta.managesieve.ManageSieveProtocol;
@@ -121,7 +122,8 @@ final class Protocols {
             mail.notes(),
             mail.scripts(),
             mail.absence(),
-            Materializer.matFromSystem(system));
+            Materializer.matFromSystem(system),
+            StoreExtension.of(system).store().recoveryEpoch());
     return new WebContext(
         system,
         settings,

@@ -45,7 +45,17 @@ class AdmissionRulesTest {
   @Test
   void aNodeOfAnotherClusterIsRefused() {
     assertThat(refusal(rules(false), node("node2", Optional.of("two"), THERE)))
-        .contains("is of cluster one, this node's data is of cluster two");
+        .contains("is of cluster one, this node's data is of cluster two", "Delete no data")
+        .doesNotContain("empty");
+  }
+
+  @Test
+  void aNodeOfTheReleaseBeforeStaysOutOfARecoveredCluster() {
+    Applicant left = node("node1", Optional.of("one@20261219T213005Z-0a1b2c3d"), HERE);
+    AdmissionRules rules = new AdmissionRules(left, true, List.of(), Optional.empty());
+    assertThat(refusal(rules, node("node2", Optional.empty(), THERE))).contains("upgrade it first");
+    assertThat(rules.answer(new Applicant(5, 4, "1.1", Optional.empty(), "node2", 8, THERE)))
+        .isInstanceOf(Welcome.class);
   }
 
   /** One node went on alone: the others are told to begin anew, and it does not wait for them. */

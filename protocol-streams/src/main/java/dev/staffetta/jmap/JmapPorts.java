@@ -19,6 +19,7 @@ import org.apache.pekko.stream.Materializer;
  *
  * @param notes what clients have set that is no mail
  * @param materializer runs the streams of messages
+ * @param recoveryEpoch names the last rollback of the store behind the ports; 0: there was none
  */
 public record JmapPorts(
     Accounts accounts,
@@ -33,4 +34,37 @@ public record JmapPorts(
     Notes notes,
     Scripts scripts,
     Absence absence,
-    Materializer materializer) {}
+    Materializer materializer,
+    long recoveryEpoch) {
+  /** Ports over a store that was never rolled back. */
+  public JmapPorts(
+      Accounts accounts,
+      Folders folders,
+      Directory directory,
+      Mailboxes mailboxes,
+      Mails mails,
+      Contents contents,
+      Spool spool,
+      Deliveries deliveries,
+      DirectSubmission submission,
+      Notes notes,
+      Scripts scripts,
+      Absence absence,
+      Materializer materializer) {
+    this(
+        accounts,
+        folders,
+        directory,
+        mailboxes,
+        mails,
+        contents,
+        spool,
+        deliveries,
+        submission,
+        notes,
+        scripts,
+        absence,
+        materializer,
+        0);
+  }
+}

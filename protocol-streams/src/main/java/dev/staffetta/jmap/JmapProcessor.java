@@ -27,6 +27,7 @@ public final class JmapProcessor {
   }
 
   private final JmapPorts ports;
+  private final StateEpoch epoch;
   private final JmapSettings settings;
   private final Uploads uploads;
   private final Map<String, Method> methods;
@@ -39,6 +40,7 @@ public final class JmapProcessor {
   JmapProcessor(
       JmapPorts ports, JmapSettings settings, Uploads uploads, Map<String, Method> methods) {
     this.ports = ports;
+    this.epoch = new StateEpoch(ports.recoveryEpoch());
     this.settings = settings;
     this.uploads = uploads;
     this.methods = methods;
@@ -93,7 +95,9 @@ public final class JmapProcessor {
                 before.all.add(error(call, failure));
                 return CompletableFuture.completedStage(before);
               }
-              Invocation response = new Invocation(call.name(), answer.arguments(), call.callId());
+              Invocation response =
+                  new Invocation(
+                      call.name(), epoch.tag(call.name(), answer.arguments()), call.callId());
               long size = JsonSize.of(response.arguments(), settings.maxResponseSizeInBytes());
               boolean isTold = CHANGING.matcher(call.name()).matches();
               if (!isTold && before.size + size > settings.maxResponseSizeInBytes()) {
@@ -141,7 +145,7 @@ public final class JmapProcessor {
         throw new MethodError(
             "requestTooLarge", "with what it refers to the call is larger than a request may be");
       }
-      return method.answer(new Arguments(arguments), context);
+      return method.answer(new Arguments(epoch.untag(call.name(), arguments)), context);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }

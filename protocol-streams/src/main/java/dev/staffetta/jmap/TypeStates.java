@@ -59,10 +59,11 @@ public record TypeStates(SortedMap<String, String> byType) {
   public CompletionStage<TypeStates> afterMail(
       AccountId account, Mails.States mails, JmapPorts ports) {
     SortedMap<String, String> states = new TreeMap<>();
-    states.put("Email", mails.mails());
-    states.put("EmailDelivery", mails.deliveries());
-    states.put("Thread", mails.mails());
-    states.put("Mailbox", mails.folders());
+    StateEpoch epoch = new StateEpoch(ports.recoveryEpoch());
+    states.put("Email", epoch.tag(mails.mails()));
+    states.put("EmailDelivery", epoch.tag(mails.deliveries()));
+    states.put("Thread", epoch.tag(mails.mails()));
+    states.put("Mailbox", epoch.tag(mails.folders()));
     CompletionStage<SortedMap<String, String>> all = CompletableFuture.completedStage(states);
     for (Map.Entry<String, BiFunction<AccountId, JmapPorts, CompletionStage<String>>> other :
         OTHERS.entrySet()) {
@@ -70,7 +71,7 @@ public record TypeStates(SortedMap<String, String> byType) {
       CompletionStage<String> state =
           WITHOUT_MAIL.contains(type) && byType.containsKey(type)
               ? CompletableFuture.completedStage(byType.get(type))
-              : other.getValue().apply(account, ports);
+              : other.getValue().apply(account, ports).thenApply(epoch::tag);
       all = all.thenCombine(state, (before, now) -> with(before, type, now));
     }
     return all.thenApply(TypeStates::new);

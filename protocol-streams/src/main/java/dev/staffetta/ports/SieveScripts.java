@@ -1,5 +1,8 @@
 package dev.staffetta.ports;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,8 +55,14 @@ public record SieveScripts(long version, List<SieveScript> all) {
       return changed(name, script -> script.withText(text));
     }
     List<SieveScript> more = new ArrayList<>(all);
-    more.add(new SieveScript("S" + (version + 1), name, text, false));
+    more.add(new SieveScript(newId(name, text), name, text, false));
     return new SieveScripts(version + 1, more);
+  }
+
+  /** The version alone would name another script again after the store was rolled back. */
+  private String newId(String name, String text) {
+    HashCode hash = Hashing.sha256().hashString(name + "\0" + text, StandardCharsets.UTF_8);
+    return "S" + (version + 1) + "-" + hash.toString().substring(0, 16);
   }
 
   /**

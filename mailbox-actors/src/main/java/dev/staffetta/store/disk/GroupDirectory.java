@@ -190,6 +190,15 @@ public record GroupDirectory(Path root, String partition) {
     DurableFile.forceDirectory(root.getParent());
   }
 
+  /** As {@link #becomes}, for a group that may be missing or half removed. */
+  public void renameTo(GroupDirectory other) throws IOException {
+    if (Files.exists(removal())) {
+      remove();
+    } else if (exists()) {
+      becomes(other);
+    }
+  }
+
   /**
    * Moves what there is of the group out of the way; it must not run.
    *

@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
  */
 public record ClusterHistory(String name, String recovery) {
   private static final Pattern RECOVERED =
-      Pattern.compile("(?<name>.*)@(?<recovery>\\d{8}T\\d{6}Z-[0-9a-f]{4})");
+      Pattern.compile("(?<name>.*)@(?<recovery>\\d{8}T\\d{6}Z-[0-9a-f]{4}(?:[0-9a-f]{4})?)");
+
+  private static final int EPOCH_DIGITS = 8;
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -31,10 +33,24 @@ public record ClusterHistory(String name, String recovery) {
         : new ClusterHistory(cluster, "");
   }
 
-  /** What begins now, with the one node that is left. */
+  /** The history that begins now; later than this one, whatever the clock says. */
   ClusterHistory recovered(Instant now) {
-    int distinction = ThreadLocalRandom.current().nextInt(1 << 16);
-    return new ClusterHistory(name, "%s-%04x".formatted(TIME.format(now), distinction));
+    Instant time =
+        since().map(last -> last.plusSeconds(1)).filter(next -> next.isAfter(now)).orElse(now);
+    int distinction = ThreadLocalRandom.current().nextInt();
+    return new ClusterHistory(name, "%s-%08x".formatted(TIME.format(time), distinction));
+  }
+
+  /**
+   * When the history was last rolled back, in seconds since 1970; 0: never. What clients were told
+   * before must not be given out again (docs/decisions/0088).
+   *
+   * <p>A recovery by release 6960ab24, which wrote four random digits and not eight, counts as
+   * none: clients have been told everything since in the old numbering.
+   */
+  public long epoch() {
+    boolean hasEpoch = recovery.length() - recovery.indexOf('-') - 1 == EPOCH_DIGITS;
+    return hasEpoch ? since().orElseThrow().getEpochSecond() : 0;
   }
 
   /** Whether a setting means this one: it may name the cluster alone. */

@@ -1,13 +1,16 @@
 package dev.staffetta.store.identity;
 
+import dev.staffetta.store.StoreException;
 import dev.staffetta.store.disk.DurableFile;
 import dev.staffetta.store.disk.GroupDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +21,17 @@ import org.slf4j.LoggerFactory;
  * <p>From then on its data is of another {@link ClusterHistory}, and so are its Raft groups: if the
  * others came back with what they had, nobody would take their word for the cluster's.
  *
+ * <p>A cluster whose nodes are all restored from copies needs the new history too, but keeps its
+ * replicas where they are: {@link #restored}.
+ *
  * <p>What is to be is written down first. Whatever the process dies in, the next one that opens the
  * directory, to recover or to start, does the rest: a node that is half of either would be of none.
  */
 public final class SoleSurvivor {
   private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.SoleSurvivor");
+
+  /** The second line of a plan that changes the history only. */
+  private static final String KEEP_PEERS = "keep-peers";
 
   private SoleSurvivor() {}
 
@@ -31,7 +40,8 @@ public final class SoleSurvivor {
    *
    * @param cluster of which the data is from now on
    * @param kept partitions that this node has
-   * @param lost those that it has no replica of, or none that can be used: they begin empty
+   * @param lost those that it has no replica of, or none that can be used: they begin empty, unless
+   *     it keeps its peers
    * @param setAside where that lies of replicas and their logs which cannot be used
    */
   public record Outcome(
@@ -50,6 +60,9 @@ public final class SoleSurvivor {
    * @param directory of the store
    */
   public static Outcome make(Path directory) throws IOException {
+    if (isRestorePlanned(directory)) {
+      finish(directory);
+    }
     StoreIdentity identity = StoreIdentity.existing(directory);
     if (!Files.exists(plan(directory))) {
       DurableFile.write(
@@ -57,6 +70,44 @@ public final class SoleSurvivor {
           ClusterHistory.of(identity.cluster()).recovered(Instant.now()).toString());
     }
     return carryOut(directory, identity);
+  }
+
+  /**
+   * Begins a new history in a store that was restored from a copy and is not open. Its partitions
+   * keep their peers.
+   *
+   * @param history that another node of the same restore has begun; empty: this is the first
+   * @throws StoreException if that is not a later history of the same cluster
+   */
+  public static Outcome restored(Path directory, Optional<String> history) throws IOException {
+    if (history.isEmpty() && isRestorePlanned(directory)) {
+      return carryOut(directory, StoreIdentity.existing(directory));
+    }
+    finish(directory);
+    StoreIdentity identity = StoreIdentity.existing(directory);
+    ClusterHistory own = ClusterHistory.of(identity.cluster());
+    ClusterHistory next =
+        history.map(ClusterHistory::of).orElseGet(() -> own.recovered(Instant.now()));
+    if (!isValid(next) || !(own.equals(next) || own.isOlderThan(next))) {
+      throw new StoreException(
+          "%s is not a later history of cluster %s; give the id that the first node printed"
+              .formatted(next, own));
+    }
+    DurableFile.write(plan(directory), next + "\n" + KEEP_PEERS);
+    return carryOut(directory, identity);
+  }
+
+  private static boolean isValid(ClusterHistory typed) {
+    try {
+      return typed.epoch() > 0;
+    } catch (DateTimeException e) {
+      return false;
+    }
+  }
+
+  private static boolean isRestorePlanned(Path directory) throws IOException {
+    return Files.exists(plan(directory))
+        && Files.readAllLines(plan(directory)).contains(KEEP_PEERS);
   }
 
   /** Does the rest of what was begun, if something was. */
@@ -68,14 +119,19 @@ public final class SoleSurvivor {
   }
 
   private static Outcome carryOut(Path directory, StoreIdentity before) throws IOException {
-    StoreIdentity after = before.in(Files.readString(plan(directory)).strip());
+    StoreIdentity after = before.in(Files.readAllLines(plan(directory)).get(0).strip());
+    boolean keepsPeers = isRestorePlanned(directory);
     List<Integer> kept = new ArrayList<>();
     List<Integer> lost = new ArrayList<>();
     List<Path> setAside = new ArrayList<>();
     for (int partition = 0; partition < before.partitions(); partition++) {
       GroupDirectory old = group(directory, before, partition);
       GroupDirectory own = group(directory, after, partition);
-      if (!own.exists() && old.exists()) {
+      if (keepsPeers) {
+        if (!own.exists()) {
+          old.renameTo(own);
+        }
+      } else if (!own.exists() && old.exists()) {
         Path unread = unused(directory.resolve("set-aside"), "log-of-partition-" + partition);
         if (old.makeSole(before.node(), unread) && isUsable(old, before.node())) {
           old.becomes(own);
@@ -88,7 +144,7 @@ public final class SoleSurvivor {
       }
       (own.exists() ? kept : lost).add(partition);
     }
-    if (!lost.isEmpty()) {
+    if (!keepsPeers && !lost.isEmpty()) {
       Founding.of(directory).begin();
     }
     after.writeTo(directory);

@@ -3,6 +3,7 @@ package dev.staffetta.store.identity;
 import static dev.staffetta.store.Stores.await;
 import static dev.staffetta.store.Stores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreCluster;
@@ -12,7 +13,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -199,6 +202,51 @@ class SoleSurvivorTest {
               ClusterHistory.of(old.cluster()).isOlderThan(ClusterHistory.of(recovered.cluster())))
           .isTrue();
     }
+  }
+
+  @Test
+  void restoredNodesKeepTheirPeersInANewHistory() throws Exception {
+    try (StoreCluster cluster = StoreCluster.of(3, directory, "partitions = 2")) {
+      put(cluster, 1, 0);
+      assertThat(cluster.node(1).recoveryEpoch()).isZero();
+      cluster.close();
+      String history =
+          SoleSurvivor.restored(directory.resolve("node1"), Optional.empty()).cluster();
+      Path second = directory.resolve("node2");
+      for (String wrong :
+          List.of("test", "other@20990101T000000Z-0a1b2c3d", "test@20991301T000000Z-0a1b2c3d")) {
+        assertThatThrownBy(() -> SoleSurvivor.restored(second, Optional.of(wrong)))
+            .hasMessageContaining("not a later history");
+      }
+      SoleSurvivor.restored(second, Optional.of(history));
+      SoleSurvivor.restored(second, Optional.of(history));
+      // Killed after the first partition was renamed: the start finishes it.
+      Path third = directory.resolve("node3");
+      Files.writeString(third.resolve("recovery"), history + "\nkeep-peers");
+      Files.move(group(third, 0), third.resolve(second.relativize(group(second, 0))));
+
+      cluster.open(3);
+      cluster.open(2);
+      cluster.open(1);
+
+      put(cluster, 1, 1);
+      for (Store store : cluster.all()) {
+        assertThat(store.cluster()).isEqualTo(history);
+        assertThat(store.recoveryEpoch()).isPositive();
+        assertThat(store.status()).allMatch(partition -> partition.peers().size() == 3);
+        StoreCluster.soon().until(() -> store.reader(1).get(bytes("k1")).isPresent());
+        assertThat(store.reader(1).get(bytes("k0"))).isPresent();
+      }
+    }
+  }
+
+  @Test
+  void epochsRiseWhateverTheClockSaysAndEarlierRecoveriesHaveNone() {
+    Instant now = Instant.parse("2026-12-19T21:30:05Z");
+    ClusterHistory first = ClusterHistory.of("test").recovered(now);
+    assertThat(ClusterHistory.of(first.toString()).epoch()).isEqualTo(now.getEpochSecond());
+    assertThat(first.recovered(now.minusSeconds(60)).epoch()).isEqualTo(first.epoch() + 1);
+    assertThat(ClusterHistory.of("test@20261219T213005Z-0a1b").epoch()).isZero();
   }
 
   private static void copy(Path from, Path to) throws IOException {
