@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -110,5 +111,12 @@ class SieveScriptsTest {
         .isThrownBy(() -> change.apply(TWO))
         .extracting(Refusal::code)
         .isEqualTo(code);
+  }
+
+  @Test
+  void anotherScriptAtTheSameVersionHasAnotherId() {
+    SieveScripts restored = new SieveScripts(3, List.of());
+    assertThat(restored.put("new", "keep;").all().get(0).id())
+        .isNotEqualTo(restored.put("lost", "discard;").all().get(0).id());
   }
 }
