@@ -26,6 +26,9 @@ final class RegularExpression {
   /** What it costs to read an expression of the size 1, in octets that are looked at. */
   private static final int READING = 50;
 
+  /** This many characters of ranges cost as much to read as an expression of the size 1. */
+  private static final int FOLDED_PER_SIZE = 100;
+
   private static final java.util.regex.Pattern REPETITION =
       java.util.regex.Pattern.compile("\\{(\\d*+),?+(\\d*+)\\}");
 
@@ -42,6 +45,9 @@ final class RegularExpression {
     while (repetitions.find() && size <= LARGEST) {
       size *= Math.max(1, Math.max(number(repetitions.group(1)), number(repetitions.group(2))));
     }
+    if (written.length() <= LONGEST) {
+      size += CaseFolding.of(Octets.text(written)).rangeWidth() / FOLDED_PER_SIZE;
+    }
     return (int) Math.min(size, LARGEST + 1);
   }
 
@@ -53,6 +59,11 @@ final class RegularExpression {
   static RegularExpression of(String written, Collation collation) throws PatternSyntaxException {
     if (written.length() > LONGEST || size(written) > LARGEST) {
       throw new PatternSyntaxException("it is too long, or repeats its parts too often");
+    }
+    boolean mayIgnoreCase = collation != Collation.OCTET || written.contains("(?");
+    if (mayIgnoreCase && CaseFolding.of(Octets.text(written)).isEndless()) {
+      throw new PatternSyntaxException(
+          "U+1C80 to U+1C88, also within a range, need the comparator i;octet");
     }
     int letters = collation == Collation.OCTET ? 0 : Pattern.CASE_INSENSITIVE;
     return new RegularExpression(Pattern.compile(Octets.text(written), letters | Pattern.DOTALL));

@@ -14,9 +14,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What somebody writes as a script costs no more than the limits say, and never a mail. */
 class HostileScriptTest {
+  private static final String OCTET = ":comparator \"i;octet\"";
   private static final ReceivedMail MAIL =
       ReceivedMail.of("From: bob@example.org\nSubject: " + "a".repeat(20_000) + "\n\nbody");
 
@@ -203,5 +205,29 @@ class HostileScriptTest {
             .mapToObj(i -> "fileinto \"m" + i + "\";")
             .collect(Collectors.joining());
     assertThat(Script.read("require \"fileinto\";" + files).run(MAIL).fault()).isPresent();
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void expressionsThatTheLibraryWouldFoldForeverAreRefused() throws ScriptError {
+    for (String expression :
+        List.of("\u1c80", "[a-\u4e2d]", "[]-\u4e2d]", "\\\\x{01c88}", "[\\\\x80-\\\\x{ffff}]")) {
+      assertThatThrownBy(() -> Script.read(regexTest("", expression)))
+          .hasMessageContaining("U+1C80");
+      assertThatThrownBy(() -> Script.read(regexTest(OCTET, "(?i)" + expression)))
+          .hasMessageContaining("U+1C80");
+      assertThat(Script.read(regexTest(OCTET, expression)).run(MAIL).fault()).isEmpty();
+    }
+    assertThat(
+            Script.read(regexTest("", "re-\u4e2d[\u4e00-\u9fa5\u0430-\u044f-]")).run(MAIL).fault())
+        .isEmpty();
+  }
+
+  private static String regexTest(String tags, String expression) {
+    return "require \"regex\"; if header "
+        + tags
+        + " :regex \"subject\" \""
+        + expression
+        + "\" { stop; }";
   }
 }
