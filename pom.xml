@@ -86,6 +86,9 @@
     <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.arguments>
     <!-- Classes tested side by side, each in a JVM of its own: much of a test of a cluster is waiting for elections and links. -->
     <test.forks>2</test.forks>
+    <!-- Each module lists its slow tests. A plain build runs the others, and the profile 'full' these; -Dtest overrides both. -->
+    <test.includes/>
+    <test.excludes>src/test/slow-tests.txt</test.excludes>
   </properties>
 
   <dependencyManagement>
@@ -194,6 +197,8 @@
           <artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
+            <includesFile>${test.includes}</includesFile>
+            <excludesFile>${test.excludes}</excludesFile>
             <argLine>${test.jvm.arguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <enableAssertions>true</enableAssertions>
@@ -214,6 +219,16 @@
           <executions>
             <execution><goals><goal>compile</goal></goals></execution>
           </executions>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>${spotless.version}</version>
+          <configuration>
+            <java>
+              <includes><include>src/*/java/**/*.java</include></includes>
+              <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -252,9 +267,12 @@
 
   <profiles>
     <profile>
-      <!-- Off with -Dquick: the inner loop of a contributor; CI and 'mvn verify' always run them. -->
-      <id>checks</id>
-      <activation><property><name>!quick</name></property></activation>
+      <!-- All that a plain 'verify' leaves out: the format check, Error Prone, the slow tests and, in node, the packages. -->
+      <id>full</id>
+      <properties>
+        <test.includes>src/test/slow-tests.txt</test.includes>
+        <test.excludes/>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -272,14 +290,7 @@
             </configuration>
           </plugin>
           <plugin>
-            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>${spotless.version}</version>
-            <configuration>
-              <java>
-                <includes><include>src/*/java/**/*.java</include></includes>
-                <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution><id>format</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution>
             </executions>

@@ -31,28 +31,13 @@
   <build>
     <plugins>
       <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution><id>default-test</id><configuration><excludedGroups>cluster</excludedGroups></configuration></execution>
-          <!-- Clusters of whole nodes, which must not miss their heartbeats: one class at a time. -->
-          <execution>
-            <id>clusters</id><phase>test</phase><goals><goal>test</goal></goals>
-            <configuration><groups>cluster</groups><forkCount>1</forkCount></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- *IT: tests of the packaged product in processes of its own. -->
+      <!-- *IT: tests of the packaged product in processes of its own. A plain build runs one of them, the profile 'full' the others. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
-            <goals><goal>integration-test</goal></goals>
-            <configuration><excludedGroups>cluster</excludedGroups><forkCount>${test.forks}</forkCount></configuration>
-          </execution>
-          <execution>
-            <id>clusters</id><goals><goal>integration-test</goal></goals>
-            <configuration><groups>cluster</groups></configuration>
+            <id>quick</id><goals><goal>integration-test</goal></goals>
+            <configuration><includes><include>**/FailoverIT.java</include></includes></configuration>
           </execution>
           <execution><id>verify</id><goals><goal>verify</goal></goals></execution>
         </executions>
@@ -119,11 +104,38 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- target/staffetta-VERSION.tar.gz: what is given to others. -->
-      <id>distribution</id>
-      <activation><property><name>!quick</name></property></activation>
+      <!-- The slow tests and the packages. -Dmaven.test.skip activates it for the packages alone. -->
+      <id>full</id>
+      <activation><property><name>maven.test.skip</name></property></activation>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution><id>default-test</id><configuration><excludedGroups>cluster</excludedGroups></configuration></execution>
+              <!-- Clusters of whole nodes, which must not miss their heartbeats: one class at a time. -->
+              <execution>
+                <id>clusters</id><phase>test</phase><goals><goal>test</goal></goals>
+                <configuration><groups>cluster</groups><forkCount>1</forkCount></configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration><excludes><exclude>**/FailoverIT.java</exclude></excludes></configuration>
+            <executions>
+              <execution><id>quick</id><phase>none</phase></execution>
+              <execution>
+                <id>single-nodes</id><goals><goal>integration-test</goal></goals>
+                <configuration><excludedGroups>cluster</excludedGroups><forkCount>${test.forks}</forkCount></configuration>
+              </execution>
+              <execution>
+                <id>clusters</id><goals><goal>integration-test</goal></goals>
+                <configuration><groups>cluster</groups></configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- target/staffetta-VERSION.tar.gz: what is given to others. -->
           <plugin>
             <artifactId>maven-assembly-plugin</artifactId>
             <executions>

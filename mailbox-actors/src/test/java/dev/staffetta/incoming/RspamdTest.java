@@ -20,6 +20,7 @@ import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.memory.MemoryMail;
 import dev.staffetta.ports.memory.MemoryNames;
 import dev.staffetta.relay.route.ZoneServer;
+import dev.staffetta.wire.ExternalTools;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +46,6 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,7 +152,7 @@ class RspamdTest {
 
   @Test
   void aRealOneIsUnderstood(@TempDir Path directory) throws Exception {
-    Assumptions.assumeTrue(Files.isExecutable(PROGRAM), "Rspamd is not installed");
+    ExternalTools.require("Rspamd", Files.isExecutable(PROGRAM));
     int port = FreePorts.take();
     Path settings = directory.resolve("rspamd.conf");
     Process process = null;

@@ -4,8 +4,8 @@ import static dev.staffetta.system.LdapLoginTest.IN;
 import static dev.staffetta.system.LdapLoginTest.logIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.staffetta.wire.ExternalTools;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,8 +32,8 @@ class SlapdTest {
 
   @BeforeEach
   void start() throws Exception {
-    assumeTrue(
-        Stream.of(SLAPD, OPENSSL).allMatch(Files::isExecutable), "slapd or openssl is missing");
+    ExternalTools.require(
+        "slapd or openssl", Stream.of(SLAPD, OPENSSL).allMatch(Files::isExecutable));
     port = FreePorts.take(1).get(0);
     run(
         OPENSSL,

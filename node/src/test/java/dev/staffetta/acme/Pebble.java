@@ -1,9 +1,9 @@
 package dev.staffetta.acme;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.staffetta.relay.route.ZoneServer;
+import dev.staffetta.wire.ExternalTools;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.net.Socket;
@@ -55,7 +55,7 @@ final class Pebble implements AutoCloseable {
       Duration life,
       Map<String, String> environment)
       throws Exception {
-    assumeTrue(Files.isExecutable(PROGRAM), "pebble is not installed");
+    ExternalTools.require("Pebble", Files.isExecutable(PROGRAM));
     List<Integer> ports = FreePorts.take(2);
     Path files = OwnServer.write(directory, ADDRESS);
     Path settings =

@@ -15,6 +15,7 @@ import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.MailAddress;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.web.WebClient;
+import dev.staffetta.wire.ExternalTools;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -181,7 +181,7 @@ class IncomingMailTest {
 
   @Test
   void behindABalancerEachProtocolSeesTheClient(@TempDir Path other) throws Exception {
-    Assumptions.assumeTrue(HaProxy.isInstalled(), "HAProxy is not installed");
+    ExternalTools.require("HAProxy", HaProxy.isInstalled());
     try (TestNode node =
             TestNode.start(
                 other.resolve("data"), "staffetta.listeners.proxies = [\"127.0.0.1\"]\n");

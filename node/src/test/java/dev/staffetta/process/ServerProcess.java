@@ -65,11 +65,9 @@ public final class ServerProcess implements AutoCloseable {
    */
   public void install(Path checkout) throws IOException {
     program = checkout;
-    Files.writeString(
-        settingsFile(), settings + (checkout.equals(repository()) ? settingsOfPages() : ""));
+    Files.writeString(settingsFile(), settings + settingsOfPages());
   }
 
-  /** The release before does not know listeners for browsers. */
   private static String settingsOfPages() {
     return Stream.of("web", "http")
         .map(page -> "staffetta.listeners." + page + ".address = \"127.0.0.1\"\n")

@@ -1,5 +1,6 @@
 package dev.staffetta.web.page;
 
+import dev.staffetta.wire.ExternalTools;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,8 @@ final class Browser implements AutoCloseable {
 
   /** Whether there is one; its packages are {@code chromium} and {@code chromium-driver}. */
   static boolean isThere() {
-    return Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER);
+    return ExternalTools.isUsable(
+        "Chromium", Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER));
   }
 
   static Browser start() {

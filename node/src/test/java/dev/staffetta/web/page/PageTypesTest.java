@@ -1,9 +1,9 @@
 package dev.staffetta.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
+import dev.staffetta.wire.ExternalTools;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,13 +13,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * The types that the pages' modules have in JSDoc, checked as {@code tsconfig.json} says. Where
- * there is no TypeScript, as {@code npm install -g typescript} has it, the test is passed over.
+ * The types that the pages' modules have in JSDoc, checked as {@code tsconfig.json} says.
+ * TypeScript is the one that {@code .ci/install-tools} installs, or else the one in the PATH.
  */
 class PageTypesTest {
   private static Optional<Path> compiler() {
     return Splitter.on(File.pathSeparatorChar)
-        .splitToStream(System.getenv().getOrDefault("PATH", ""))
+        .splitToStream(
+            "../.ci/node_modules/.bin"
+                + File.pathSeparator
+                + System.getenv().getOrDefault("PATH", ""))
         .map(folder -> Path.of(folder, "tsc"))
         .filter(Files::isExecutable)
         .findFirst();
@@ -28,7 +31,7 @@ class PageTypesTest {
   @Test
   void modulesUseEachOtherAsTheirTypesSay() throws IOException, InterruptedException {
     Optional<Path> compiler = compiler();
-    assumeTrue(compiler.isPresent());
+    ExternalTools.require("tsc", compiler.isPresent());
     Process run =
         new ProcessBuilder(compiler.get().toString(), "--project", "tsconfig.json")
             .redirectErrorStream(true)
