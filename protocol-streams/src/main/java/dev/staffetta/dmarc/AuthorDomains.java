@@ -5,6 +5,7 @@ import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.EncodedWords;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,8 +45,9 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
     for (String field : fields.subList(0, Math.min(fields.size(), MOST_DOMAINS))) {
       List<Address> addresses = AddressParser.parse(field, MOST_ADDRESSES);
       isWhole &= addresses.size() < MOST_ADDRESSES;
+      boolean hasAddress = addresses.stream().anyMatch(address -> !domainOf(address).isEmpty());
       for (Address address : addresses) {
-        if (address.isGroupMark()) {
+        if (address.isGroupMark() || (hasAddress && isBareName(address))) {
           continue;
         }
         String host = domainOf(address);
@@ -80,6 +82,14 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
     String shown = EncodedWords.decode(address.mailbox().orElse(""));
     int at = shown.lastIndexOf('@');
     return at < 0 ? "" : normalized(shown.substring(at + 1));
+  }
+
+  /** The first half of an unquoted {@code Doe, John <john@example.com>}: it shows no domain. */
+  private static boolean isBareName(Address address) {
+    String shown =
+        EncodedWords.decode(address.name().orElse("") + " " + address.mailbox().orElse(""));
+    return address.host().orElse("").isEmpty()
+        && !Normalizer.normalize(shown, Normalizer.Form.NFKC).contains("@");
   }
 
   /** A dot at the end changes nothing. */

@@ -244,7 +244,7 @@ class DmarcCheckTest {
     }
     for (String from :
         List.of(
-            "boss, a@eve.example",
+            "boss\uff20bank.example, a@eve.example",
             "boss@[192.0.2.1], a@eve.example",
             "a@eve.example\r\nFrom: boss",
             "\"boss@eve.example\"")) {
@@ -252,7 +252,9 @@ class DmarcCheckTest {
       assertThat(result.verdict()).as(from).isEqualTo(DmarcVerdict.FAIL);
       assertThat(result.policy()).as(from).isEqualTo(QUARANTINE);
     }
-    assertThat(check("Team: a@eve.example;", "eve.example").verdict()).isEqualTo(DmarcVerdict.PASS);
+    for (String from : List.of("Team: a@eve.example;", "Doe, Ann <a@eve.example>")) {
+      assertThat(check(from, "eve.example").verdict()).as(from).isEqualTo(DmarcVerdict.PASS);
+    }
   }
 
   @Test
