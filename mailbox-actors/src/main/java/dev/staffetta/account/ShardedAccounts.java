@@ -78,7 +78,10 @@ public final class ShardedAccounts implements Accounts {
                         admission -> {
                           note(who);
                           return CompletableFuture.completedStage(
-                              admission.withCredential(credentialId(who, password)));
+                              who.appPassword()
+                                  .map(app -> admission.limitedTo(app.opens()))
+                                  .orElse(admission)
+                                  .withCredential(credentialId(who, password)));
                         })
                     .orElseGet(() -> admitted(visitor, password, end)));
   }

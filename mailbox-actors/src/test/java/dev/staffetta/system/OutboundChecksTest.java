@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.delivery.MailDeliveries;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Aliases.Forward;
 import dev.staffetta.ports.DmarcFailure;
 import dev.staffetta.ports.Envelope;
@@ -13,9 +14,11 @@ import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.ports.MailboxId;
 import dev.staffetta.ports.Refusal;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,6 +116,21 @@ class OutboundChecksTest {
         .allSatisfy(
             reply ->
                 assertThat(reply).contains("From: away@example.com\r\n").doesNotContain("boss"));
+  }
+
+  @Test
+  void anImapOnlyAppPasswordMayNotSend() {
+    AccountId account = running.account("phone@example.com");
+    String password =
+        await(running.mail().appPasswords().add(account, "phone", Set.of(MailProtocol.IMAP)));
+    Accounts imap = running.mail().accounts(MailProtocol.IMAP);
+    InetAddress client = InetAddress.getLoopbackAddress();
+    assertThat(await(imap.authenticate(account.address(), password, client, () -> {})).maySend())
+        .isFalse();
+    assertThat(
+            await(imap.authenticate(account.address(), "secret of " + account, client, () -> {}))
+                .maySend())
+        .isTrue();
   }
 
   private AccountId withScript(String name, String script) {

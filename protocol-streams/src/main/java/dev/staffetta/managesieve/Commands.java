@@ -1,5 +1,6 @@
 package dev.staffetta.managesieve;
 
+import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SieveScript;
 import dev.staffetta.ports.SieveScripts;
 import dev.staffetta.sieve.Script;
@@ -71,14 +72,42 @@ final class Commands implements Command.Visitor {
 
   @Override
   public void putScript(Command.PutScript command) {
+    boolean maySend = maySend();
     read(command.text())
         .ifPresent(
             script ->
                 turn.ask(
                     new Effect.ChangeScripts(
-                        turn.account(), scripts -> scripts.put(command.name(), command.text())),
+                        turn.account(),
+                        scripts ->
+                            permitted(
+                                scripts.put(command.name(), command.text()),
+                                command.name(),
+                                maySend)),
                     (t, scripts) -> t.say(kept(script, "the script is kept")),
                     Turn::no));
+  }
+
+  private boolean maySend() {
+    return turn.state().login().orElseThrow().maySend();
+  }
+
+  /** A login that may not send mail may not store or activate a script that does. */
+  private static SieveScripts permitted(SieveScripts scripts, String name, boolean maySend) {
+    if (!maySend && scripts.find(name).filter(Commands::sendsMail).isPresent()) {
+      throw new Refusal(
+          Refusal.Code.NOPERM, "redirect and vacation need an app password that opens SMTP too");
+    }
+    return scripts;
+  }
+
+  private static boolean sendsMail(SieveScript script) {
+    try {
+      return Script.read(script.text()).sendsMail();
+    } catch (ScriptError e) {
+      // It is never run.
+      return false;
+    }
   }
 
   @Override
@@ -103,7 +132,10 @@ final class Commands implements Command.Visitor {
     if (command.name().isEmpty()) {
       change(SieveScripts::deactivate, "no script is active");
     } else {
-      change(scripts -> scripts.activate(command.name()), "the script is active");
+      boolean maySend = maySend();
+      change(
+          scripts -> permitted(scripts.activate(command.name()), command.name(), maySend),
+          "the script is active");
     }
   }
 

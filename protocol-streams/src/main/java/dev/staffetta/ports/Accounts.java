@@ -46,19 +46,29 @@ public interface Accounts {
    * @param left to be run when it has ended
    * @param credential identifies the app password or browser session that it came by, or is {@link
    *     #OWN_PASSWORD}; may be stored, since nobody can log in with it
+   * @param maySend false for an app password that opens neither SMTP nor JMAP
    */
-  record Admission(AccountId account, Runnable left, String credential) {
+  record Admission(AccountId account, Runnable left, String credential, boolean maySend) {
     /** The id of the account's own password, whatever it is. */
     public static final String OWN_PASSWORD = "password";
 
     /** By the account's own password. */
     public Admission(AccountId account, Runnable left) {
-      this(account, left, OWN_PASSWORD);
+      this(account, left, OWN_PASSWORD, true);
     }
 
     /** The same session, by another credential. */
     public Admission withCredential(String id) {
-      return new Admission(account, left, id);
+      return new Admission(account, left, id, maySend);
+    }
+
+    /** The same session, by an app password for these protocols. */
+    public Admission limitedTo(Set<MailProtocol> protocols) {
+      return new Admission(
+          account,
+          left,
+          credential,
+          protocols.contains(MailProtocol.SMTP) || protocols.contains(MailProtocol.JMAP));
     }
   }
 

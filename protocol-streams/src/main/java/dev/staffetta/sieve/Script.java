@@ -78,6 +78,11 @@ public final class Script {
     return names("mailboxexists") || names("specialuse_exists");
   }
 
+  /** Whether it may send mail in the account's name. */
+  public boolean sendsMail() {
+    return names("redirect") || names("vacation");
+  }
+
   private boolean names(String command) {
     return commands.stream().anyMatch(c -> c.names(command));
   }

@@ -13,8 +13,9 @@ import org.apache.pekko.Done;
  * password is changed or the account removed, it is the login that ends the session.
  *
  * @param ending lets go of all that was taken for it
+ * @param maySend see {@link Accounts.Admission#maySend}
  */
-public record Login(AccountId account, Runnable ending) {
+public record Login(AccountId account, Runnable ending, boolean maySend) {
   /**
    * Logs in; refused as {@link Accounts#authenticate} refuses.
    *
@@ -25,7 +26,10 @@ public record Login(AccountId account, Runnable ending) {
       Accounts accounts, String user, String password, InetAddress client, Backchannel<?> session) {
     return accounts
         .authenticate(user, password, client, session::end)
-        .thenApply(admission -> new Login(admission.account(), session.hold(admission.left())));
+        .thenApply(
+            admission ->
+                new Login(
+                    admission.account(), session.hold(admission.left()), admission.maySend()));
   }
 
   /** The same with something more that it holds, which is let go first. */
@@ -35,7 +39,8 @@ public record Login(AccountId account, Runnable ending) {
         () -> {
           release.run();
           ending.run();
-        });
+        },
+        maySend);
   }
 
   /** What it was taken for; when that cannot be had, the login ends. */

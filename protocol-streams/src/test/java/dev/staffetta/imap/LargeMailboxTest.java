@@ -54,7 +54,7 @@ class LargeMailboxTest {
     view = new MailboxView(inbox, 1, MESSAGES + 1, 1, List.of(), messages);
     follow(session.start(PureConnection.fromLoopback(), NOW));
     say("a LOGIN alice@example.com secret");
-    answer(new Login(fixture.alice, () -> {}));
+    answer(new Login(fixture.alice, () -> {}, true));
     say("a SELECT INBOX");
     answer(fixture.mail.folders().tree(fixture.alice).toCompletableFuture().join());
     answer(

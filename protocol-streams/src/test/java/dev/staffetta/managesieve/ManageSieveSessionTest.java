@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
 import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.ports.SieveScripts;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -35,6 +40,42 @@ class ManageSieveSessionTest {
             S: NO (ENCRYPT-NEEDED)…
             """),
         number -> fixture.open(PureConnection.fromAfar(false)));
+  }
+
+  @Test
+  void anAppPasswordThatCannotSendSetsNoRedirectOrVacation() {
+    String redirect = "if true { redirect \"a@far.example\"; }";
+    fixture
+        .scripts
+        .change(fixture.alice, none -> none.put("old", redirect))
+        .toCompletableFuture()
+        .join();
+    for (Set<MailProtocol> opens :
+        List.of(Set.of(MailProtocol.IMAP), Set.of(MailProtocol.IMAP, MailProtocol.SMTP))) {
+      String password =
+          fixture
+              .mail
+              .appPasswords()
+              .add(fixture.alice, "" + opens.size(), opens)
+              .toCompletableFuture()
+              .join();
+      var connection = fixture.open(PureConnection.fromLoopback());
+      String plain =
+          Base64.getEncoder()
+              .encodeToString(
+                  ("\0alice@example.com\0" + password).getBytes(StandardCharsets.UTF_8));
+      connection.send(ByteString.fromString("AUTHENTICATE \"PLAIN\" \"" + plain + "\"\r\n"));
+      for (String script : List.of("keep;", redirect, "require \"vacation\"; vacation \"Away\";")) {
+        connection.send(
+            ByteString.fromString(
+                "PUTSCRIPT \"new\" {" + script.length() + "+}\r\n" + script + "\r\n"));
+      }
+      connection.send(ByteString.fromString("SETACTIVE \"old\"\r\n"));
+      List<String> replies =
+          connection.unread().utf8String().lines().map(line -> line.substring(0, 2)).toList();
+      String sending = opens.contains(MailProtocol.SMTP) ? "OK" : "NO";
+      assertThat(replies).endsWith("OK", "OK", sending, sending, sending);
+    }
   }
 
   @Test

@@ -34,7 +34,9 @@ final class MemoryAccounts implements Accounts {
           Optional<AppPassword> app =
               Optional.ofNullable(account).map(found -> found.appPasswords.get(password));
           if (app.filter(found -> found.opens().contains(protocol)).isPresent()) {
-            return admit(account, app.get().name(), end).withCredential(password);
+            return admit(account, app.get().name(), end)
+                .limitedTo(app.get().opens())
+                .withCredential(password);
           }
           if (account == null || account.wantsCode || !account.password.equals(password)) {
             throw new Refusal(Refusal.Code.NOPERM, "user or password is wrong");

@@ -30,7 +30,7 @@ final class MemorySessions {
   Admission admit(AccountId account, String means, Runnable end) {
     Session session = new Session(account, means, end);
     all.add(session);
-    return new Admission(account, () -> all.remove(session), means);
+    return new Admission(account, () -> all.remove(session), means, true);
   }
 
   /** Ends those of an account that came by some means. */
