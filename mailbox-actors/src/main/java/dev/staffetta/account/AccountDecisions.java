@@ -84,7 +84,7 @@ final class AccountDecisions {
             ? rewritten(state, command.passwordHash(), context)
             : new AccountChange.PasswordChanged(command.passwordHash()));
     boolean isSamePassword = command.insteadOf().isPresent();
-    Logins closed = state.logins().withoutPages().withElsewhere(Optional.empty());
+    Logins closed = state.logins().afterLocalPassword();
     if (!isSamePassword) {
       changes.add(new AccountChange.LoginsChanged(closed, true));
     }

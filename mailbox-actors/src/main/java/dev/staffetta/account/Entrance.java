@@ -169,7 +169,7 @@ public final class Entrance {
             known -> {
               Optional<AppPassword> app = known.flatMap(all -> all.logins().appPassword(tried));
               return (app.isPresent()
-                      ? verifyPerson(visitor, known.orElseThrow(), tried)
+                      ? verifyPerson(visitor, known.orElseThrow())
                       : verify(visitor, known, tried))
                   .thenApply(
                       right ->
@@ -182,18 +182,20 @@ public final class Entrance {
             });
   }
 
+  /** Whether the account's user has logged in by the LDAP directory, which so has the say. */
+  boolean isDirectoryAccount(Credentials known) {
+    return elsewhere.isPresent() && known.logins().elsewhere().isPresent();
+  }
+
   /** An app password opens nothing any more when its owner has left the directory. */
-  private CompletionStage<Right> verifyPerson(Visitor visitor, Credentials known, String tried) {
-    if (elsewhere.isEmpty() || known.logins().elsewhere().isEmpty()) {
+  private CompletionStage<Right> verifyPerson(Visitor visitor, Credentials known) {
+    if (!isDirectoryAccount(known)) {
       return CompletableFuture.completedStage(new Right(known, false));
     }
     return elsewhere
         .get()
         .hasPerson(
-            visitor.account().orElseThrow(),
-            known,
-            tried,
-            gate.standing(visitor.account(), visitor.client()))
+            visitor.account().orElseThrow(), gate.standing(visitor.account(), visitor.client()))
         .thenApply(
             isThere -> {
               if (!isThere) {

@@ -1,7 +1,6 @@
 package dev.staffetta.account;
 
 import com.unboundid.ldap.sdk.DereferencePolicy;
-import com.unboundid.ldap.sdk.FailoverServerSet;
 import com.unboundid.ldap.sdk.Filter;
 import com.unboundid.ldap.sdk.LDAPConnection;
 import com.unboundid.ldap.sdk.LDAPConnectionOptions;
@@ -26,9 +25,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
@@ -58,7 +58,15 @@ final class LdapDirectory {
     }
   }
 
+  /** What is asked on a connection. */
+  private interface Query {
+    boolean ask(LDAPConnection connection) throws LDAPException;
+  }
+
   private final LdapSettings settings;
+
+  /** The index of the server that is tried first: the one after the last that failed. */
+  private final AtomicInteger preferred = new AtomicInteger();
 
   LdapDirectory(LdapSettings settings) {
     this.settings = settings;
@@ -73,35 +81,44 @@ final class LdapDirectory {
     if (password.isEmpty()) {
       return false; // RFC 4513 5.1.2: a bind without one succeeds, and says nothing.
     }
-    try (LDAPConnection connection = connected()) {
-      Optional<String> person = person(connection, account);
-      return binds(connection, person.orElse("cn=nobody," + settings.base()), password)
-          && person.isPresent();
-    }
+    return ask(
+        connection -> {
+          Optional<String> person = person(connection, account);
+          return binds(connection, person.orElse("cn=nobody," + settings.base()), password)
+              && person.isPresent();
+        });
   }
 
   /**
-   * Whether this person is there.
+   * Whether this person is there, and not disabled.
    *
    * @throws LDAPException nobody can say now
    */
   boolean knows(AccountId account) throws LDAPException {
-    try (LDAPConnection connection = connected()) {
-      return person(connection, account).isPresent();
-    }
+    return ask(connection -> person(connection, account).isPresent());
   }
 
-  /** As who may look for people. */
-  private LDAPConnection connected() throws LDAPException {
-    LDAPConnection connection = servers().getConnection();
-    try {
-      if (!settings.bindDn().isEmpty()) {
-        connection.bind(settings.bindDn(), settings.bindPassword());
+  /** Asks one server after the other, until one answers; each step has the timeout. */
+  private boolean ask(Query query) throws LDAPException {
+    List<URI> servers = settings.servers();
+    int first = preferred.get();
+    for (int tried = 1; ; tried++) {
+      int index = (first + tried - 1) % servers.size();
+      try (LDAPConnection connection = server(servers.get(index)).getConnection()) {
+        if (!settings.bindDn().isEmpty()) {
+          connection.bind(settings.bindDn(), settings.bindPassword());
+        }
+        return query.ask(connection);
+      } catch (LDAPException e) {
+        boolean isNews = preferred.compareAndSet(index, (index + 1) % servers.size());
+        if (tried == servers.size()) {
+          throw e;
+        }
+        if (isNews) {
+          log.info(
+              "LDAP server {} failed, trying the next: {}", servers.get(index), e.getMessage());
+        }
       }
-      return connection;
-    } catch (LDAPException e) {
-      connection.close();
-      throw e;
     }
   }
 
@@ -122,15 +139,18 @@ final class LdapDirectory {
                     DereferencePolicy.NEVER,
                     0,
                     0,
-                    true,
+                    false,
                     filter,
-                    SearchRequest.NO_ATTRIBUTES))
+                    LdapAccountStatus.ATTRIBUTES.toArray(String[]::new)))
             .getSearchEntries();
     if (found.size() > 1) {
       log.warn("the LDAP directory has {} people for {}; none gets in", found.size(), account);
       return Optional.empty();
     }
-    return found.stream().map(SearchResultEntry::getDN).findFirst();
+    return found.stream()
+        .filter(entry -> !LdapAccountStatus.isDisabled(entry, Instant.now()))
+        .map(SearchResultEntry::getDN)
+        .findFirst();
   }
 
   /** RFC 4511 4.2.2: whatever else the server says of this person's bind, he is not let in. */
@@ -148,26 +168,21 @@ final class LdapDirectory {
   }
 
   /** Made anew each time, so that a renewed file of authorities counts. */
-  private ServerSet servers() throws LDAPException {
+  private ServerSet server(URI server) throws LDAPException {
     LDAPConnectionOptions options = new LDAPConnectionOptions();
     int millis = Math.toIntExact(settings.timeout().toMillis());
     options.setConnectTimeoutMillis(millis);
     options.setResponseTimeoutMillis(millis);
     options.setSSLSocketVerifier(new Named());
     SSLContext tls = tls();
-    List<ServerSet> servers = new ArrayList<>();
-    for (URI server : settings.servers()) {
-      boolean isTlsAtOnce = server.getScheme().equals("ldaps");
-      int wellKnown = isTlsAtOnce ? LDAPURL.DEFAULT_LDAPS_PORT : LDAPURL.DEFAULT_LDAP_PORT;
-      String host = server.getHost().replaceAll("[\\[\\]]", "");
-      int port = server.getPort() < 0 ? wellKnown : server.getPort();
-      servers.add(
-          isTlsAtOnce
-              ? new SingleServerSet(host, port, tls.getSocketFactory(), options)
-              : new SingleServerSet(
-                  host, port, null, options, null, new StartTLSPostConnectProcessor(tls)));
-    }
-    return new FailoverServerSet(servers);
+    boolean isTlsAtOnce = server.getScheme().equals("ldaps");
+    int wellKnown = isTlsAtOnce ? LDAPURL.DEFAULT_LDAPS_PORT : LDAPURL.DEFAULT_LDAP_PORT;
+    String host = server.getHost().replaceAll("[\\[\\]]", "");
+    int port = server.getPort() < 0 ? wellKnown : server.getPort();
+    return isTlsAtOnce
+        ? new SingleServerSet(host, port, new LdapsSocketFactory(tls, host, millis), options)
+        : new SingleServerSet(
+            host, port, null, options, null, new StartTLSPostConnectProcessor(tls));
   }
 
   private SSLContext tls() throws LDAPException {

@@ -1,5 +1,7 @@
 package dev.staffetta.account;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.unboundid.ldap.sdk.LDAPException;
 import dev.staffetta.account.HashingTurns.Standing;
 import dev.staffetta.config.AccountSettings;
@@ -43,6 +45,12 @@ final class LdapPasswords {
   /** Were right some time ago: they count when the directory gives no answer. */
   private final PasswordCache lasting;
 
+  /** Users who were in the directory just now. This says nothing of any password. */
+  private final Cache<AccountId, Boolean> present;
+
+  /** Users who were not when it was last asked: an outage does not let them back in. */
+  private final Cache<AccountId, Boolean> absent;
+
   /** Until when the directory counts as silent, by {@link #nanoTime}. */
   private final AtomicLong silentUntil;
 
@@ -70,7 +78,13 @@ final class LdapPasswords {
       Executor blocking,
       LongSupplier nanoTime) {
     this.directory = new LdapDirectory(settings);
-    this.timeout = settings.timeout();
+    this.timeout = settings.timeout().multipliedBy(settings.servers().size());
+    this.present =
+        CacheBuilder.newBuilder()
+            .expireAfterWrite(passwords.cacheFor())
+            .maximumSize(passwords.cacheSize())
+            .build();
+    this.absent = CacheBuilder.newBuilder().maximumSize(passwords.cacheSize()).build();
     this.taken = taken;
     this.turns = new HashingTurns(AT_ONCE, passwords.queue(), blocking);
     this.nanoTime = nanoTime;
@@ -153,14 +167,18 @@ final class LdapPasswords {
       AccountId account, Credentials known, String password, Standing standing) {
     Optional<PasswordHash> own = own(Optional.of(known));
     boolean isNew = own.filter(hash -> lasting.knows(account, password, hash)).isEmpty();
-    own.ifPresent(
-        hash -> {
-          fresh.add(account, password, hash);
-          lasting.add(account, password, hash);
-        });
-    return isNew || taken.isOutdated(known.logins())
-        ? taken.keep(account, known.logins(), password, standing)
-        : CompletableFuture.completedStage(null);
+    CompletionStage<Void> stored =
+        isNew || taken.isOutdated(known.logins())
+            ? taken.keep(account, known.logins(), password, standing)
+            : CompletableFuture.completedStage(null);
+    return stored.thenRun(
+        () ->
+            own.ifPresent(
+                hash -> {
+                  absent.invalidate(account);
+                  fresh.add(account, password, hash);
+                  lasting.add(account, password, hash);
+                }));
   }
 
   private CompletionStage<Answer> forget(
@@ -172,22 +190,23 @@ final class LdapPasswords {
   }
 
   /**
-   * Whether the directory still has somebody who comes by an app password. While it is silent it
-   * does.
+   * Whether the directory still has a user who comes with an app password. While it is silent, its
+   * last answer to this node counts, or else yes.
    */
-  CompletionStage<Boolean> hasPerson(
-      AccountId account, Credentials known, String appPassword, Standing standing) {
-    Optional<PasswordHash> own = own(Optional.of(known));
-    if (isFresh(account, own, appPassword) || isSilent()) {
-      return CompletableFuture.completedStage(true);
+  CompletionStage<Boolean> hasPerson(AccountId account, Standing standing) {
+    if (present.getIfPresent(account) != null || isSilent()) {
+      return CompletableFuture.completedStage(absent.getIfPresent(account) == null);
     }
     return ask(() -> directory.knows(account), standing)
         .handle(
             (isThere, failure) -> {
               if (failure == null && isThere) {
-                own.ifPresent(hash -> fresh.add(account, appPassword, hash));
+                present.put(account, true);
+                absent.invalidate(account);
+              } else if (failure == null) {
+                absent.put(account, true);
               }
-              return failure != null || isThere;
+              return absent.getIfPresent(account) == null;
             });
   }
 

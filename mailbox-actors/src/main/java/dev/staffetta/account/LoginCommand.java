@@ -118,7 +118,7 @@ sealed interface LoginCommand<R>
     public Logins changed(Logins logins, Instant now) {
       return logins.elsewhere().filter(known -> known.passwordHash().equals(passwordHash)).isEmpty()
           ? logins
-          : logins.withElsewhere(Optional.empty()).withoutPages();
+          : logins.withElsewhere(Optional.of(Logins.Elsewhere.NO_PASSWORD)).withoutPages();
     }
 
     @Override

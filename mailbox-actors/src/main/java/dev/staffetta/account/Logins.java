@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param pages where its owner is logged in by a browser; the oldest first
  * @param secondFactor empty: pages ask for the password only
  * @param last empty: none is known
- * @param elsewhere empty: no directory elsewhere has taken a password
+ * @param elsewhere empty: the account is not one of an LDAP directory
  */
 record Logins(
     List<KeptAppPassword> appPasswords,
@@ -62,6 +62,9 @@ record Logins(
    * @param taken when it was written down that it did
    */
   record Elsewhere(String passwordHash, Instant taken) {
+    /** Marks an account as the directory's, while no password of it is remembered. */
+    static final Elsewhere NO_PASSWORD = new Elsewhere("", Instant.EPOCH);
+
     public Elsewhere {
       taken = seconds(taken);
     }
@@ -207,7 +210,17 @@ record Logins(
     return new Logins(appPasswords, pages, factor, last, elsewhere);
   }
 
-  /** After a directory elsewhere has taken a password; empty: it takes none that is known. */
+  /**
+   * After the operator has set a password. An LDAP account stays one while it has app passwords,
+   * which must stop working when the user leaves the directory.
+   */
+  Logins afterLocalPassword() {
+    return withoutPages()
+        .withElsewhere(
+            elsewhere.filter(any -> !appPasswords.isEmpty()).map(any -> Elsewhere.NO_PASSWORD));
+  }
+
+  /** With another state of the LDAP directory's password. */
   Logins withElsewhere(Optional<Elsewhere> taken) {
     return new Logins(appPasswords, pages, secondFactor, last, taken);
   }

@@ -165,6 +165,11 @@ public final class ShardedPageLogins implements PageLogins {
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
+  @Override
+  public CompletionStage<Boolean> mayChangePassword(AccountId account) {
+    return stored.of(account).thenApply(known -> !entrance.isDirectoryAccount(known));
+  }
+
   /** What a browser keeps. */
   private record Token(AccountId account, String secret) {
     static Optional<Token> parse(String text) {

@@ -5,6 +5,7 @@ import dev.staffetta.account.LoginCommand.ForgetElsewhere;
 import dev.staffetta.account.LoginCommand.NoteElsewhere;
 import dev.staffetta.account.Logins.Elsewhere;
 import dev.staffetta.ports.AccountId;
+import dev.staffetta.ports.Refusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -61,16 +62,25 @@ final class TakenPasswords {
   boolean isOutdated(Logins logins) {
     Duration half = remember.dividedBy(2);
     Instant since = clock.instant().minus(half.compareTo(RENEWED) < 0 ? half : RENEWED);
-    return !remember.isZero()
-        && logins.elsewhere().filter(known -> known.taken().isAfter(since)).isEmpty();
+    return logins
+        .elsewhere()
+        .filter(known -> remember.isZero() || known.taken().isAfter(since))
+        .isEmpty();
   }
 
-  /** The directory has taken it. Who comes in does not suffer where that cannot be written. */
+  /**
+   * The directory has taken it. Fails only if the account cannot be marked as the directory's:
+   * without the mark, its app passwords would outlive the user's entry.
+   */
   CompletionStage<Void> keep(AccountId account, Logins logins, String password, Standing standing) {
-    if (remember.isZero()) {
-      return CompletableFuture.completedStage(null);
-    }
     Optional<Elsewhere> before = logins.elsewhere();
+    if (remember.isZero()) {
+      return before.isPresent()
+          ? CompletableFuture.completedStage(null)
+          : stored
+              .change(account, replyTo -> new NoteElsewhere(Elsewhere.NO_PASSWORD, replyTo))
+              .thenAccept(done -> {});
+    }
     return (before.isPresent()
             ? is(account, before, password, standing)
             : CompletableFuture.completedStage(false))
@@ -86,7 +96,9 @@ final class TakenPasswords {
                     replyTo -> new NoteElsewhere(new Elsewhere(hash, clock.instant()), replyTo)))
         .handle(
             (done, failure) -> {
-              if (failure != null) {
+              if (failure != null && before.isEmpty()) {
+                throw Refusal.of(failure);
+              } else if (failure != null) {
                 log.debug("{} does not remember what the directory took", account, failure);
               }
               return null;

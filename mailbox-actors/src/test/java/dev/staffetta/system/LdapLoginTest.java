@@ -6,6 +6,8 @@ import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
 import com.unboundid.ldap.listener.InMemoryListenerConfig;
 import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.Modification;
+import com.unboundid.ldap.sdk.ModificationType;
 import com.unboundid.ldap.sdk.OperationType;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.MailProtocol;
@@ -13,8 +15,11 @@ import dev.staffetta.ports.PageLogins;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.smtp.sink.SinkCertificate;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
@@ -38,6 +43,7 @@ class LdapLoginTest {
   private SinkCertificate certificate = SinkCertificate.of("localhost");
   @TempDir private Path directory;
   private InMemoryDirectoryServer ldap;
+  private String cacheFor = "0s";
 
   @BeforeEach
   void start() throws Exception {
@@ -54,6 +60,7 @@ class LdapLoginTest {
   private static InMemoryDirectoryServer server(SinkCertificate shown)
       throws LDAPException, IOException {
     InMemoryDirectoryServerConfig config = new InMemoryDirectoryServerConfig("dc=example");
+    config.setSchema(null);
     config.addAdditionalBindCredentials("cn=staffetta", "may look");
     config.setAuthenticationRequiredOperationTypes(OperationType.SEARCH);
     SSLContext tls = shown.context();
@@ -110,7 +117,7 @@ class LdapLoginTest {
         "accounts.ldap { servers = [\"" + server + "\"], ca = \"" + ca + "\"",
         "base = \"dc=example\", bind-dn = \"cn=staffetta\", bind-password = \"may look\"",
         "create-accounts = true, timeout = 50s, " + String.join(", ", more) + " }",
-        "accounts.passwords.cache-for = 0s");
+        "accounts.passwords.cache-for = " + cacheFor);
   }
 
   private byte[] encoded() throws CertificateEncodingException {
@@ -260,10 +267,95 @@ class LdapLoginTest {
       assertThat(logIn(running, "bob@example.com", phone)).isEqualTo("NOPERM");
       assertThat(logIn(running, "alice@example.com", other)).isEqualTo(IN);
 
-      // Who gets a password here needs no directory any more.
-      RunningMailSystem.await(
-          running.mail().directory().setPassword(new AccountId("bob@example.com"), "of his own"));
+      // Neither a try of the old password, nor a password set here, nor an outage brings it back.
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("NOPERM");
+      assertThat(logIn(running, "bob@example.com", phone)).isEqualTo("NOPERM");
+      AccountId bob = new AccountId("bob@example.com");
+      RunningMailSystem.await(running.mail().directory().setPassword(bob, "of the operator"));
+      assertThat(logIn(running, "bob@example.com", phone)).isEqualTo("NOPERM");
+      assertThat(logIn(running, "bob@example.com", "of the operator")).isEqualTo(IN);
+      ldap.shutDown(true);
+      assertThat(logIn(running, "bob@example.com", phone)).isEqualTo("NOPERM");
+
+      // Without app passwords, a password set here makes the account a local one.
+      RunningMailSystem.await(running.mail().appPasswords().removeAll(bob));
+      RunningMailSystem.await(running.mail().directory().setPassword(bob, "of the operator"));
+      assertThat(logIn(running, "bob@example.com", appPassword(running, bob.address())))
+          .isEqualTo(IN);
+    }
+  }
+
+  @Test
+  void aRemovedAppPasswordIsNotTakenForTheAccountsOwn() throws Exception {
+    cacheFor = "5m";
+    try (RunningMailSystem running = running(ldaps())) {
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
+      String phone = appPassword(running, "bob@example.com");
       assertThat(logIn(running, "bob@example.com", phone)).isEqualTo(IN);
+      RunningMailSystem.await(
+          running.mail().appPasswords().remove(new AccountId("bob@example.com"), "phone"));
+      assertThat(logIn(running, "bob@example.com", phone)).isEqualTo("NOPERM");
+    }
+  }
+
+  @Test
+  void aDisabledUserHasNoAccessAndNoUserChoosesALocalPassword() throws Exception {
+    try (RunningMailSystem running = running(ldaps(), "remember = 0s")) {
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
+      PageLogins pages = running.mail().pageLogins();
+      assertThat(RunningMailSystem.await(pages.mayChangePassword(new AccountId("bob@example.com"))))
+          .isFalse();
+      assertThat(
+              RunningMailSystem.await(pages.mayChangePassword(new AccountId("alice@example.com"))))
+          .isTrue();
+      String phone = appPassword(running, "bob@example.com");
+      String[][] disabledAndEnabled = {
+        {"userAccountControl", "514", "512"},
+        {"accountExpires", "130000000000000000", "9223372036854775807"},
+        {"pwdAccountLockedTime", "000001010000Z", "20260101000000Z"},
+        {"pwdEndTime", "20200101000000Z", "29990101000000Z"},
+        {"nsAccountLock", "TRUE", "false"},
+        {"shadowExpire", "1", "-1"}
+      };
+      for (String[] attribute : disabledAndEnabled) {
+        for (int i = 1; i <= 2; i++) {
+          ldap.modify(
+              "uid=bob,dc=example",
+              new Modification(ModificationType.REPLACE, attribute[0], attribute[i]));
+          assertThat(logIn(running, "bob@example.com", phone))
+              .as("%s: %s", attribute[0], attribute[i])
+              .isEqualTo(i == 1 ? "NOPERM" : IN);
+        }
+      }
+    }
+  }
+
+  @Test
+  void theSecondServerIsAskedWhenTheFirstIsSilent() throws Exception {
+    // One never completes the handshake; the other does, and then answers nothing.
+    try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        ServerSocket hung =
+            certificate
+                .context()
+                .getServerSocketFactory()
+                .createServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<Long> unanswered =
+          CompletableFuture.supplyAsync(
+              () -> {
+                try (Socket socket = hung.accept()) {
+                  return socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+                } catch (IOException e) {
+                  throw new UncheckedIOException(e);
+                }
+              });
+      String servers =
+          "ldaps://localhost:%d\", \"ldaps://localhost:%d\", \"%s"
+              .formatted(mute.getLocalPort(), hung.getLocalPort(), ldaps());
+      try (RunningMailSystem running = running(servers, "timeout = 3s")) {
+        assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
+        assertThat(logIn(running, "carol@example.com", "carol's own")).isEqualTo(IN);
+        assertThat(unanswered.get(30, TimeUnit.SECONDS)).isPositive();
+      }
     }
   }
 

@@ -172,7 +172,15 @@ final class LoginPath extends JmapPath {
               "a new password has " + SHORTEST_PASSWORD + " characters at least"));
     }
     return checked(who, json)
-        .thenCompose(right -> context().ports().directory().setPassword(who.account(), next))
+        .thenCompose(right -> context().access().pages().mayChangePassword(who.account()))
+        .thenCompose(
+            isAllowed ->
+                isAllowed
+                    ? context().ports().directory().setPassword(who.account(), next)
+                    : CompletableFuture.<Void>failedStage(
+                        new Refusal(
+                            Refusal.Code.CANNOT,
+                            "your password is kept in your organization's directory; change it there")))
         .thenCompose(changed -> goOn(who, next));
   }
 

@@ -53,4 +53,10 @@ public interface PageLogins {
    * Forgets a token, and ends the sessions that came by it. One that does not count is no fault.
    */
   CompletionStage<Void> logOut(String token);
+
+  /**
+   * Whether the user may choose a password here. One who logs in by LDAP may not: it would outlive
+   * their entry in the directory.
+   */
+  CompletionStage<Boolean> mayChangePassword(AccountId account);
 }

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tokens count until they are logged out, or the password is changed. */
@@ -51,6 +52,11 @@ final class MemoryPageLogins implements PageLogins {
           }
           return mail.sessions.admit(account, token, end);
         });
+  }
+
+  @Override
+  public CompletionStage<Boolean> mayChangePassword(AccountId account) {
+    return CompletableFuture.completedStage(true);
   }
 
   @Override
