@@ -30,6 +30,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
@@ -46,6 +47,10 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  */
 public final class Account
     extends StoredEntity<AccountCommand, AccountChange, AccountState, AccountContext> {
+  /** The entity type of accounts. */
+  public static final EntityTypeKey<AccountCommand> TYPE =
+      EntityTypeKey.create(AccountCommand.class, "Account");
+
   /** How long who deletes a mailbox waits for its messages to be gone. */
   private static final Duration LONGEST_DELETION = Duration.ofMillis(500);
 

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * notes who is in. One a node; for any thread.
  */
 public final class Entrance {
-  /** Programs that lock addresses out know the lines by this name and these words. */
-  private static final Logger log = LoggerFactory.getLogger(ShardedAccounts.class);
+  /** The fail2ban filter matches this logger name and the text of a refused login. */
+  private static final Logger log =
+      LoggerFactory.getLogger("dev.staffetta.account." + "ShardedAccounts");
 
   private static final String WRONG = "user name or password is wrong";
 

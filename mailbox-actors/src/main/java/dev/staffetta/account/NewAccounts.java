@@ -49,7 +49,7 @@ public final class NewAccounts {
                 isWritten
                     ? CompletableFuture.completedStage(true)
                     : shards.ask(
-                        shards.entity(ShardedAccounts.TYPE, account.address()),
+                        shards.entity(Account.TYPE, account.address()),
                         replyTo -> new Create(operation, hash.toString(), replyTo)));
   }
 }

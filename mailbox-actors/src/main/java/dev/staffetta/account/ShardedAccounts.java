@@ -20,13 +20,9 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** {@link Accounts} over the {@link Account} entities, for one protocol. */
 public final class ShardedAccounts implements Accounts {
-  /** Names the entities. */
-  public static final EntityTypeKey<AccountCommand> TYPE =
-      EntityTypeKey.create(AccountCommand.class, "Account");
 
   private final MailProtocol protocol;
   private final ActorSystem<?> system;
@@ -143,6 +139,6 @@ public final class ShardedAccounts implements Accounts {
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {
-    return shards.entity(TYPE, account.address());
+    return shards.entity(Account.TYPE, account.address());
   }
 }

@@ -132,7 +132,7 @@ public final class ShardedFolders implements Folders {
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {
-    return shards.entity(ShardedAccounts.TYPE, account.address());
+    return shards.entity(Account.TYPE, account.address());
   }
 
   private static CompletionStage<Void> done(CompletionStage<Done> stage) {

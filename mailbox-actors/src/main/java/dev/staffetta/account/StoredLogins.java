@@ -39,7 +39,7 @@ public final class StoredLogins {
   /** When an account was used last; empty: that is not known. */
   public static CompletionStage<Optional<LastLogin>> last(Shards shards, AccountId account) {
     return shards
-        .ask(shards.entity(ShardedAccounts.TYPE, account.address()), GetCredentials::new)
+        .ask(shards.entity(Account.TYPE, account.address()), GetCredentials::new)
         .thenApply(known -> known.logins().last());
   }
 
@@ -107,6 +107,6 @@ public final class StoredLogins {
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {
-    return shards.entity(ShardedAccounts.TYPE, account.address());
+    return shards.entity(Account.TYPE, account.address());
   }
 }

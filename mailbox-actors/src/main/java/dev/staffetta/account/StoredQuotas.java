@@ -77,7 +77,7 @@ public final class StoredQuotas implements Quotas {
   public CompletionStage<Void> setQuota(AccountId account, OptionalLong octets) {
     return shards
         .<AccountCommand, Done>ask(
-            shards.entity(ShardedAccounts.TYPE, account.address()),
+            shards.entity(Account.TYPE, account.address()),
             replyTo -> new AccountCommand.SetQuota(octets, replyTo))
         .thenAccept(done -> unlimited.invalidate(account));
   }

@@ -192,7 +192,7 @@ public final class StrongerPasswords implements AutoCloseable {
   private boolean wrap(byte[] key) throws InterruptedException {
     String persistenceId = Keys.persistenceId(key);
     String address = persistenceId.substring(persistenceId.indexOf('|') + 1);
-    EntityRef<AccountCommand> account = shards.entity(ShardedAccounts.TYPE, address);
+    EntityRef<AccountCommand> account = shards.entity(Account.TYPE, address);
     try {
       String kept = answer(shards.ask(account, GetPasswordHash::new));
       Optional<SaltedDigest> quick =

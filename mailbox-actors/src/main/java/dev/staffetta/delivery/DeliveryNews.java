@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** What the sender of a message is told once its delivery is done. */
 final class DeliveryNews {
-  /** By this name programs find its lines. */
-  private static final Logger log = LoggerFactory.getLogger(MailDeliveries.class);
+  private static final Logger log = LoggerFactory.getLogger(DeliveryNews.class);
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 

@@ -1,5 +1,6 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.Addresses;
 import dev.staffetta.account.LoginMeans;
@@ -7,7 +8,6 @@ import dev.staffetta.account.NewAccounts;
 import dev.staffetta.account.PasswordHash;
 import dev.staffetta.account.PasswordVerifier;
 import dev.staffetta.account.Revocations;
-import dev.staffetta.account.ShardedAccounts;
 import dev.staffetta.account.StoredLogins;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.ports.AccountId;
@@ -234,7 +234,7 @@ public final class ShardedDirectory implements Directory {
 
   private CompletionStage<Done> changePassword(AccountId account, PasswordHash hash) {
     return shards.ask(
-        shards.entity(ShardedAccounts.TYPE, account.address()),
+        shards.entity(Account.TYPE, account.address()),
         replyTo -> new AccountCommand.ChangePassword(hash.toString(), Optional.empty(), replyTo));
   }
 
@@ -413,7 +413,7 @@ public final class ShardedDirectory implements Directory {
 
   private CompletionStage<Boolean> account(
       AccountId account, Function<ActorRef<Answer<Boolean>>, AccountCommand> command) {
-    return shards.ask(shards.entity(ShardedAccounts.TYPE, account.address()), command);
+    return shards.ask(shards.entity(Account.TYPE, account.address()), command);
   }
 
   private static String requirePassword(String password) {

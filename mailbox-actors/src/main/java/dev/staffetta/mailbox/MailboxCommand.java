@@ -7,6 +7,7 @@ import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.Refusal;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.Answer;
 import dev.staffetta.sharding.DecidedCommand;
@@ -120,7 +121,7 @@ public sealed interface MailboxCommand extends EntityMessage {
   record StoreFlags(
       ContentId operation,
       UidSet uids,
-      Mailboxes.StoreMode mode,
+      StoreMode mode,
       Set<String> flags,
       Optional<Long> unchangedSince,
       ActorRef<Answer<Stored>> replyTo)

@@ -11,6 +11,7 @@ import dev.staffetta.ports.Message;
 import dev.staffetta.ports.MessageTable;
 import dev.staffetta.ports.Passage;
 import dev.staffetta.ports.Refusal;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.Answer;
 import dev.staffetta.sharding.Decision;
@@ -149,7 +150,7 @@ final class MailboxDecisions {
     PrimitiveIterator.OfInt numbers = table.sequenceNumbers(command.uids()).iterator();
     NamedFlags named = new NamedFlags(state);
     FlagSet flags =
-        command.mode() == Mailboxes.StoreMode.REMOVE
+        command.mode() == StoreMode.REMOVE
             ? FlagSet.of(command.flags())
             : named.flags(command.flags());
     Map<FlagSet, List<Long>> uidsByFlags = new LinkedHashMap<>();

@@ -20,6 +20,7 @@ import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.Shards;
 import dev.staffetta.store.content.StoredContents;

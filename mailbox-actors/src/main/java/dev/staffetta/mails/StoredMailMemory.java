@@ -1,6 +1,6 @@
 package dev.staffetta.mails;
 
-import dev.staffetta.account.ShardedAccounts;
+import dev.staffetta.account.Account;
 import dev.staffetta.jmap.mail.index.MailMemory;
 import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.mailbox.ShardedMailboxes;
@@ -54,7 +54,7 @@ record StoredMailMemory(Store store, AccountId account) implements MailMemory {
               reader, ShardedMailboxes.TYPE.name() + "|" + new MailboxId(account, number)));
     }
     return new Versions(
-        StoreJournal.highest(reader, ShardedAccounts.TYPE.name() + "|" + account), versions);
+        StoreJournal.highest(reader, Account.TYPE.name() + "|" + account), versions);
   }
 
   @Override

@@ -370,7 +370,7 @@ public final class Store implements AutoCloseable {
 
   private void onDisk(DiskState state) {
     listener.disk(state);
-    partitions.forEach(p -> p.hasRoom(state == DiskState.ROOMY));
+    partitions.forEach(p -> p.setHasRoom(state == DiskState.ROOMY));
     switch (state) {
       case ROOMY -> {}
       case NEARLY_FULL -> replicas.makeRoom();

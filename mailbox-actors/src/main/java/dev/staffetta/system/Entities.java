@@ -2,7 +2,6 @@ package dev.staffetta.system;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.account.ShardedAccounts;
 import dev.staffetta.domain.Domain;
 import dev.staffetta.domain.DomainCommand;
 import dev.staffetta.domain.DomainNames;
@@ -46,7 +45,7 @@ record Entities(
                 settings.mailboxes(),
                 new Neighbours.OfMailbox(shards, places.of(entity))));
     shards.start(
-        ShardedAccounts.TYPE,
+        Account.TYPE,
         AccountCommand.Signal.STOP,
         entity ->
             Account.create(

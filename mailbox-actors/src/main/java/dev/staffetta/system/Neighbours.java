@@ -1,8 +1,8 @@
 package dev.staffetta.system;
 
+import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.AccountNeighbours;
-import dev.staffetta.account.ShardedAccounts;
 import dev.staffetta.journal.EntityPartition;
 import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.mailbox.MailboxCommand;
@@ -73,7 +73,7 @@ final class Neighbours {
     @Override
     public CompletionStage<OptionalLong> uidValidity(MailboxId mailbox) {
       return shards.ask(
-          shards.entity(ShardedAccounts.TYPE, mailbox.account().address()),
+          shards.entity(Account.TYPE, mailbox.account().address()),
           replyTo -> new AccountCommand.FindMailbox(mailbox.number(), replyTo));
     }
 
@@ -81,7 +81,7 @@ final class Neighbours {
     public CompletionStage<Done> deleted(MailboxId mailbox) {
       ContentId operation = ContentId.random();
       return shards.ask(
-          shards.entity(ShardedAccounts.TYPE, mailbox.account().address()),
+          shards.entity(Account.TYPE, mailbox.account().address()),
           replyTo ->
               new AccountCommand.DestroyFolder(
                   operation, OptionalLong.of(mailbox.number()), "", replyTo));

@@ -14,6 +14,7 @@ import dev.staffetta.ports.MailboxId;
 import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Refusal;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.Answer;
 import dev.staffetta.sharding.FakePlace;
@@ -152,7 +153,7 @@ abstract class MailboxFixture {
                 new StoreFlags(
                     ContentId.random(),
                     UidSet.of(uid),
-                    Mailboxes.StoreMode.ADD,
+                    StoreMode.ADD,
                     Set.of(flag),
                     Optional.empty(),
                     replyTo))

@@ -12,6 +12,7 @@ import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.Flags;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.Answer;
 import java.time.Instant;
@@ -105,7 +106,7 @@ class MailboxModelTest {
               new StoreFlags(
                   ContentId.random(),
                   UidSet.of(1),
-                  Mailboxes.StoreMode.REPLACE,
+                  StoreMode.REPLACE,
                   Set.of("tag-" + i, "always"),
                   Optional.empty(),
                   nobody())));
@@ -135,7 +136,7 @@ class MailboxModelTest {
 
   private void store(Model model) {
     UidSet uids = someUids(model);
-    Mailboxes.StoreMode mode = List.of(Mailboxes.StoreMode.values()).get(random.nextInt(3));
+    StoreMode mode = List.of(StoreMode.values()).get(random.nextInt(3));
     Set<String> flags = someFlags();
     UidSet rest = uids;
     while (!rest.isEmpty()) {

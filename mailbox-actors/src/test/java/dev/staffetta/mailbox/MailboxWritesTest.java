@@ -13,6 +13,7 @@ import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.Refusal;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.Answer;
 import java.time.Instant;
@@ -85,7 +86,7 @@ class MailboxWritesTest extends MailboxFixture {
     return new StoreFlags(
         ContentId.random(),
         UidSet.of(1, 2, 1001),
-        Mailboxes.StoreMode.ADD,
+        StoreMode.ADD,
         Set.of(flag),
         Optional.empty(),
         NoActor.ref());
@@ -213,7 +214,7 @@ class MailboxWritesTest extends MailboxFixture {
                 new StoreFlags(
                     operation,
                     UidSet.of(1, 2),
-                    Mailboxes.StoreMode.ADD,
+                    StoreMode.ADD,
                     Set.of("\\Seen"),
                     Optional.of(unchangedSince),
                     replyTo))

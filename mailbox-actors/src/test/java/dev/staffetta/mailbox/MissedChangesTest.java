@@ -8,6 +8,7 @@ import dev.staffetta.mailbox.MailboxCommand.Subscribed;
 import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.EntityMessage;
 import java.time.Instant;
@@ -78,7 +79,7 @@ class MissedChangesTest {
               new MailboxCommand.StoreFlags(
                   ContentId.random(),
                   uids,
-                  random.nextBoolean() ? Mailboxes.StoreMode.ADD : Mailboxes.StoreMode.REMOVE,
+                  random.nextBoolean() ? StoreMode.ADD : StoreMode.REMOVE,
                   Set.of(random.nextBoolean() ? "\\Seen" : "$" + random.nextInt(5)),
                   Optional.empty(),
                   NoActor.ref()));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.account.ShardedAccounts;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.MailProtocol;
@@ -36,7 +36,7 @@ class ImportedPasswordsTest {
   private static String hash(RunningMailSystem running, String account) {
     return await(
             ClusterSharding.get(running.system())
-                .entityRefFor(ShardedAccounts.TYPE, account)
+                .entityRefFor(Account.TYPE, account)
                 .<Answer<String>>ask(AccountCommand.GetPasswordHash::new, Duration.ofMinutes(1)))
         .orRefuse();
   }

@@ -6,9 +6,9 @@ import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Envelope;
 import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -100,9 +100,7 @@ final class JunkLessons {
           UidSet.ofAscending(
               LongStream.rangeClosed(1, 20)
                   .filter(uid -> uid % 2 == (said.equals("$Junk") ? 0 : 1)));
-      await(
-          mail.mailboxes()
-              .store(inbox, uids, Mailboxes.StoreMode.ADD, Set.of(said), Optional.empty()));
+      await(mail.mailboxes().store(inbox, uids, StoreMode.ADD, Set.of(said), Optional.empty()));
     }
   }
 }

@@ -19,6 +19,7 @@ import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.MailboxId;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,9 +46,7 @@ class LearningTest {
       }
       assertThat(count(running.mail(), inbox)).isEqualTo(12);
       Mailboxes mailboxes = running.mail().mailboxes();
-      await(
-          mailboxes.store(
-              inbox, ALL, Mailboxes.StoreMode.ADD, Set.of("NonJunk"), Optional.empty()));
+      await(mailboxes.store(inbox, ALL, StoreMode.ADD, Set.of("NonJunk"), Optional.empty()));
       for (int i = 0; i < 12; i++) {
         deliver(running.mail(), alice, junk(i));
       }

@@ -13,6 +13,7 @@ import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -38,8 +39,7 @@ class MailSystemRestartTest {
         running
             .mail()
             .mailboxes()
-            .store(
-                mailbox, UidSet.of(uid), Mailboxes.StoreMode.ADD, Set.of(flag), Optional.empty()));
+            .store(mailbox, UidSet.of(uid), StoreMode.ADD, Set.of(flag), Optional.empty()));
   }
 
   @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.account.ShardedAccounts;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Aliases;
@@ -25,6 +25,7 @@ import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.Answer;
 import java.net.InetAddress;
@@ -167,7 +168,7 @@ class MailSystemTest {
   private String passwordHash(AccountId account) {
     return await(
             ClusterSharding.get(running.system())
-                .entityRefFor(ShardedAccounts.TYPE, account.address())
+                .entityRefFor(Account.TYPE, account.address())
                 .<Answer<String>>ask(AccountCommand.GetPasswordHash::new, Duration.ofMinutes(1)))
         .orRefuse();
   }
@@ -245,12 +246,7 @@ class MailSystemTest {
     await(
         mail()
             .mailboxes()
-            .store(
-                inbox,
-                UidSet.of(1, 2),
-                Mailboxes.StoreMode.ADD,
-                Set.of("\\Deleted"),
-                Optional.empty()));
+            .store(inbox, UidSet.of(1, 2), StoreMode.ADD, Set.of("\\Deleted"), Optional.empty()));
     Mailboxes.Expunged expunged =
         await(mail().mailboxes().expunge(inbox, new Mailboxes.Expunge.DeletedAmong(UidSet.of(1))));
     await().atMost(RunningMailSystem.patience()).until(() -> one.size() == 3 && two.size() == 4);

@@ -1,6 +1,7 @@
 package dev.staffetta.cli;
 
 import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.node.Node;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class LocalCluster {
       node.start();
     }
     SortedMap<Integer, AdminClient> started = new TreeMap<>();
-    long deadline = System.nanoTime() + ServeCommand.LONGEST_START.toNanos();
+    long deadline = System.nanoTime() + Node.START_TIMEOUT.toNanos();
     while (started.size() < nodes.size()) {
       for (int i = 0; i < nodes.size(); i++) {
         if (started.containsKey(i)) {
@@ -60,7 +61,7 @@ final class LocalCluster {
           throw new CommandFailure(
               node.name()
                   + " has not started after "
-                  + ServeCommand.LONGEST_START.toMinutes()
+                  + Node.START_TIMEOUT.toMinutes()
                   + " minutes; see its node.log");
         }
       }

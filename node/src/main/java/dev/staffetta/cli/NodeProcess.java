@@ -128,7 +128,7 @@ final class NodeProcess {
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-cp",
         System.getProperty("java.class.path"),
-        Staffetta.class.getName());
+        "dev.staffetta.cli.Staffetta");
   }
 
   /** What the process says outside its log: why it could not start, or how its machine died. */

@@ -11,7 +11,6 @@ import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -140,7 +139,4 @@ final class ServeCommand implements Callable<Integer> {
     reader.setDaemon(true);
     reader.start();
   }
-
-  /** How long a node may take to start on much data. */
-  static final Duration LONGEST_START = Duration.ofMinutes(10);
 }

@@ -12,6 +12,7 @@ import dev.staffetta.store.Store;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * starts and stops those lives.
  */
 public final class Node {
+  /** How long a node may take to start on much data. */
+  public static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   private final Settings settings;

@@ -19,6 +19,7 @@ import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.setup.FrontDesk;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
+import dev.staffetta.smtp.session.SmtpProtocol;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.web.PushKey;
 import dev.staffetta.web.WebContext;
@@ -155,7 +156,7 @@ final class Protocols {
     SmtpReplies replies = new SmtpReplies(name, meters);
     return factory(
         "421 4.7.0 " + hostName + " no more connections now, try again later\r\n",
-        connection -> service.connection(replies::count));
+        connection -> new SmtpProtocol(service, replies::count));
   }
 
   private static ProtocolFactory factory(

@@ -22,7 +22,7 @@ public record FlagSet(long system, Keywords keywords) {
   }
 
   /** What becomes of these flags when a STORE names others. */
-  public FlagSet after(Mailboxes.StoreMode mode, FlagSet named) {
+  public FlagSet after(StoreMode mode, FlagSet named) {
     return switch (mode) {
       case REPLACE -> named;
       case ADD -> new FlagSet(system | named.system, keywords.plus(named.keywords));

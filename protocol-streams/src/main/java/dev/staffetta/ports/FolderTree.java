@@ -18,6 +18,9 @@ import java.util.TreeSet;
  * @param subscriptions names, whether they exist or not
  */
 public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> subscriptions) {
+  /** Separates the levels of a folder's name. */
+  public static final char DELIMITER = '/';
+
   /**
    * One name.
    *
@@ -58,9 +61,9 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
     }
     String found = "";
     String above = "";
-    for (String level : canonical.split(String.valueOf(Folders.DELIMITER), -1)) {
+    for (String level : canonical.split(String.valueOf(DELIMITER), -1)) {
       found = levelAmong(names, above, level);
-      above = found + Folders.DELIMITER;
+      above = found + DELIMITER;
     }
     return found;
   }
@@ -70,9 +73,7 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
     return names.contains(above + level)
         ? above + level
         : names.stream()
-            .filter(
-                name ->
-                    name.startsWith(above) && name.indexOf(Folders.DELIMITER, above.length()) < 0)
+            .filter(name -> name.startsWith(above) && name.indexOf(DELIMITER, above.length()) < 0)
             .filter(name -> composed.equals(above + composed(name.substring(above.length()))))
             .findFirst()
             .orElse(composed);
@@ -95,7 +96,7 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
 
   /** Whether a name has inferiors. */
   public boolean hasChildren(String name) {
-    String prefix = nameOf(name) + Folders.DELIMITER;
+    String prefix = nameOf(name) + DELIMITER;
     SortedMap<String, Folder> tail = folders.tailMap(prefix);
     return !tail.isEmpty() && tail.firstKey().startsWith(prefix);
   }

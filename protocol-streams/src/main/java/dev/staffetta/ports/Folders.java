@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Folders {
   /** The hierarchy delimiter (RFC 9051 5.1.1). */
-  char DELIMITER = '/';
+  char DELIMITER = FolderTree.DELIMITER;
 
   /** The whole tree. An account has few folders, so a pattern is matched by who asks. */
   CompletionStage<FolderTree> tree(AccountId account);

@@ -94,13 +94,6 @@ public interface Mailboxes {
     }
   }
 
-  /** What STORE does with the flags it names (RFC 9051 6.4.6). */
-  enum StoreMode {
-    REPLACE,
-    ADD,
-    REMOVE
-  }
-
   /**
    * Changes flags of those UIDs that exist.
    *

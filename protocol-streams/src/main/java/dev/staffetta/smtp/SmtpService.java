@@ -7,9 +7,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Examiner;
 import dev.staffetta.ports.Signatures;
 import dev.staffetta.ports.Spool;
-import dev.staffetta.smtp.session.SmtpProtocol;
 import java.util.Optional;
-import java.util.function.IntConsumer;
 
 /**
  * What all sessions of a listener share.
@@ -28,14 +26,4 @@ public record SmtpService(
     Spool spool,
     Directory directory,
     Signatures signatures,
-    Optional<Examiner> examiner) {
-
-  /**
-   * The protocol of one new connection.
-   *
-   * @param replies told the code of each reply to the client
-   */
-  public SmtpProtocol connection(IntConsumer replies) {
-    return new SmtpProtocol(this, replies);
-  }
-}
+    Optional<Examiner> examiner) {}

@@ -13,6 +13,7 @@ import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpecialUse;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import java.time.Instant;
 import java.util.Collection;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * directory, to recover or to start, does the rest: a node that is half of either would be of none.
  */
 public final class SoleSurvivor {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.SoleSurvivor");
+  private static final Logger log = LoggerFactory.getLogger(SoleSurvivor.class);
 
   /** The second line of a plan that changes the history only. */
   private static final String KEEP_PEERS = "keep-peers";

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * loss.
  */
 public final class LastHeard {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.LastHeard");
+  private static final Logger log = LoggerFactory.getLogger(LastHeard.class);
   private static final Duration LATELY = Duration.ofSeconds(3);
   private static final Duration BETWEEN_WRITES = Duration.ofMinutes(1);
 

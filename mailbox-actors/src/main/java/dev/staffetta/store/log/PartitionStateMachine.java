@@ -85,8 +85,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
   public record Setup(
       LevelStore.Shape shape, OpenLevels levels, Executor readers, SnapshotTransfers transfers) {}
 
-  private static final Logger log =
-      LoggerFactory.getLogger("dev.staffetta.store.PartitionStateMachine");
+  private static final Logger log = LoggerFactory.getLogger(PartitionStateMachine.class);
 
   /** Between two questions of a leader whether a transfer has come to its end. */
   private static final long QUESTION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

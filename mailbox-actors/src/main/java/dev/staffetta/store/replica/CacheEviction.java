@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * entry came just before. So it is ended first.
  */
 final class CacheEviction {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.CacheEviction");
+  private static final Logger log = LoggerFactory.getLogger(CacheEviction.class);
 
   private CacheEviction() {}
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * away when the disk fills, measures what is on the disk. Of the timer's thread.
  */
 final class Caretaker {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.Caretaker");
+  private static final Logger log = LoggerFactory.getLogger(Caretaker.class);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 

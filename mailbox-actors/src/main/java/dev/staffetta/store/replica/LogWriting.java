@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * and who closes the log waits for it: so it is told.
  */
 final class LogWriting {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.LogWriting");
+  private static final Logger log = LoggerFactory.getLogger(LogWriting.class);
 
   private LogWriting() {}
 

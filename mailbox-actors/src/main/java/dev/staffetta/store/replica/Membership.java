@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * told to take it in, has sent it all there is.
  */
 final class Membership {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.Membership");
+  private static final Logger log = LoggerFactory.getLogger(Membership.class);
 
   /** While a lead is handed over, which takes some 100 ms, the leader refuses writes. */
   private static final long TRANSFER_MILLIS = 1_500;
@@ -124,7 +124,7 @@ final class Membership {
     shut(partition, true);
     directory.remove();
     partition.ails(Optional.empty());
-    partition.isDamaged(false);
+    partition.setDamaged(false);
   }
 
   /** Opens a replica that has died anew. Blocks; of the thread that changes groups. */
@@ -133,11 +133,11 @@ final class Membership {
     shut(partition, false);
     try {
       open(partition).join();
-      partition.isDamaged(false);
+      partition.setDamaged(false);
     } catch (CompletionException e) {
       partition.discard("it cannot be opened");
       partition.ails(Optional.of(partition + " cannot be opened again: " + inner(e).getMessage()));
-      partition.isDamaged(DamagedReplicaException.isMeantBy(e));
+      partition.setDamaged(DamagedReplicaException.isMeantBy(e));
       throw e;
     }
   }

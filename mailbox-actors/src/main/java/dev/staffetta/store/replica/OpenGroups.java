@@ -62,7 +62,7 @@ record OpenGroups(
     ExecutorService writing,
     ExecutorService changing,
     ScheduledExecutorService timer) {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.OpenGroups");
+  private static final Logger log = LoggerFactory.getLogger(OpenGroups.class);
 
   static OpenGroups open(Replicas.Setup setup, StoreIdentity identity) throws IOException {
     StoreSettings settings = setup.settings();
@@ -70,7 +70,7 @@ record OpenGroups(
     List<Partition> partitions = partitions(setup, identity, levels);
     for (Partition partition : partitions) {
       partition.ails(partition.directory().inspect(identity.node()));
-      partition.isDamaged(partition.ailment().isPresent());
+      partition.setDamaged(partition.ailment().isPresent());
     }
     List<String> peers = peersOnDisk(partitions);
     requireFixedPort(peers, settings);
@@ -220,7 +220,7 @@ record OpenGroups(
             opened.join();
           } catch (CompletionException e) {
             partition.discard("it cannot be opened");
-            partition.isDamaged(DamagedReplicaException.isMeantBy(e));
+            partition.setDamaged(DamagedReplicaException.isMeantBy(e));
             partition.ails(
                 Optional.of(partition + " cannot be opened: " + innermost(e).getMessage()));
             log.warn("{} cannot be opened", partition, e);

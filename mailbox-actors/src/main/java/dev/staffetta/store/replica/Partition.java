@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * while the node runs, the partition stays.
  */
 public final class Partition implements Replica.Owner, Reader, PartitionGroup {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.Partition");
+  private static final Logger log = LoggerFactory.getLogger(Partition.class);
   private static final long REFILL_PATIENCE_MINUTES = 60;
   private static final String ELSEWHERE = "another node leads it";
 
@@ -335,7 +335,7 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   /** Tells whether the disk has room for more than what makes room. */
-  public void hasRoom(boolean room) {
+  public void setHasRoom(boolean room) {
     hasRoom = room;
   }
 
@@ -385,7 +385,7 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   /** Notes whether what is on the disk is of no use. */
-  void isDamaged(boolean now) {
+  void setDamaged(boolean now) {
     damaged = now;
   }
 

@@ -48,7 +48,7 @@ final class Replica implements PartitionStateMachine.Listener {
     void applied(int bytes);
   }
 
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.Replica");
+  private static final Logger log = LoggerFactory.getLogger(Replica.class);
   private static final long CUT_TIMEOUT_MILLIS = 60_000;
 
   /** How many times as long the log may grow while another node fetches the replica. */

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * whatever it dies in, the next does the rest.
  */
 final class ReplicaRenewal implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.ReplicaRenewal");
+  private static final Logger log = LoggerFactory.getLogger(ReplicaRenewal.class);
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 

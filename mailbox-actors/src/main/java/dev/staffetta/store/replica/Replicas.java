@@ -1,7 +1,6 @@
 package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
-import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreException;
 import dev.staffetta.store.StoreListener;
 import dev.staffetta.store.StorePeer;
@@ -24,7 +23,7 @@ import java.util.function.Supplier;
 
 /**
  * The partitions as this node has them, with a replica or without: how replicas come and go and who
- * leads them. What each promises is said at {@link Store}, which passes it on.
+ * leads them. What each promises is said at {@code Store}, which passes it on.
  */
 public final class Replicas implements AutoCloseable {
   private static final long OPEN_PATIENCE_SECONDS = 60;

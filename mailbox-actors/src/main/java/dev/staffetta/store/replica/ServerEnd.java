@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * has not started yet, or could not, closes none of its groups.
  */
 final class ServerEnd {
-  private static final Logger log = LoggerFactory.getLogger("dev.staffetta.store.ServerEnd");
+  private static final Logger log = LoggerFactory.getLogger(ServerEnd.class);
   private static final long PAUSE_MILLIS = 10;
   private static final long SAY_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 

@@ -7,6 +7,7 @@ import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.StoreMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -371,7 +372,7 @@ public sealed interface Command {
   record Store(
       boolean byUid,
       SequenceSet messages,
-      Mailboxes.StoreMode mode,
+      StoreMode mode,
       boolean silent,
       Set<String> flags,
       Optional<Long> unchangedSince)

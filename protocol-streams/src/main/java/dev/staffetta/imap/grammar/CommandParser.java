@@ -4,7 +4,7 @@ import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.fetch.FetchItem;
 import dev.staffetta.ports.Mailboxes.Access;
-import dev.staffetta.ports.Mailboxes.StoreMode;
+import dev.staffetta.ports.StoreMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

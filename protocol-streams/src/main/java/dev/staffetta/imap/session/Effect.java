@@ -17,6 +17,7 @@ import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.SpecialUse;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import dev.staffetta.wire.Login;
 import dev.staffetta.wire.SessionEffect;
@@ -287,7 +288,7 @@ public sealed interface Effect<T> extends SessionEffect<Surroundings, T> {
   record Store(
       MailboxId mailbox,
       UidSet uids,
-      Mailboxes.StoreMode mode,
+      StoreMode mode,
       Set<String> flags,
       Optional<Long> unchangedSince)
       implements Effect<Mailboxes.Stored> {

@@ -10,9 +10,9 @@ import dev.staffetta.imap.grammar.PartialRange;
 import dev.staffetta.imap.reply.Reply;
 import dev.staffetta.imap.reply.ResponseCode;
 import dev.staffetta.ports.Flags;
-import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.MessageTable;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +89,7 @@ final class Fetching {
           new Effect.Store(
               selection.id(),
               unseen,
-              Mailboxes.StoreMode.ADD,
+              StoreMode.ADD,
               Set.of(Flags.SYSTEM_NAMES.get(0)),
               Optional.empty()),
           (t, stored) ->

@@ -8,6 +8,7 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Message;
 import dev.staffetta.ports.MessageTable;
 import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import java.util.Arrays;
 import java.util.List;
@@ -165,7 +166,7 @@ record Selection(
    * What the client takes the flags for after its own silent STORE (RFC 3501 6.4.6): whatever else
    * they are then, someone else did and it will be told.
    */
-  Selection assume(UidSet uids, Mailboxes.StoreMode mode, Set<String> flags) {
+  Selection assume(UidSet uids, StoreMode mode, Set<String> flags) {
     FlagSet named = FlagSet.of(flags);
     List<Message> rows =
         told.stream(uids)

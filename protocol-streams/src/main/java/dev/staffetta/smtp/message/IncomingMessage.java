@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * spool is freed. Used on the connection's stage only, one call at a time.
  */
 public final class IncomingMessage {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.staffetta.smtp.IncomingMessage");
+  private static final Logger LOG = LoggerFactory.getLogger(IncomingMessage.class);
 
   private static final CompletionStage<Void> NOTHING = CompletableFuture.completedStage(null);
 

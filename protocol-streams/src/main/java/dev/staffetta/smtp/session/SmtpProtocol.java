@@ -24,7 +24,11 @@ public final class SmtpProtocol
   private final IntConsumer replies;
   private final SmtpSession session;
 
-  /** For one connection; see {@link SmtpService#connection}. */
+  /**
+   * The protocol of one new connection.
+   *
+   * @param replies told the code of each reply to the client
+   */
   public SmtpProtocol(SmtpService service, IntConsumer replies) {
     this.service = service;
     this.replies = replies;

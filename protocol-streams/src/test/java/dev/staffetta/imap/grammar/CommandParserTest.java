@@ -9,7 +9,7 @@ import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.fetch.Section;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.ports.Mailboxes.Access;
-import dev.staffetta.ports.Mailboxes.StoreMode;
+import dev.staffetta.ports.StoreMode;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

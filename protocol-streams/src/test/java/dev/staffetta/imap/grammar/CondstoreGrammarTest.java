@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.ports.Mailboxes.Access;
-import dev.staffetta.ports.Mailboxes.StoreMode;
+import dev.staffetta.ports.StoreMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -12,6 +12,7 @@ import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.StoreMode;
 import dev.staffetta.ports.UidSet;
 import java.time.Instant;
 import java.util.List;

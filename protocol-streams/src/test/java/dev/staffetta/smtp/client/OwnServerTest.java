@@ -13,6 +13,7 @@ import dev.staffetta.ports.MailboxId;
 import dev.staffetta.ports.memory.MemoryMail;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
+import dev.staffetta.smtp.session.SmtpProtocol;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
 import dev.staffetta.wire.LocalServer;
@@ -45,7 +46,8 @@ class OwnServerTest {
             dev.staffetta.ports.Signatures.NONE,
             Optional.empty());
     String large = "Subject: large\r\n\r\n" + (".x".repeat(400) + "\r\n").repeat(3000);
-    try (LocalServer server = LocalServer.start(connection -> service.connection(code -> {}));
+    try (LocalServer server =
+            LocalServer.start(connection -> new SmtpProtocol(service, code -> {}));
         ClientFixture client = new ClientFixture()) {
       MailTransport.Channel channel =
           await(

@@ -40,7 +40,9 @@ class SmtpClientsTest {
 
   private LocalServer server(SmtpRole role, LocalServer.Tls tls) {
     return LocalServer.start(
-        connection -> fixture.service(role).connection(code -> {}), tls, ConnectionLimits.DEFAULT);
+        connection -> new SmtpProtocol(fixture.service(role), code -> {}),
+        tls,
+        ConnectionLimits.DEFAULT);
   }
 
   @AfterEach

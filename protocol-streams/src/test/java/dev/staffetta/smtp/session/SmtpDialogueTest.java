@@ -30,7 +30,7 @@ class SmtpDialogueTest {
 
   @BeforeAll
   static void start() {
-    server = LocalServer.start(connection -> service.connection(code -> {}));
+    server = LocalServer.start(connection -> new SmtpProtocol(service, code -> {}));
   }
 
   @AfterAll
@@ -54,7 +54,8 @@ class SmtpDialogueTest {
     Connection from =
         isFromAfar(script) ? PureConnection.fromAfar(false) : PureConnection.fromLoopback();
     Dialogue.run(
-        script, PureConnection.open(fixture.service(role(script)).connection(code -> {}), from));
+        script,
+        PureConnection.open(new SmtpProtocol(fixture.service(role(script)), code -> {}), from));
     assertThat(fixture.mail.spooled()).isZero();
   }
 

@@ -162,7 +162,7 @@ class SmtpExaminationTest {
     fixture.examiner = Optional.of(patient);
     PureConnection<?, ?, ?, ?, ?> hasty =
         PureConnection.open(
-            fixture.service(SmtpRole.RECEIVE).connection(code -> {}),
+            new SmtpProtocol(fixture.service(SmtpRole.RECEIVE), code -> {}),
             PureConnection.fromAfar(true));
     assertThat(hasty.unread().utf8String()).isEmpty();
     hasty.send(ByteString.fromString("EHLO hasty.example\r\n"));

@@ -100,7 +100,8 @@ public final class SmtpFixture {
   }
 
   public Client connect(SmtpRole role, Connection from) {
-    Client client = new Client(PureConnection.open(service(role).connection(code -> {}), from));
+    Client client =
+        new Client(PureConnection.open(new SmtpProtocol(service(role), code -> {}), from));
     client.replies();
     return client;
   }

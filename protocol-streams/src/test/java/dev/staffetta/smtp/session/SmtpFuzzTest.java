@@ -148,9 +148,7 @@ class SmtpFuzzTest {
     SmtpSession session =
         new SmtpSession(new SmtpRules(role, SmtpFixture.HOST, fixture.settings, true));
     SmtpSurroundings surroundings =
-        fixture
-            .service(role)
-            .connection(code -> {})
+        new SmtpProtocol(fixture.service(role), code -> {})
             .surroundings(new Backchannel<>(event -> {}, () -> {}));
     Instant now = Instant.EPOCH;
     SmtpState state = session.start(PureConnection.fromLoopback(), now).state();

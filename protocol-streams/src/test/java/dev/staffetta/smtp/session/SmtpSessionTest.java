@@ -188,7 +188,7 @@ class SmtpSessionTest {
   @Test
   void aClientMayBeSilentForMinutes() {
     SmtpFixture fixture = new SmtpFixture();
-    SmtpProtocol protocol = fixture.service(SmtpRole.RECEIVE).connection(code -> {});
+    SmtpProtocol protocol = new SmtpProtocol(fixture.service(SmtpRole.RECEIVE), code -> {});
     Client client = new Client(PureConnection.open(protocol, PureConnection.fromLoopback()));
     assertThat(protocol.timeout(client.connection.state())).isEqualTo(Duration.ofMinutes(5));
     client.send(Situation.RCPT.dialogue + "DATA\r\n");

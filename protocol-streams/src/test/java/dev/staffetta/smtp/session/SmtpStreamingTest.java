@@ -41,7 +41,8 @@ class SmtpStreamingTest {
   private final LocalServer server =
       LocalServer.start(
           connection ->
-              new SmtpService(
+              new SmtpProtocol(
+                  new SmtpService(
                       SmtpRole.RECEIVE,
                       SmtpFixture.HOST,
                       fixture.settings,
@@ -50,8 +51,8 @@ class SmtpStreamingTest {
                       spool,
                       fixture.mail.directory(),
                       fixture.signatures,
-                      Optional.empty())
-                  .connection(code -> {}));
+                      Optional.empty()),
+                  code -> {}));
 
   @AfterEach
   void stop() {

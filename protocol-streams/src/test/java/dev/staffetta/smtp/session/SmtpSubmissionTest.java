@@ -49,7 +49,7 @@ class SmtpSubmissionTest {
     assertThat(busy.lines("NOOP")).isEqualTo("421 4.4.2 mx.example.com no login in time, closing");
     assertThat(busy.connection.isEnded()).isTrue();
 
-    SmtpProtocol protocol = fixture.service(SmtpRole.SUBMISSION).connection(code -> {});
+    SmtpProtocol protocol = new SmtpProtocol(fixture.service(SmtpRole.SUBMISSION), code -> {});
     Client user = new Client(PureConnection.open(protocol, PureConnection.fromLoopback()));
     assertThat(protocol.timeout(user.connection.state())).isEqualTo(Duration.ofMinutes(2));
     user.send("EHLO a\r\n" + AUTH);
