@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Domains in other scripts as DNS has them (RFC 5891 4). Java's IDN is that of 2003, which takes ß
- * for ss and ς for σ and leaves joiners out: names that may be somebody else's.
+ * Converts internationalised domain names to the ASCII form used in DNS (RFC 5891 4). Java's IDN
+ * implements IDNA2003, which maps ß to ss and ς to σ and drops joiners, so its result may be a
+ * domain that belongs to somebody else.
  */
 final class ALabels {
   /** A letter that was another one in 2003. Between ASCII letters a joiner joins nothing. */

@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * Section {@code staffetta.accounts}. What each means and why its default is what it is stands in
- * {@code reference.conf}.
+ * Account settings: the section {@code staffetta.accounts}. {@code reference.conf} explains each
+ * setting and its default.
  *
  * @param defaultDomain of a user name without one; empty: such a name is nobody's
  * @param quota octets of mail that an account may have unless it has a quota of its own; 0: as many

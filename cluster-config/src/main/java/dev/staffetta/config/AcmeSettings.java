@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Certificates that the cluster asks for itself (RFC 8555): the section {@code tls.acme}.
+ * Settings for certificates that the cluster obtains by ACME (RFC 8555): the section {@code
+ * tls.acme}.
  *
  * @param directory of the authority; empty: none is asked
  * @param contact address that the authority may write to

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Section {@code staffetta.cluster}: how nodes find each other, what secures the way between them,
- * and when one is given up. What each means stands in {@code reference.conf}.
+ * Cluster settings (section {@code staffetta.cluster}): how nodes discover each other, how their
+ * connections are secured, and when a node is marked down. {@code reference.conf} explains each
+ * setting.
  *
  * @param seedNodes where to ask first; the first of them may found a new cluster
  * @param actors where this node's actors are reached

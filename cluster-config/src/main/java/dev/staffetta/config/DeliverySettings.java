@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * Section {@code staffetta.delivery}. What each means and why its default is what it is stands in
- * {@code reference.conf}.
+ * Delivery settings: the section {@code staffetta.delivery}. {@code reference.conf} explains each
+ * setting and its default.
  *
  * @param postmaster account for mail to postmaster where a domain has none; empty: see there
  * @param attempt how long to wait for one answer of an entity

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * One form for a domain's name, however it is written: {@code Müller.example} and {@code
- * xn--mller-kva.example} are the same domain (RFC 5890 2.3.2.1, A-label and U-label).
+ * Normalises domain names: {@code Müller.example} and {@code xn--mller-kva.example} are the same
+ * domain (RFC 5890 2.3.2.1, A-label and U-label).
  */
 public final class DomainName {
   /** Of at least two labels (RFC 1123 2.1); the last one tells it from an address. */

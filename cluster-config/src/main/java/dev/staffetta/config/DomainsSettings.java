@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What DNS and the web should say of the cluster's domains: the section {@code domains}.
+ * Settings for what the cluster's domains should publish in DNS and on the web: the section {@code
+ * domains}.
  *
  * @param clientHost name under which people's mail programs reach the cluster; empty: the node's
  *     own

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Names that settings had before: a file that has them goes on working. */
+/** Maps former setting names to the current ones, so that older settings files keep working. */
 final class FormerNames {
   private static final Logger log = LoggerFactory.getLogger(FormerNames.class);
 

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How mail from other servers is judged: the section {@code incoming}.
+ * Settings for the checks on inbound mail: the section {@code incoming}.
  *
  * @param timeout of all checks of a mail together
  * @param trusted whose mail is not judged; empty: by {@code relay.dns}, see reference.conf

@@ -3,7 +3,7 @@ package dev.staffetta.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Settings that a node cannot start with: everything that is wrong with them, at once. */
+/** Thrown when a node cannot start with its settings. Lists all problems at once. */
 public final class InvalidSettingsException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
-/** Addresses written in figures: nothing is ever looked up. */
+/** Parses IP address literals. Never does a DNS lookup. */
 public final class IpAddresses {
   private IpAddresses() {}
 

@@ -3,7 +3,8 @@ package dev.staffetta.config;
 import com.typesafe.config.Config;
 
 /**
- * JMAP: the section {@code jmap}. Clients are told all of it in the session object (RFC 8620 2).
+ * JMAP settings: the section {@code jmap}. All of them are advertised to clients in the session
+ * object (RFC 8620 2).
  *
  * @param maxRequestSizeInBytes of a request without uploads
  * @param maxResponseSizeInBytes of the response to a request

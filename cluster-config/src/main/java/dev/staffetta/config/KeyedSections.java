@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Sections whose names an operator chooses: domains. */
+/** Reads settings sections whose keys are domain names chosen by the operator. */
 final class KeyedSections {
   private KeyedSections() {}
 

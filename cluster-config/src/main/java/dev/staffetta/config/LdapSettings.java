@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A directory elsewhere that knows people's passwords (RFC 4511): the section {@code
- * accounts.ldap}.
+ * Settings for an external LDAP directory that verifies users' passwords (RFC 4511): the section
+ * {@code accounts.ldap}.
  *
  * @param servers asked in this order; none: there is no such directory
  * @param ca file with who vouches for the servers' certificates; empty: whom Java believes

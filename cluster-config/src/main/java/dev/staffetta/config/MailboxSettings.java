@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * Section {@code staffetta.mailboxes}. What each means and why its default is what it is stands in
- * {@code reference.conf}.
+ * Mailbox settings: the section {@code staffetta.mailboxes}. {@code reference.conf} explains each
+ * setting and its default.
  *
  * @param maxMessages in one mailbox
  * @param maxCopied messages in one COPY

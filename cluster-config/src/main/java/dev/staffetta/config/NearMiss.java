@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the name that someone most likely meant. */
+/** Suggests the known name that is closest to a misspelled one. */
 final class NearMiss {
   private NearMiss() {}
 

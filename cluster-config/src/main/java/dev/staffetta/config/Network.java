@@ -3,7 +3,7 @@ package dev.staffetta.config;
 import java.net.InetAddress;
 
 /**
- * The addresses that begin alike.
+ * An IP network: the addresses that share a prefix.
  *
  * @param prefixLength in bits
  */

@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node's actors are reached, as other nodes write it: {@code mail1.example.com:10071},
- * {@code 192.0.2.1:10071}, {@code [2001:db8::1]:10071}.
+ * The host and port at which other nodes reach a node's actor system: {@code
+ * mail1.example.com:10071}, {@code 192.0.2.1:10071}, {@code [2001:db8::1]:10071}.
  *
  * @param host a name or an address; an IPv6 address without its brackets
  * @param port from 1

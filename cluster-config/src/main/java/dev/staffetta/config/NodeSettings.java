@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Who a node is and where its data lies: the section {@code node}.
+ * A node's identity and data directory: the section {@code node}.
  *
  * @param name unique in the cluster; names the node's own directory
  * @param dataDirectory holds a directory a node, and the admin API's token

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How long a connection to another server waits at each step, and how much that server may say: the
- * section {@code relay.client}.
+ * Timeouts for each step of an outbound connection, and size limits for the remote server's
+ * replies: the section {@code relay.client}.
  *
  * @param connect for the connection
  * @param handshake for TLS, from its start to its end

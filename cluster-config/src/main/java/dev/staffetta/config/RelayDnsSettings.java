@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * How names are looked up: the section {@code relay.dns}.
+ * DNS resolver settings: the section {@code relay.dns}.
  *
  * @param servers to ask; empty: the operating system's
  * @param timeout of one question to one server

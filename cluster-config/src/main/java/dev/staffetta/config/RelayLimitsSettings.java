@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How much is sent at a time: the section {@code relay.limits}.
+ * Limits on how much outbound mail is sent at a time: the section {@code relay.limits}.
  *
  * @param connections of a node to all servers
  * @param usual of all destinations that have none of their own

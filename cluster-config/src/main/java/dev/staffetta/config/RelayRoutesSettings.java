@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Destinations whose way is not found by DNS: the section {@code relay.routes}.
+ * Static routes for destinations that are not looked up in DNS: the section {@code relay.routes}.
  *
  * @param byDomain the domain, lower-case; {@code .example.net}: all below it; {@code *}: all others
  */

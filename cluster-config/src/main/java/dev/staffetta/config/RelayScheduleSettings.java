@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * When mail that could not be sent is tried again: the section {@code relay.schedule}.
+ * The retry schedule for deferred outbound mail: the section {@code relay.schedule}.
  *
  * @param probeAfter the first pause of a destination that failed
  * @param usual of all destinations that have none of their own

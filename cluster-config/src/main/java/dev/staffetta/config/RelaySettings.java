@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Mail for other servers: the section {@code relay}.
+ * Outbound mail settings: the section {@code relay}.
  *
  * @param port of servers found by DNS
  * @param ownNames names of hosts, lower-case, and addresses that lead to this cluster

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * How connections to servers that DNS names are secured: the section {@code relay.tls}.
+ * TLS settings for outbound connections to servers found in DNS: the section {@code relay.tls}.
  *
  * @param policies by domain, lower-case; {@code .example.net}: all below it; {@code *}: all others
  * @param report empty: nothing is counted and nobody is told

@@ -2,7 +2,7 @@ package dev.staffetta.config;
 
 import java.util.Locale;
 
-/** What a listener offers, mostly under its name in IANA's register of services. */
+/** The service that a listener offers, usually under its name in the IANA service name registry. */
 public enum Service {
   /** Mail from other servers, with STARTTLS (RFC 5321, 3207). */
   SMTP(Tls.BY_COMMAND),

@@ -7,9 +7,9 @@ import java.net.MalformedURLException;
 import java.net.URL;
 
 /**
- * All settings of a node: a record a section of {@code reference.conf}.
+ * All settings of a node, with one record per section of {@code reference.conf}.
  *
- * <p>Read from a file by {@link SettingsLoader}, which checks it first.
+ * <p>{@link SettingsLoader} validates a file and reads them from it.
  */
 public record Settings(
     NodeSettings node,

@@ -23,12 +23,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Reads a node's settings file over the defaults of {@code reference.conf}, strictly: an unknown
- * key, a value of another type or out of its range is a problem with file, line and what is
- * allowed, and all problems are told at once.
+ * Loads a node's settings file over the defaults of {@code reference.conf} and validates it
+ * strictly. An unknown key, a value of the wrong type or a value out of range is reported with its
+ * file, its line and what is allowed; all problems are reported at once.
  *
- * <p>Whatever HOCON has may be used: substitutions of the environment ({@code ${?SMTP_PORT}}),
- * {@code include}, comments.
+ * <p>All HOCON features may be used: environment substitutions ({@code ${?SMTP_PORT}}), {@code
+ * include}, comments.
  */
 public final class SettingsLoader {
   /** What the library says of a file that is required and missing; it looked everywhere. */

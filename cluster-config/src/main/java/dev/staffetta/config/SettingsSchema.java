@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Which keys there are and of which type, learnt by watching the settings' records read {@code
- * reference.conf}: so a key is declared in two places only, the file that documents it and the
- * record that reads it.
+ * The valid settings keys and their types, inferred by observing how the settings records read
+ * {@code reference.conf}. A key is therefore declared in only two places: the file that documents
+ * it and the record that reads it.
  */
 final class SettingsSchema {
   private static final Pattern BARE_NUMBER = Pattern.compile("[0-9]*[1-9][0-9]*(\\.[0-9]+)?");

@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * Section {@code staffetta.store}: the replicated store. What each means and why its default is
- * what it is stands in {@code reference.conf}.
+ * Settings of the replicated store: the section {@code staffetta.store}. {@code reference.conf}
+ * explains each setting and its default.
  *
  * @param partitions how many; fixed when the data directory is made
  * @param cluster name of the cluster; empty: made up, or what the directory says

@@ -1,5 +1,5 @@
 /**
- * Typed settings read from HOCON, and the identity of a node and its peers. A record a section of
- * {@code reference.conf}; nothing here acts on a setting.
+ * Typed settings read from HOCON, and the identity of a node and its peers. There is one record per
+ * section of {@code reference.conf}; nothing here acts on a setting.
  */
 package dev.staffetta.config;

@@ -34,16 +34,17 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
- * One account. Owns its password, the names of its folders and their numbers and UIDVALIDITYs, and
- * the maildrop lock. Every {@link AccountChange} changes it, and nothing else does.
+ * The persistent actor of one account. It owns the password, the folder names with their mailbox
+ * numbers and UIDVALIDITYs, and the maildrop lock. Only an {@link AccountChange} changes this
+ * state.
  *
- * <p>A mailbox is made by giving it a name and a number here: the {@code Mailbox} entity asks for
- * them when it is first used. To delete one, its name is taken away and a chore written in the same
- * change; the chore is done again until the mailbox has answered, however often either crashes.
+ * <p>A mailbox is created by assigning it a name and a number here; the mailbox entity asks for
+ * them on first use. To delete one, a single event removes the name and records a task, which is
+ * retried until the mailbox has replied, however often either entity crashes.
  *
- * <p>The maildrop lock is written too. After a crash or a move the account does not know whether
- * the session that has it is still there: it gets some time to come forward, and until then nobody
- * else gets in.
+ * <p>The maildrop lock is persisted too. After a crash or a move to another node, the account does
+ * not know whether the session holding the lock still exists. That session gets a grace period to
+ * reclaim the lock, during which no other session can take it.
  */
 public final class Account
     extends StoredEntity<AccountCommand, AccountChange, AccountState, AccountContext> {

@@ -16,8 +16,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * What is written of an account. How it looks in bytes says {@code account.proto}; those bytes are
- * read for ever.
+ * A persisted event of an account. The format is defined in {@code account.proto} and must stay
+ * readable forever.
  */
 public sealed interface AccountChange extends StateChange<AccountState> {
   /** A name with a mailbox. */

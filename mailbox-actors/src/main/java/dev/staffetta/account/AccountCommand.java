@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What an account may be asked. */
+/** A command or query for an account entity. */
 public sealed interface AccountCommand extends EntityMessage
     permits AccountCommand.Change,
         AccountCommand.Read,

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.Done;
 
-/** What an account does on each command: pure functions of its state. */
+/** The command handlers of an account, as pure functions of its state. */
 final class AccountDecisions {
   static final String INBOX = "INBOX";
 

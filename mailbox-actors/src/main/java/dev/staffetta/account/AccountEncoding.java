@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Parts of an account's changes, and its state, to and from the messages of {@code account.proto}.
+ * Converts an account's state and parts of its events to and from the messages of {@code
+ * account.proto}.
  */
 final class AccountEncoding {
   private AccountEncoding() {}

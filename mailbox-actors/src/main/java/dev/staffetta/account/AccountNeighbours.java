@@ -6,7 +6,7 @@ import dev.staffetta.sharding.Place;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** Whom an account talks to. */
+/** The other entities and services that an account entity calls. */
 public interface AccountNeighbours {
   /** Where it is. */
   Place<AccountCommand> place();

@@ -3,7 +3,7 @@ package dev.staffetta.account;
 import dev.staffetta.account.proto.AccountProto;
 import dev.staffetta.sharding.VersionedSerializer;
 
-/** Writes an account's changes and snapshots as {@code account.proto} says. */
+/** Serializes an account's events and snapshots as defined in {@code account.proto}. */
 public final class AccountSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7302;
 

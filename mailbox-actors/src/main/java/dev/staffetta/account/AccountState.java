@@ -22,7 +22,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * All that an account knows. Immutable; only {@link AccountChange}s make a new one.
+ * The state of an account. Immutable; a new state results only from applying an {@link
+ * AccountChange}.
  *
  * @param passwordHash a PHC string; empty unless ACTIVE
  * @param folders by name; names that are only parents have no mailbox

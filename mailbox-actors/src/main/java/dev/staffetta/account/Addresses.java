@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Which domains and accounts there can be. What cannot be is never looked for: so nothing that a
- * stranger makes up becomes the name of an entity or a key.
+ * Validates domain names and account addresses. Invalid ones are never looked up, so arbitrary
+ * input from an unauthenticated client never becomes an entity id or a key.
  */
 public final class Addresses {
   private static final int MAX_DOMAIN_LENGTH = 253;

@@ -20,9 +20,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * What an account has its mailboxes do, and who waits for that. Which chores there are is written
- * in its state; here is which of them are being done. Belongs to the account's actor; used on its
- * thread only.
+ * Runs the tasks that an account gives its mailboxes, and tracks who is waiting for them. Pending
+ * tasks are persisted in the account's state; this class knows which are in progress. Owned by the
+ * account's actor and used only on its thread.
  */
 final class Chores {
   private final AccountId id;

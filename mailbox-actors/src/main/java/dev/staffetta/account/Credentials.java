@@ -3,7 +3,7 @@ package dev.staffetta.account;
 import dev.staffetta.sharding.EntityMessage;
 
 /**
- * All that opens an account. Leaves its node by the cluster's own TLS only.
+ * All credentials of an account. Sent to other nodes only over the cluster's own TLS.
  *
  * @param passwordHash as {@link PasswordHash} reads it
  */

@@ -10,9 +10,9 @@ import org.apache.commons.codec.digest.Sha2Crypt;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
- * A string of crypt(3), as in {@code /etc/shadow}: yescrypt ({@code $y$}), bcrypt ({@code $2a$},
- * {@code $2b$}, {@code $2y$}), SHA-256 ({@code $5$}), SHA-512 ({@code $6$}) or scrypt ({@code
- * $7$}). The older ones, DES and MD5, are quick to try, see {@link SaltedDigest}.
+ * A crypt(3) hash, as in {@code /etc/shadow}: yescrypt ({@code $y$}), bcrypt ({@code $2a$}, {@code
+ * $2b$}, {@code $2y$}), SHA-256 ({@code $5$}), SHA-512 ({@code $6$}) or scrypt ({@code $7$}). The
+ * older DES and MD5 schemes are cheap to brute-force; see {@link SaltedDigest}.
  */
 final class CryptHash implements PasswordHash {
   private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");

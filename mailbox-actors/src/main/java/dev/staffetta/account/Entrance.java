@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way into accounts that all protocols and pages share: finds out whose password it is, and
- * notes who is in. One a node; for any thread.
+ * Authenticates users for all protocols and web pages: verifies passwords and registers logged-in
+ * sessions. One per node; thread-safe.
  */
 public final class Entrance {
   /** The fail2ban filter matches this logger name and the text of a refused login. */

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.Done;
 
-/** What becomes of an account's folders on each command: pure functions of its state. */
+/** The handlers of an account's folder commands, as pure functions of its state. */
 final class FolderDecisions {
   private FolderDecisions() {}
 

@@ -6,7 +6,7 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Refusal;
 import java.nio.charset.StandardCharsets;
 
-/** Which names a folder may have (RFC 9051 5.1). */
+/** Validates folder names (RFC 9051 5.1). */
 final class FolderNames {
   private FolderNames() {}
 

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 /**
- * Rests after each piece of work that can wait: as long as the work took, and on while others need
- * the processors, but not for ever. So it takes half of one processor where nobody else wants it,
- * and next to nothing beside a full load. Used by one thread.
+ * Throttles background work by pausing after each unit: for as long as the unit took, and longer,
+ * up to a limit, while the CPUs are busy. The work thus uses half a CPU on an idle machine and
+ * almost none under full load. Used by one thread.
  */
 final class GentlePace {
   /** Of all processors together, from 0 to 1, by whatever process. */

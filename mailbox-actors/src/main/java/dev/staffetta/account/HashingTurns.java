@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Whose password is hashed next, where more want that than there are threads. Who has reason to be
- * trusted goes first, and nobody waits for all that another has asked for before. So those who
- * guess wait for one another. For any thread.
+ * A fair priority queue for password hashing, for when there are more requests than threads.
+ * Trusted clients go first, and no client waits for another client's whole backlog, so brute-force
+ * attempts wait for one another. Thread-safe.
  */
 final class HashingTurns {
   /** One turn in so many goes to who waits longest, that nobody waits for ever. */

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a directory whether a password is somebody's: looks for the person, and binds with it (RFC
- * 4513 5.1.3). Always over TLS, with a certificate that is checked. Blocks; for any thread.
+ * Verifies a password against an LDAP directory by searching for the user and binding as that user
+ * (RFC 4513 5.1.3). Always uses TLS and verifies the certificate. Blocking; thread-safe.
  */
 final class LdapDirectory {
   private static final Logger log = LoggerFactory.getLogger(LdapDirectory.class);

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passwords that a directory elsewhere knows. What was right is remembered, so that who is known
- * gets in while the directory is slow or dead. For any thread.
+ * Verifies passwords that are held in an LDAP directory. Accepted passwords are cached, so that
+ * known users can log in while the directory is slow or down. Thread-safe.
  */
 final class LdapPasswords {
   private static final Logger log = LoggerFactory.getLogger(LdapPasswords.class);

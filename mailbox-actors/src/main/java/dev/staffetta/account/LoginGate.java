@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Who may try to log in now, and who has to wait, by whatever protocol he comes: those who guess do
- * not keep an account's owner out. For any thread.
+ * Decides, for all protocols, which login attempts proceed now and which must wait, so that
+ * brute-force attempts do not lock out an account's owner. Thread-safe.
  */
 final class LoginGate {
   private final ActorSystem<?> system;

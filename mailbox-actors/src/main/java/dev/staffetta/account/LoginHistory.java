@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * What is remembered of logins of late, on all nodes: from where an account's owner comes, and at
- * whose passwords somebody guesses. Names that are no accounts are remembered as others are, so
- * that nobody learns which exist. What was used least recently is forgotten first. For any thread.
+ * Recent logins on all nodes: the addresses each user logs in from, and the accounts that are under
+ * a brute-force attack. Unknown user names are tracked like real ones, so as not to reveal which
+ * accounts exist. The least recently used entries are evicted first. Thread-safe.
  */
 final class LoginHistory {
   /** From where somebody has not logged in for so long he is not known any more. */

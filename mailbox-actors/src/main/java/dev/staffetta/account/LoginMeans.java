@@ -2,7 +2,10 @@ package dev.staffetta.account;
 
 import java.util.Set;
 
-/** By what somebody is logged in, as nodes tell one another when it counts no more. */
+/**
+ * Tags that identify the credential a session logged in with. Nodes exchange them when a credential
+ * is revoked.
+ */
 public final class LoginMeans {
   private static final String PASSWORD = "password";
   private static final String PAGE = "page";

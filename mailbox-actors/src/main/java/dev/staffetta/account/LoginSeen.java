@@ -4,7 +4,7 @@ import dev.staffetta.ports.AccountId;
 import dev.staffetta.sharding.EntityMessage;
 
 /**
- * A node tells the others of a login.
+ * Notifies the other nodes of a login attempt and its outcome.
  *
  * @param node that saw it
  * @param client where it came from, as {@link LoginThrottle} counts it

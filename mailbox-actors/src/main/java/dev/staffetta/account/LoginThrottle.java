@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Slows down addresses that fail to log in. This machine's own is let be: behind it is a webmail or
- * a proxy, whose users must not suffer from one another. For any thread.
+ * Delays login attempts from IP addresses with recent failures. This machine's own address is
+ * exempt: it is used by a webmail or proxy, whose users must not be penalized for each other's
+ * failures. Thread-safe.
  */
 final class LoginThrottle {
   private static final byte[] LOCALHOST = {127, 0, 0, 1};

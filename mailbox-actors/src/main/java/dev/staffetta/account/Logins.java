@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What opens an account beside its password. Immutable; all of it together is some kilobytes at
- * most, so it is written as a whole whenever something of it changes.
+ * The credentials of an account other than its password, such as app passwords, browser sessions
+ * and TOTP. Immutable. It is a few kilobytes at most, so it is persisted whole on every change.
  *
  * @param appPasswords the oldest first
  * @param pages where its owner is logged in by a browser; the oldest first

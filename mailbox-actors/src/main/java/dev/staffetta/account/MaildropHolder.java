@@ -9,9 +9,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The session that has an account's maildrop, and is watched. That somebody has it is written in
- * the state; after recovery nobody knows who, until the session has come forward. Belongs to the
- * account's actor; used on its thread only.
+ * Watches the session that holds an account's maildrop lock. The account's state records only that
+ * the lock is held; after recovery the holder is unknown until the session reclaims it. Owned by
+ * the account's actor and used only on its thread.
  */
 final class MaildropHolder {
   private final ActorContext<AccountCommand> context;

@@ -21,9 +21,10 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * One POP3 session's hold on its maildrop (RFC 1939 8). The account watches it, so the lock ends
- * with it or with its node; it watches the account, and locks again when that crashes or moves. It
- * does so every now and then too, lest the account lost sight of it. Lives on the session's node.
+ * One POP3 session's lease on its maildrop lock (RFC 1939 8). The account watches the lease, so the
+ * lock is released when the lease or its node stops. The lease watches the account, and locks again
+ * when the account crashes or moves. It also renews the lock periodically, in case the account has
+ * lost track of it. Runs on the session's node.
  */
 final class MaildropLease extends AbstractBehavior<Object> {
   /** Before the lock is taken once more, although nothing seems to have happened. */

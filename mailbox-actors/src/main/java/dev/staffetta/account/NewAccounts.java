@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Makes many accounts: writes what their entities would write, without starting them, which costs
- * most of it. Where there is or was such an account, or it is not known what became of the write,
- * the entity decides.
+ * Creates accounts in bulk by writing their first events directly, which avoids the main cost:
+ * starting the entities. If an account exists or once existed, or the outcome of the write is
+ * unknown, the entity decides.
  */
 public final class NewAccounts {
   private final ActorSystem<?> system;

@@ -13,10 +13,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Passwords that were right a short while ago, so that a client which reconnects does not pay for
- * the hash again. Keeps a digest of account and password under a random key of this process, and
- * the hash it was verified against: once the account has another, the entry is worth nothing. For
- * any thread.
+ * Caches recently verified passwords, so that a reconnecting client does not cost another hash. An
+ * entry holds a digest of account and password, under a random key of this process, and the hash it
+ * was verified against; it is void once the account's hash changes. Thread-safe.
  */
 final class PasswordCache {
   private static final String ALGORITHM = "HmacSHA256";

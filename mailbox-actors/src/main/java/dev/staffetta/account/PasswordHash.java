@@ -9,12 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A password as it is kept. New ones are Argon2id. Those of accounts that came from another server
- * are what they were there, until their owner has logged in. What is quick to try ({@link
- * #isQuick}) is replaced before that, see {@link StrongerPasswords}.
+ * A stored password hash. New hashes are Argon2id. Imported accounts keep the other server's hash
+ * until the user logs in, except that weak hashes ({@link #isQuick}) are replaced earlier by a
+ * background job.
  *
- * <p>Hashing and verifying may take tens of milliseconds and megabytes: not for a thread that must
- * not wait.
+ * <p>Hashing and verifying can take tens of milliseconds and megabytes, so they must not run on a
+ * thread that may not block.
  */
 public interface PasswordHash {
   /** Whether this is the password. */

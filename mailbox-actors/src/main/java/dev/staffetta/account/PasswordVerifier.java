@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Hashes and verifies passwords on threads of its own: so many at once as the settings say, since
- * each takes tens of megabytes, and so many waiting. For any thread.
+ * Hashes and verifies passwords on its own threads. The settings limit the number of concurrent
+ * hashes, since each takes tens of megabytes, and the number of queued ones. Thread-safe.
  */
 public final class PasswordVerifier implements AutoCloseable {
   private final Passwords settings;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.commons.codec.digest.Md5Crypt;
 import org.apache.commons.codec.digest.UnixCrypt;
 
-/** How other servers made hashes that are quick to make, and to try passwords against. */
+/** A hash scheme of other servers that is fast to compute, and therefore cheap to brute-force. */
 enum QuickScheme {
   /** Digests of password and salt, as LDAP directories have them, and without salt. */
   SMD5("SMD5", "LDAP-MD5", "MD5", 16),

@@ -8,8 +8,8 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * Secrets that are made here at random. Nobody can try them all, so a digest that is quick to make
- * keeps them as safe as a slow hash keeps what people think of.
+ * Generates random secrets. They cannot be brute-forced, so a fast digest protects them as well as
+ * a slow hash protects user-chosen passwords.
  */
 final class RandomSecret {
   /** Without l and o, which look like digits; a telephone shows them all at once. */

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts the recipients that an account sends to, and refuses those that are too many.
+ * Limits the number of recipients that an account may send to.
  *
- * <p>It counts in memory, and has what it counted written now and then: a write for each recipient
- * would cost more than the mail, and a crash that forgets a few gives nobody much. So one who sends
- * little costs no write, and one who sends a million is held up all the same.
+ * <p>It counts in memory and persists the count only occasionally: a write per recipient would cost
+ * more than the message, and losing a few counts in a crash does little harm. A low-volume sender
+ * thus costs no write, and a bulk sender is still stopped.
  *
- * <p>Belongs to one account's actor; used on its thread only.
+ * <p>Owned by one account's actor and used only on its thread.
  */
 final class RecipientCount {
   private final AccountSettings.Submission limits;

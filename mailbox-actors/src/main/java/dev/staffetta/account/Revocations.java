@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the sessions of an account, on whatever nodes they are, when what they are logged in by
- * counts no more, or the account was removed: a thief who is logged in is to be out. A node that
- * cannot be reached just then keeps its sessions. For any thread.
+ * Ends an account's sessions on all nodes when the credential they used is revoked or the account
+ * is removed, so that an intruder is logged out. A node that is unreachable at that moment keeps
+ * its sessions. Thread-safe.
  */
 public final class Revocations {
   private static final Logger log = LoggerFactory.getLogger(Revocations.class);

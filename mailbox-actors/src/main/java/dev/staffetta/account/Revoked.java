@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.Set;
 
 /**
- * Who is logged in to this account by one of these is to be out.
+ * Tells nodes to end the sessions that logged in to an account with one of these credentials.
  *
  * @param means as {@link LoginMeans} names them; empty: whatever it was
  */

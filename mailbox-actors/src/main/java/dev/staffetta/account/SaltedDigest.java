@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A hash that is quick to make, and to try passwords against: a digest of password and salt,
- * followed by the salt, in Base64, as LDAP directories have it ({@code {SSHA512}…}), or one of the
- * oldest of crypt(3). So it is kept only until there has been time to wrap it ({@link
- * WrappedDigest}), or its owner has logged in.
+ * A weak password hash: the digest of password and salt followed by the salt, in Base64, as LDAP
+ * directories store it ({@code {SSHA512}…}), or one of the oldest crypt(3) schemes. It is cheap to
+ * brute-force, so it is stored only until it has been wrapped ({@link WrappedDigest}) or the user
+ * has logged in.
  */
 final class SaltedDigest implements PasswordHash {
   private static final QuickScheme OWN_SCHEME = QuickScheme.SSHA512;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The device whose codes an account's owner gives beside his password, as the account keeps it.
+ * The TOTP device enrolled for an account's two-factor authentication, as the account stores it.
  *
  * @param secret shared with the device, in Base32 as it was shown
  * @param isOn whether its owner has confirmed that the device has it; before, it asks for nothing

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@link PageLogins} over the {@link Account} entities. A token is the account's address and a
- * random part, of which the account keeps a digest: so any node finds out whose it is, and what is
- * stored opens nothing.
+ * {@link PageLogins} over the {@link Account} entities. A token is the account's address plus a
+ * random part, of which the account stores only a digest. Any node can therefore find a token's
+ * account, and the stored data cannot be used to log in.
  */
 public final class ShardedPageLogins implements PageLogins {
   private static final int LONGEST_TOKEN = 600;

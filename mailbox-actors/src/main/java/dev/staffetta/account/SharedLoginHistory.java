@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link LoginHistory} of this node, which hears of the logins at all others: so it does not
- * help a guesser to go from node to node. What a node that cannot be reached does not hear it
- * counts for itself. For any thread.
+ * This node's {@link LoginHistory}, updated with the logins on all other nodes, so that an attacker
+ * gains nothing by switching nodes. An unreachable node misses those updates and counts on its own.
+ * Thread-safe.
  */
 final class SharedLoginHistory {
   private static final Logger log = LoggerFactory.getLogger(SharedLoginHistory.class);

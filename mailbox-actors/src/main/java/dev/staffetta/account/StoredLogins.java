@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
-/** What opens accounts, as their entities have it. For any thread. */
+/** Reads and updates credentials in the account entities. Thread-safe. */
 public final class StoredLogins {
   /** What nobody waits for is written when the client that has just logged in has what it wants. */
   private static final Duration LATER = Duration.ofSeconds(2);

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * {@link Quotas} as the store has them: every write that adds or removes messages changes the
- * account's sum with them, so that no actor has to ask all mailboxes, and no crash leaves it wrong.
+ * {@link Quotas} backed by the store. Every write that adds or removes messages also updates the
+ * account's total, so no actor has to query all mailboxes and no crash leaves the total wrong.
  */
 public final class StoredQuotas implements Quotas {
   private static final Duration REMEMBERED = Duration.ofSeconds(10);

@@ -27,16 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps the passwords that came with an import and are kept by a hash which is quick to try, so
- * that they are as safe as all others though their owners have not logged in.
+ * A background job that wraps weak imported password hashes, making them as strong as the others
+ * before their users log in.
  *
- * <p>Which accounts those are is written in their partition, in the same step as the account and as
- * what ends it ({@link AccountChange.Created}, {@link AccountChange.Rewritten}): a crash or a
- * change of leader forgets none. Each node does those of the partitions that it leads, one at a
- * time: only while nobody is logging in or waits to, not while an import is under way, and at a
- * {@link GentlePace}. Where there are none it reads one key a partition now and then.
+ * <p>The affected accounts are listed in their partition, atomically with the events that create
+ * and replace the weak hash ({@link AccountChange.Created}, {@link AccountChange.Rewritten}), so a
+ * crash or leader change loses none. Each node processes the partitions it leads, one account at a
+ * time: only while no login is running or queued, not during an import, and throttled by {@link
+ * GentlePace}. When there is nothing to do, it periodically reads one key per partition.
  *
- * <p>One thread of its own, which may block.
+ * <p>Runs on one thread of its own, which may block.
  */
 public final class StrongerPasswords implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StrongerPasswords.class);

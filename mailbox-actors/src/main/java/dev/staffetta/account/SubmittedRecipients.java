@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * To how many recipients an account has sent of late, in slots of some minutes: enough to tell an
- * hour and a day.
+ * The number of recipients an account has recently sent to, in slots of a few minutes: enough for
+ * the hourly and daily totals.
  *
  * @param slots of the last day, ascending
  */

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passwords that a directory elsewhere has taken, as the accounts keep them: every node knows who
- * may come in while the directory is silent, and knows it after a restart. For any thread.
+ * Passwords that an LDAP directory has accepted, as stored in the accounts. With them every node
+ * knows who may log in while the directory is unavailable, even after a restart. Thread-safe.
  */
 final class TakenPasswords {
   private static final Logger log = LoggerFactory.getLogger(TakenPasswords.class);

@@ -14,8 +14,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.apache.commons.codec.binary.Base32;
 
 /**
- * Codes that change with time (RFC 6238), as every authenticator app shows them: six digits, HMAC
- * with SHA-1, a new one every 30 seconds.
+ * Time-based one-time passwords (RFC 6238), as authenticator apps generate them: six digits,
+ * HMAC-SHA-1, a new code every 30 seconds.
  */
 final class Totp {
   /** RFC 6238 4.1: X. */

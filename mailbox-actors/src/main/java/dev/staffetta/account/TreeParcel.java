@@ -10,7 +10,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A folder tree, some names a part: first those of folders, then subscriptions. */
+/** A folder tree sent in chunks of names: first the folders, then the subscriptions. */
 record TreeParcel(AccountId account, FolderTree value) implements Parcel<FolderTree> {
   /** A name has up to some 1,000 bytes. */
   private static final int NAMES_IN_A_PART = 150;

@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Argon2id of a {@link SaltedDigest}: made without the password, and as dear to try as Argon2id of
- * the password itself. The digest is not kept, only its salt: {@code
- * {ARGON2ID-SSHA512}salt$argon2id$v=19$…}.
+ * The Argon2id hash of a {@link SaltedDigest}. It is computed without the password, and is as
+ * expensive to brute-force as Argon2id of the password itself. Only the salt of the digest is
+ * stored, not the digest: {@code {ARGON2ID-SSHA512}salt$argon2id$v=19$…}.
  */
 final class WrappedDigest implements PasswordHash {
   /** What stands before the digest's scheme. */

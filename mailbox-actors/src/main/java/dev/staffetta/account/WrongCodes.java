@@ -6,10 +6,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Wrong codes of an account's device, of late. Who gives one knows the password already, and may
- * come from a thousand addresses: with a million codes, of which three are right at any time, the
- * account itself has to say when it is enough. Belongs to the account's actor; used on its thread
- * only.
+ * Limits the wrong TOTP codes recently entered for an account. Whoever enters one already knows the
+ * password and may use a thousand addresses; with a million possible codes, three of them valid at
+ * any time, the limit has to be per account. Owned by the account's actor and used only on its
+ * thread.
  */
 final class WrongCodes {
   private static final int MOST = 10;

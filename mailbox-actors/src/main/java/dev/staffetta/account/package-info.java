@@ -1,8 +1,8 @@
 /**
- * Accounts: who may log in, which folders there are and what they are called, who holds the
- * maildrop. The persistent actor that owns this, and the ports {@code Accounts} and {@code Folders}
- * over it.
+ * The account entity: a persistent actor that owns an account's credentials, folder names and POP3
+ * maildrop lock, and the account, folder and quota ports implemented on top of it.
  *
- * <p>What is in a folder is the business of {@code dev.staffetta.mailbox}.
+ * <p>Authentication is in {@code dev.staffetta.account.auth}, password hashing in {@code
+ * dev.staffetta.account.password}, and the messages of a folder in {@code dev.staffetta.mailbox}.
  */
 package dev.staffetta.account;

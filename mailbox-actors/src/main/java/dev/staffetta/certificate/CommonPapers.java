@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /**
- * Texts by name that all nodes have in common. Every answered change is durable; stages fail with a
- * {@link dev.staffetta.ports.Refusal}.
+ * Named text entries, such as certificates and keys, shared by all nodes. Every acknowledged change
+ * is durable; stages fail with a {@link dev.staffetta.ports.Refusal}.
  */
 public final class CommonPapers {
   private final Shards shards;

@@ -3,7 +3,7 @@ package dev.staffetta.certificate;
 import dev.staffetta.sharding.StateChange;
 import org.pcollections.TreePMap;
 
-/** What is written of the cluster's papers. */
+/** A persisted event of the certificate store. */
 public sealed interface PapersChange extends StateChange<PapersChange.Papers> {
   /**
    * All texts.

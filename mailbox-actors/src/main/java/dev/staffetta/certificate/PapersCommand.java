@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the cluster's papers may be asked. */
+/** A command or query for the certificate store entity. */
 public sealed interface PapersCommand extends EntityMessage {
   /** Of one text: a certificate with its issuers and its key has some 8 KB. */
   int LONGEST = 64 * 1024;

@@ -10,8 +10,8 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.pcollections.TreePMap;
 
 /**
- * The cluster's papers; there is one of it. It owns texts by name, and each change of one is an
- * event; it does nothing by itself, so that a crash between two loses nothing.
+ * The single entity behind the certificate store. It owns the named entries, and each change to one
+ * is an event. It does nothing on its own, so a crash between two events loses nothing.
  */
 final class PapersEntity extends StoredEntity<PapersCommand, PapersChange, Papers, Done> {
   static final EntityTypeKey<PapersCommand> TYPE =

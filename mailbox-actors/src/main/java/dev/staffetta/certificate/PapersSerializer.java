@@ -4,7 +4,7 @@ import dev.staffetta.certificate.proto.PapersProto;
 import dev.staffetta.sharding.VersionedSerializer;
 import org.pcollections.TreePMap;
 
-/** Writes the cluster's papers as {@code papers.proto} says. */
+/** Serializes the certificate store's entries as defined in {@code papers.proto}. */
 public final class PapersSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7310;
 

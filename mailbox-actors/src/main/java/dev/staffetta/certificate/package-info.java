@@ -1,8 +1,8 @@
 /**
- * What all nodes need to have TLS in the domains' names: certificates with their keys, the account
- * that they are asked for by, and the answers to an authority's challenges. It lies in the store,
- * so that any node may die; what the texts say is for who writes them.
+ * What all nodes need to serve TLS for the hosted domains: certificates and their keys, the ACME
+ * account, and the responses to the CA's challenges. They are in the replicated store, so any node
+ * may fail. Entries are text that only their writers interpret.
  *
- * <p>The way in is {@link dev.staffetta.certificate.CommonPapers}.
+ * <p>Start at {@link dev.staffetta.certificate.CommonPapers}.
  */
 package dev.staffetta.certificate;

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the sender of a message is told once its delivery is done. */
+/** Notifies the sender of a message of the outcome once its delivery has finished. */
 final class DeliveryNews {
   private static final Logger log = LoggerFactory.getLogger(DeliveryNews.class);
 

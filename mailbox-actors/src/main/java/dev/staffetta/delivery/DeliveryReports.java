@@ -34,14 +34,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link SenderReports} that go the way of all mail, from the null sender (RFC 3461 6).
+ * {@link SenderReports} that are delivered like any other message, from the null sender (RFC 3461
+ * 6).
  *
- * <p>A message from outside may name anybody as its sender. So he hears only that it failed, with
- * its header and without a word of the envelope's: else a stranger could have us write to whom he
- * likes what he likes.
+ * <p>An inbound message can name anyone as its sender. That sender is therefore notified only of
+ * failure, with the message's header and no text from the envelope; otherwise an attacker could
+ * make us send arbitrary text to arbitrary addresses.
  *
- * <p>Nothing is reported on a message from the null sender, which may be a report itself: such a
- * failure is logged, and told to the postmaster if there is one in the settings.
+ * <p>No report is sent about a message from the null sender, which may itself be a report. Such a
+ * failure is logged, and reported to the postmaster if one is configured.
  */
 public final class DeliveryReports implements SenderReports {
   private static final Logger log = LoggerFactory.getLogger(DeliveryReports.class);

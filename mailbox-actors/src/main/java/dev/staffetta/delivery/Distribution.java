@@ -14,11 +14,11 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Brings a message to all places that it is for.
+ * Delivers a message to all its destinations.
  *
- * <p>Once one of them has it, it must not be sent again for the others' sake: the same message from
- * the same client is a new one, and would be there twice. So whoever cannot take it now is asked
- * again for some minutes, and of those who never will, the sender is to be told.
+ * <p>Once one destination has it, the client must not resend it for the others: a resent message
+ * counts as new and would be duplicated. So a destination that fails temporarily is retried for
+ * some minutes, and permanent failures have to be reported to the sender.
  */
 public final class Distribution {
   private static final Duration PAUSE = Duration.ofSeconds(1);

@@ -8,7 +8,7 @@ import org.apache.pekko.stream.javadsl.FileIO;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** A message that waits in a file. */
+/** A message spooled in a file. */
 record FileMessage(ContentId content, long size, MessageSummary summary, SpoolFile file)
     implements SpooledMessage {
   private static final int CHUNK_BYTES = 64 * 1024;

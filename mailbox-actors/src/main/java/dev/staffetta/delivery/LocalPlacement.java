@@ -30,10 +30,10 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Places messages in the INBOXes of accounts of this cluster.
+ * Delivers messages to the INBOXes of local accounts.
  *
- * <p>All mailboxes are given the same content id. So one that is asked again, because its answer
- * was lost or because another mailbox could not be reached, knows the message already.
+ * <p>Every mailbox is given the same content id, so it recognizes a retry, whether its own reply
+ * was lost or another mailbox was unreachable.
  */
 final class LocalPlacement {
   private static final String JUNK = "Junk";

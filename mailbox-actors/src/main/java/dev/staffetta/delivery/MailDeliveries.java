@@ -41,12 +41,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link Deliveries} of this cluster: what is for accounts here goes into each one's INBOX, once
- * however many of the addresses lead to it; what is for others goes to the queues of their domains.
+ * The cluster's {@link Deliveries}. A message goes to the INBOX of each local account once, however
+ * many of the addresses resolve to it, and to the relay queues of remote domains.
  *
- * <p>A message is taken over when all of it is placed, or the sender told of those who will not
- * have it. Whoever tries the same message again finds what was placed before still there, and
- * nothing is there twice: mailboxes and queues know the content ids.
+ * <p>A message is accepted when every copy is stored or the sender has been notified of the
+ * recipients that failed. Retrying the same message keeps what was stored before and creates no
+ * duplicates, because mailboxes and queues recognize the content ids.
  */
 public final class MailDeliveries implements Deliveries {
   private static final Logger log = LoggerFactory.getLogger(MailDeliveries.class);

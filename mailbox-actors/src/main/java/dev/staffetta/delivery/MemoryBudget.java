@@ -2,7 +2,7 @@ package dev.staffetta.delivery;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Memory that all messages in a node's spool may take together. For any thread. */
+/** Limits the total memory used by the messages in a node's spool. Thread-safe. */
 final class MemoryBudget {
   private final AtomicLong free;
 

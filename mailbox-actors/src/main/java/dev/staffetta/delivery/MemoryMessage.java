@@ -9,7 +9,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message that waits in memory.
+ * A message spooled in memory.
  *
  * @param free gives its memory back to the budget
  */

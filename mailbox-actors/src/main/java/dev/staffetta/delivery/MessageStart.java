@@ -17,7 +17,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What has to be known of a message's header before it goes on to another server.
+ * The facts from a message's header that are needed before relaying it to another server.
  *
  * @param returnPath bytes of the Return-Path field that it begins with; 0: it has none there
  * @param deliveredTo addresses that it was forwarded from before, lower-case

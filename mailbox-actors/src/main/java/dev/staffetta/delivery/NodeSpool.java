@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * {@link Spool} of one node: small messages in memory, large ones in files. Files that a crash left
- * are deleted at start: nothing in the spool was promised to anybody.
+ * One node's {@link Spool}: small messages in memory, large ones in files. Files left by a crash
+ * are deleted at startup, since nothing in the spool has been acknowledged.
  */
 public final class NodeSpool implements Spool {
   private static final String SUFFIX = ".eml";

@@ -20,12 +20,12 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message on its way to other servers: a mail for each destination domain, and for each alias
- * that leads there.
+ * A message to be relayed to other servers: one for each destination domain and each alias that
+ * leads there.
  *
- * <p>What goes on is not what is placed here: it has no Return-Path (RFC 5321 4.4), and through an
- * alias it has a Delivered-To field with that alias, by which a loop is known. So it has content
- * ids of its own, the same at every attempt.
+ * <p>The relayed copy differs from the one delivered locally. It has no Return-Path (RFC 5321 4.4),
+ * and an alias adds a Delivered-To field for loop detection. It therefore has its own content ids,
+ * which are the same on every attempt.
  */
 record OnwardMail(Outbound outbound, SpooledMessage message) {
 

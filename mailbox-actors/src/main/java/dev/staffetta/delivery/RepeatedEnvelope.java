@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What is said again of a mail's envelope in reports and to other servers. A mail from outside may
- * name anybody as its sender, who gets the reports: so of what it says of its recipients, only what
- * we know ourselves is repeated, not the detail of a plus-address nor an ORCPT (RFC 3461 4.2). Of
- * mail that was submitted here, all is.
+ * The parts of an envelope that may be repeated in reports and passed to other servers. An inbound
+ * message can name anyone as its sender, who then receives the reports. So only recipient data that
+ * we know ourselves is repeated: neither the detail of a plus address nor an ORCPT (RFC 3461 4.2).
+ * For locally submitted mail, everything is repeated.
  *
  * @param all where the mail goes
  */

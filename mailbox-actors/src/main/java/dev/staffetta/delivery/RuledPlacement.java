@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Places messages as the rules of their recipients want it.
+ * Delivers messages according to their recipients' Sieve scripts.
  *
  * @param placement of what stays here
  * @param distribution how all that a rule wants is done

@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of one mail to an account with rules. They are run once, and a folder is looked for once:
- * so however often the way is gone, the mail comes to the same places, which know it again. What
- * cannot be done as the rules want it is done by INBOX.
+ * The delivery of one message to an account with a Sieve script. The script runs once and each
+ * folder is looked up once, so every retry goes to the same destinations, which recognize the
+ * message. If an action cannot be carried out, the message goes to INBOX.
  *
- * <p>It is gone by one at a time, by whatever thread.
+ * <p>May be run by any thread, but only by one at a time.
  */
 final class RuledWay {
   private static final Logger log = LoggerFactory.getLogger(RuledWay.class);

@@ -12,15 +12,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Puts senders of mail that goes on to another server under a domain of ours (the Sender Rewriting
- * Scheme): {@code SRS0=hash=day=domain=local-part@ours}. So SPF passes at the next hop, and a
- * bounce comes back here, from where it goes to the first sender. The hash keeps strangers from
- * making such addresses, the day from using one for ever.
+ * Rewrites the sender of forwarded mail into one of our domains with the Sender Rewriting Scheme
+ * (SRS): {@code SRS0=hash=day=domain=local-part@ours}. SPF then passes at the next hop, and a
+ * bounce returns here and is forwarded to the original sender. The hash prevents forging such
+ * addresses, and the day makes them expire.
  *
- * <p>A sender that another server rewrote already, {@code SRS0=x@first}, becomes {@code
- * SRS1=hash-day=first==x@ours} (hash and day in one word: other servers look for no day there), and
- * one that a second server did, {@code SRS1=y=first==x@second}, the same: so however often a mail
- * goes on, its sender grows once only, and a bounce goes back to the first server that rewrote it.
+ * <p>A sender that another server has already rewritten, {@code SRS0=x@first}, becomes {@code
+ * SRS1=hash-day=first==x@ours} (hash and day form one word, because other servers expect no day
+ * there). So does one that a second server has rewritten, {@code SRS1=y=first==x@second}. However
+ * often a message is forwarded, its sender thus grows only once, and a bounce returns to the first
+ * server that rewrote it.
  */
 final class SenderRewriting {
   private static final String PREFIX = "SRS0=";

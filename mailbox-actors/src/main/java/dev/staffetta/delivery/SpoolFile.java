@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A message's file: written in order, one piece after the other, where it may block. Not synced: it
- * is of no use after a crash.
+ * The spool file of a message, written sequentially on threads that may block. It is not synced,
+ * since it is useless after a crash.
  */
 final class SpoolFile {
   private static final Logger log = LoggerFactory.getLogger(SpoolFile.class);

@@ -13,10 +13,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes one message: into memory, and from there into a file once it is too large or memory is
- * scarce. Its structure is learnt as it goes by.
+ * Spools one message: in memory at first, then in a file once it is too large or memory is scarce.
+ * Its structure is parsed as it streams through.
  *
- * <p>Guarded by itself: chunks come one at a time, but {@link #discard} may come in between.
+ * <p>Guarded by its own lock: chunks arrive one at a time, but {@link #discard} may be called in
+ * between.
  */
 final class SpoolWriter implements Spool.Writer {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);

@@ -1,9 +1,9 @@
 /**
- * From the wire to the mailbox: the spool in which a message waits, its delivery to local
- * recipients, its way to the queues of others, and the reports that senders get (the ports {@code
- * Spool} and {@code Deliveries}, and {@code dev.staffetta.relay.SenderReports}).
+ * Message delivery: the spool that holds a message being received, delivery to local recipients,
+ * handover to the relay queues, and delivery status notifications for senders. Implements the
+ * spool, delivery and sender report ports.
  *
- * <p>Who the recipients are says {@code dev.staffetta.domain}, how a report looks {@code
+ * <p>Recipients are resolved in {@code dev.staffetta.domain}; reports are formatted in {@code
  * dev.staffetta.report}.
  */
 package dev.staffetta.delivery;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where the mail of an account goes.
+ * The forwarding setting of an account.
  *
  * @param targets accounts and aliases here, and addresses elsewhere
  * @param keepsCopy whether it is in the account's mailbox too

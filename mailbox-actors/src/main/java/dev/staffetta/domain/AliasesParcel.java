@@ -6,7 +6,7 @@ import dev.staffetta.sharding.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Aliases of a domain, some a part: so many that their targets are not too many. */
+/** A domain's aliases sent in chunks, each with a bounded number of targets. */
 final class AliasesParcel implements Parcel<List<Aliases.Alias>> {
   private static final int TARGETS_IN_A_PART = 600;
 

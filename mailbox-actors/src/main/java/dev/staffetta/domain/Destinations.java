@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where addresses lead, each place once.
+ * The destinations that a set of addresses resolves to, without duplicates.
  *
  * @param accounts those here, and the address that led to it
  * @param remote addresses of other domains, and the address that led to it: itself, if no alias did

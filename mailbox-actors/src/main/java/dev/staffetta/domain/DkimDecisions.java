@@ -4,7 +4,7 @@ import dev.staffetta.ports.Refusal;
 import dev.staffetta.sharding.Decision;
 import java.util.List;
 
-/** What a domain does with its keys: pure functions of its state. */
+/** The handlers of a domain's DKIM key commands, as pure functions of its state. */
 final class DkimDecisions {
   /** Some to change from one to the next, and for a service that signs for the domain. */
   private static final int MAX_KEYS = 16;

@@ -13,11 +13,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
- * One domain. Owns the list of its accounts and its aliases; every {@link DomainChange} changes
- * them, and nothing else does. An import of many accounts costs few writes, see {@link
- * StoredEntity}.
+ * The persistent actor of one domain. It owns the domain's account list and aliases, which only a
+ * {@link DomainChange} changes. Importing many accounts takes few writes; see {@link StoredEntity}.
  *
- * <p>A domain that does not exist leaves memory soon after it has said so.
+ * <p>The entity of a domain that does not exist is passivated soon after it has replied.
  */
 public final class Domain
     extends StoredEntity<DomainCommand, DomainChange, DomainState, DomainContext> {

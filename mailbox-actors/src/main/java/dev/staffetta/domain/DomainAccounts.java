@@ -6,8 +6,8 @@ import java.util.Set;
 import org.pcollections.TreePMap;
 
 /**
- * The accounts that a domain lists, by local part in lower case. Immutable; one that is changed
- * shares all that stayed.
+ * The accounts of a domain, by lower-case local part. Immutable; a modified copy shares the
+ * unchanged parts.
  *
  * @param byName each with its number
  * @param byAge the same by number: who was made later has a higher one

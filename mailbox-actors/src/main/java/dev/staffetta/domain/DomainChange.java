@@ -6,8 +6,8 @@ import dev.staffetta.sharding.StateChange;
 import java.util.List;
 
 /**
- * What is written of a domain. How it looks in bytes says {@code domain.proto}; those bytes are
- * read for ever.
+ * A persisted event of a domain. The format is defined in {@code domain.proto} and must stay
+ * readable forever.
  */
 public sealed interface DomainChange extends StateChange<DomainState> {
   /** The domain is there, without accounts. */

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a domain may be asked. Local parts are lower-case. */
+/** A command or query for a domain entity. Local parts are lower-case. */
 public sealed interface DomainCommand extends EntityMessage {
 
   /** A command that may change the domain; answered with whether it did. */

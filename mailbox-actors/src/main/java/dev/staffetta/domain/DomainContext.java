@@ -4,7 +4,7 @@ import dev.staffetta.ports.MailAddress;
 import java.util.Optional;
 
 /**
- * What a domain's decisions and answers depend on beside its state.
+ * The inputs to a domain's decisions and replies other than its state.
  *
  * @param maxAliasTargets addresses that one alias may lead to
  * @param postmaster gets mail for postmaster where the domain has no such account or alias

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a domain does on each command: pure functions of its state. */
+/** The command handlers of a domain, as pure functions of its state. */
 final class DomainDecisions {
   /** RFC 5321 4.5.1. */
   static final String POSTMASTER = "postmaster";

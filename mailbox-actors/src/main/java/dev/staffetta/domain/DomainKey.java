@@ -3,7 +3,7 @@ package dev.staffetta.domain;
 import dev.staffetta.dkim.DkimAlgorithm;
 
 /**
- * A key that a domain signs mail with, or will.
+ * A DKIM key of a domain, active or not.
  *
  * @param isActive signs
  * @param privateKey PKCS#8 in base64; never shown

@@ -11,8 +11,8 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.pcollections.TreePMap;
 
 /**
- * The list of all domains; there is one in the cluster. It is only for whoever wants to see them
- * all: whether a domain exists, the {@link Domain} itself knows.
+ * The single entity that lists all domains of the cluster. It is used only for listing; whether a
+ * domain exists is decided by the {@link Domain} itself.
  */
 public final class DomainNames
     extends StoredEntity<DomainNamesCommand, DomainNamesChange, Names, Done> {

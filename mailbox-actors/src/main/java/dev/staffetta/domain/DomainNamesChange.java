@@ -4,7 +4,7 @@ import dev.staffetta.domain.DomainNamesChange.Names;
 import dev.staffetta.sharding.StateChange;
 import org.pcollections.TreePMap;
 
-/** What is written of the list of all domains. */
+/** A persisted event of the list of all domains. */
 public sealed interface DomainNamesChange extends StateChange<Names> {
   /** All names. */
   record Names(TreePMap<String, Boolean> byName) {}

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the list of all domains may be asked. */
+/** A command or query for the list of all domains. */
 public sealed interface DomainNamesCommand extends EntityMessage {
   /** A command that may change the list; answered with whether it did. */
   sealed interface Change

@@ -9,7 +9,10 @@ import dev.staffetta.sharding.VersionedSerializer;
 import java.util.List;
 import org.pcollections.TreePMap;
 
-/** Writes changes and snapshots of domains, and of their list, as {@code domain.proto} says. */
+/**
+ * Serializes the events and snapshots of domains and of the domain list, as defined in {@code
+ * domain.proto}.
+ */
 public final class DomainSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7303;
 

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link Signatures} with the keys of the domains' entities. A node remembers a domain's keys for a
- * short time: a change is felt everywhere when it is over.
+ * {@link Signatures} using the keys in the domain entities. Each node caches a domain's keys
+ * briefly, so a change takes effect everywhere once the cache entries expire.
  */
 public final class DomainSignatures implements Signatures {
   private static final Logger LOG = LoggerFactory.getLogger(DomainSignatures.class);

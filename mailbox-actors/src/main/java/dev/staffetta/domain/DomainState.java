@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
 /**
- * All that a domain knows. Immutable; only {@link DomainChange}s make a new one, which shares all
- * that stayed: a domain may have a hundred thousand accounts.
+ * The state of a domain. Immutable; a new state results only from applying a {@link DomainChange},
+ * and shares the unchanged parts, since a domain may have a hundred thousand accounts.
  *
  * @param name lower-case
  * @param aliases local parts, lower-case, and where they lead

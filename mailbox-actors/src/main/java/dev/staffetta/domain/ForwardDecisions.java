@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a domain does about mail that it leads on: pure functions of its state. */
+/** The handlers of a domain's alias and forwarding commands, as pure functions of its state. */
 final class ForwardDecisions {
   private ForwardDecisions() {}
 

@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Accounts that their domains told this node of, so that a busy node asks a domain once in {@link
- * #LEASE}, not twice a message.
+ * Caches account lookups on this node, so that a busy node queries a domain once per {@link #LEASE}
+ * instead of twice per message.
  *
- * <p>Nobody is lied to: what was said of an account holds while its domain says that it is still
- * the same, its word holds for the lease from when it was asked for, and whoever removes an account
- * or gives it its first rules is told that it is done no sooner than the last lease has ended. That
- * nobody has an address is never remembered: a new account takes mail at once. Thread-safe.
+ * <p>No stale result is returned. An entry is valid while its domain reports the same version; that
+ * report holds for one lease from the time of the request; and removing an account or giving it its
+ * first Sieve script is not acknowledged until the last lease has expired. Unknown addresses are
+ * never cached, so a new account receives mail at once. Thread-safe.
  */
 final class KnownAccounts {
   /** How long a domain's word holds; as long does the removal of an account take. */

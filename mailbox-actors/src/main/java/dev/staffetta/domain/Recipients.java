@@ -17,7 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds the accounts, and the addresses elsewhere, behind addresses: through aliases of aliases.
+ * Resolves recipient addresses to local accounts and remote addresses, expanding aliases
+ * recursively.
  */
 public final class Recipients {
   /** Aliases that may lead to one another; what lies deeper is left out, so that no loop hurts. */

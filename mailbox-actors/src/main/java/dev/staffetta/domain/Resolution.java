@@ -4,7 +4,7 @@ import dev.staffetta.ports.AccountId;
 import dev.staffetta.ports.MailAddress;
 import java.util.List;
 
-/** What a domain says of a local part. */
+/** The result of looking up a local part in a domain. */
 public sealed interface Resolution {
   /**
    * An account.

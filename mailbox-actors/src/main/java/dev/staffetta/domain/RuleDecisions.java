@@ -4,7 +4,10 @@ import dev.staffetta.ports.Refusal;
 import dev.staffetta.sharding.Decision;
 import java.util.List;
 
-/** What a domain does about rules of its accounts: pure functions of its state. */
+/**
+ * The handlers of the commands that flag a domain's accounts as having Sieve scripts, as pure
+ * functions of its state.
+ */
 final class RuleDecisions {
   private RuleDecisions() {}
 

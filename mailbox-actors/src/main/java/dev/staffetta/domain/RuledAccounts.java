@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells domains which of their accounts have rules for their mail. They say it to whoever asks
- * where a mail goes: so mail for an account without rules costs no question more.
+ * Tells domains which of their accounts have Sieve scripts. A domain includes that flag when it
+ * resolves a recipient, so mail for an account without a script costs no extra query.
  *
- * <p>Rules are kept with the account, not with its domain, and both cannot be one write. So the
- * domain hears of them before they are there, and that they are gone afterwards. What a crash
- * leaves in between is an account that is asked for rules in vain. Each time that an account has
- * rules is numbered: the end of one that comes late does not end the next.
+ * <p>Scripts are stored with the account, not the domain, and the two cannot be written atomically.
+ * So the flag is set before a script is stored and cleared after it is gone; a crash in between
+ * only causes needless script lookups. Each period in which an account has scripts is numbered, so
+ * that a late request to end one period does not end the next.
  */
 public final class RuledAccounts implements KeptRules.Known {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** {@link Aliases} over the entities of domains: each change is one write of one domain. */
+/** {@link Aliases} over the domain entities. Each change is a single write to one domain. */
 final class ShardedAliases implements Aliases {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 

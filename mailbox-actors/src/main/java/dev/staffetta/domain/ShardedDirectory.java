@@ -37,15 +37,14 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * {@link Directory} over the entities of domains and accounts.
+ * {@link Directory} over the domain and account entities.
  *
- * <p>What spans two entities cannot be one write. The rule is: <i>what exists is listed</i>. An
- * addition goes into the list first, then comes to be; a removal ends what is, then leaves the
- * list. So a crash in between leaves something listed that is not there, which an administrator
- * sees, and the same call again completes: it goes through both steps, and says ALREADYEXISTS or
- * NONEXISTENT only if neither had anything to do. The step at the entity which exists has an id, so
- * that it is known again when it is sent twice; the list's answer may then be wrong, and need not
- * be right.
+ * <p>A change to two entities cannot be atomic. The invariant is: <i>whatever exists is listed</i>.
+ * An addition is listed first and then created; a removal is deleted first and then unlisted. A
+ * crash in between leaves a listed entry that does not exist, which an administrator can see and
+ * complete by repeating the call: it runs both steps, and reports ALREADYEXISTS or NONEXISTENT only
+ * if neither had anything to do. The step at the entity itself carries an id, so that a duplicate
+ * is recognized; the list's reply may then be wrong, which does not matter.
  */
 public final class ShardedDirectory implements Directory {
   /** Names the entities of domains. */

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The keys of domains, in their entities. */
+/** Manages the DKIM keys stored in the domain entities. */
 final class ShardedDkimKeys {
   private static final int MAX_SELECTOR_LENGTH = 63;
 

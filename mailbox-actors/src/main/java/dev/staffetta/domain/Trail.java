@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Addresses that were looked up, and what their domains said of each: from these it is told where a
- * message goes. Immutable.
+ * The state of an alias expansion: the addresses looked up so far and the result for each, from
+ * which a message's destinations are derived. Immutable.
  *
  * @param steps in the order in which they were found
  */

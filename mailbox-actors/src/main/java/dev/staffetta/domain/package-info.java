@@ -1,7 +1,7 @@
 /**
- * Domains: which accounts and aliases a domain has, which domains there are, and how an
- * administrator changes that (the port {@code Directory}).
+ * Hosted domains: the accounts and aliases of each domain, the list of all domains, and the
+ * directory port through which an administrator changes them.
  *
- * <p>What an account is made of is the business of {@code dev.staffetta.account}.
+ * <p>The account itself is in {@code dev.staffetta.account}.
  */
 package dev.staffetta.domain;

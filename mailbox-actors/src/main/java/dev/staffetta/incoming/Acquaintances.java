@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the recipients of a message know of those who send it.
+ * Finds the recipients of a message whose contacts include its sender, thread or forwarder.
  *
  * @param accounts here that an address leads to
  * @param contacts whether an account's owner knows anything of a message

@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * How clients behaved lately, on whichever node. Who has no name in DNS, talks before he is greeted
- * or tries many recipients that do not exist is let wait: that costs a server little and a sender
- * of junk his time. His mail may have to come again, once. Nobody is refused for it. For any
- * thread.
+ * Tracks the recent behavior of SMTP clients on all nodes. A client that has no reverse DNS name,
+ * talks before the greeting or tries many unknown recipients is tarpitted, which costs a legitimate
+ * server little and a spammer time. Its mail may also be greylisted once. It is never rejected for
+ * this. Thread-safe.
  */
 final class Conduct {
   /** A server of good repute mistypes, too. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What follows from what was found out about a message, by the settings. */
+/** Derives the action for an inbound message from its check results and the settings. */
 record Consequences(IncomingSettings settings) {
   /** That its author's domain wants such mail refused. */
   Refused notVouchedFor(Findings findings) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** A program beside us that judges whole messages: for junk, for viruses. */
+/** An external program that scans whole messages for spam or viruses. */
 interface Filter {
   /**
    * What it says of a message. Comes in bounded time; fails when there is no answer of use.

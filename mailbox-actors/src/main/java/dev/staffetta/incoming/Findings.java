@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** All that was found out about a message. */
+/** The results of all checks on an inbound message. */
 record Findings(
     Arrival arrival,
     SpfVerdict spf,

@@ -29,7 +29,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The checks of a node: {@link Examiner} by the standards and the settings. */
+/**
+ * A node's {@link Examiner}, which checks inbound mail according to the standards and the settings.
+ */
 public final class IncomingChecks implements Examiner {
   private static final List<Network> LOOPBACK =
       List.of(Network.parse("127.0.0.0/8"), Network.parse("::1"));

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Filter} that always says something: where the one behind it fails, that the mail is to
- * come again, or nothing.
+ * A {@link Filter} that never fails: if the filter it wraps does, it either defers the message or
+ * returns no verdict.
  */
 record LenientFilter(Filter filter, boolean isNeeded) implements Filter {
   private static final Logger log = LoggerFactory.getLogger(LenientFilter.class);

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link Filter} by Rspamd's HTTP protocol, {@code /checkv2}. What readers teach goes on to it by
- * {@code /learnspam} and {@code /learnham}.
+ * A {@link Filter} that uses Rspamd's HTTP protocol, {@code /checkv2}. Users' training is passed on
+ * through {@code /learnspam} and {@code /learnham}.
  */
 final class Rspamd implements Filter, Readers.Tutor {
   private static final Logger log = LoggerFactory.getLogger(Rspamd.class);

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What Rspamd's {@code /checkv2} answers, in our words. */
+/** Parses the response of Rspamd's {@code /checkv2} into a filter result. */
 final class RspamdAnswer {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int MOST_FIELDS = 50;

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.pubsub.Topic;
 
-/** Has all nodes know how clients behave. */
+/** Shares the misbehavior of SMTP clients among all nodes. */
 final class SharedConduct {
   private SharedConduct() {}
 

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A message from a stranger. All its octets go by all that read them, as the client sent them; what
- * is asked of DNS is asked meanwhile, side by side.
+ * The checks on one message from an unauthenticated client. Every check sees all its bytes as the
+ * client sent them, while the DNS queries run concurrently.
  */
 final class StrangersMail implements Examination {
   private static final Logger log = LoggerFactory.getLogger(StrangersMail.class);

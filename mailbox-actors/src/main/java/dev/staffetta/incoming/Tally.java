@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
-/** Counts what became of strangers' mail. */
+/** Counts the outcomes of inbound mail. */
 final class Tally {
   private final Counter taken;
   private final Counter junk;

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
-/** A message from a machine of ours: taken as it is, but for what it says in our name. */
+/**
+ * The check on a message from a trusted host: it is accepted unchanged, except for authentication
+ * results that claim to be ours.
+ */
 record TrustedMail(ForgedResults cleaned) implements Examination {
   @Override
   public ByteString take(ByteString octets) {

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a message once all is found out: what follows by the settings, unless its
- * recipients know better. A list or a forwarder changes mail, so that its author's domain cannot
- * vouch any more; a user who trusts it gets this too. And whom a reader writes to is no junk to
- * him.
+ * Decides the final verdict on a message once all checks are done: the configured action, unless
+ * its recipients' contacts override it. Mailing lists and forwarders modify messages and so break
+ * DMARC; a user who trusts the forwarder still receives them. Mail from someone the user writes to
+ * is never spam for that user.
  *
  * @param reports get what is told to the author's domain
  */

@@ -1,6 +1,6 @@
 /**
- * What happens to a mail from another server before it is taken, in order: who sent it (SPF, DKIM,
- * DMARC), who is known for junk (lists in DNS), and what follows from it. {@link
- * dev.staffetta.incoming.IncomingChecks} is where to begin.
+ * The checks on inbound mail before it is accepted, in order: sender authentication (SPF, DKIM,
+ * DMARC), DNS blocklists, and the resulting action. Start at {@link
+ * dev.staffetta.incoming.IncomingChecks}.
  */
 package dev.staffetta.incoming;

@@ -5,10 +5,9 @@ import dev.staffetta.store.content.SmallContent;
 import java.util.List;
 
 /**
- * An event that starts or ends references of its entity to contents, or brings small contents
- * along. All of it is written in the event's own batch: either the event and its references are
- * there, or none. It is asked once, when the event is written; the event's own serialised form need
- * have none of it.
+ * An event that adds or removes its entity's references to contents, or carries small contents.
+ * They are written in the event's own batch, atomically with it. The methods are called once, when
+ * the event is written; the event's serialized form need not include this data.
  */
 public interface ContentReferences extends MakesRoom {
   /** Contents written with the event. */

@@ -3,14 +3,14 @@ package dev.staffetta.journal;
 import dev.staffetta.store.Store;
 
 /**
- * The partition of an entity, by its id or by its persistence id {@code Type|id}:
+ * Maps an entity id, or a persistence id {@code Type|id}, to a partition.
  *
  * <ul>
- *   <li>{@code alice@example.com} and all that is hers, {@code alice@example.com/17}: by the
- *       account's address (what is behind the domain after a slash does not count; a local part may
- *       have slashes of its own);
- *   <li>{@code example.com}, or any other name: by the name;
- *   <li>{@code #3}: partition 3, for what there is one of in each.
+ *   <li>{@code alice@example.com} and all her entities, such as {@code alice@example.com/17}: by
+ *       the account's address (a slash after the domain and what follows are ignored; a local part
+ *       may contain slashes of its own);
+ *   <li>{@code example.com}, or any other name: by that name;
+ *   <li>{@code #3}: partition 3, for entities that exist once per partition.
  * </ul>
  */
 public final class EntityPartition {

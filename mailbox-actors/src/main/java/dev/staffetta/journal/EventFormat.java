@@ -16,7 +16,7 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Events to a batch of the store, and back. */
+/** Converts events to a write batch of the store, and back. */
 final class EventFormat {
   private final Payloads payloads;
   private final Duration grace;

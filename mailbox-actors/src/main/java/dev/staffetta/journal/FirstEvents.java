@@ -13,9 +13,9 @@ import org.apache.pekko.persistence.PersistentRepr;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Writes the first events of entities that are not there yet, from any node and without starting
- * them: for many that are made at once. An entity that has events, or gets some in the same moment,
- * is left as it is: the store refuses a first event where there is one.
+ * Writes the first events of new entities from any node without starting them, for bulk creation.
+ * An entity that has events, or gets some concurrently, is left unchanged, because the store
+ * rejects a second first event.
  */
 public final class FirstEvents {
   private final Store store;

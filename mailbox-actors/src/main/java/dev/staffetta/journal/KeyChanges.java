@@ -4,9 +4,9 @@ import dev.staffetta.store.keys.WriteBatch;
 import java.util.List;
 
 /**
- * An event that brings keys along: they are written in the event's own batch, so they are there if
- * the event is, and a writer that is not the entity any more changes none of them. It is asked
- * once, when the event is written.
+ * An event that also changes keys of the store. They are written in the event's own batch,
+ * atomically with it, so a stale instance of the entity changes none of them. It is asked for its
+ * keys once, when the event is written.
  */
 public interface KeyChanges {
   /**

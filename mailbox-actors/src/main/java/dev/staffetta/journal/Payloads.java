@@ -8,7 +8,10 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 
-/** Objects to bytes and back by Pekko's serializers, with what is needed to find the same again. */
+/**
+ * Converts objects to bytes and back with Pekko's serializers, recording what is needed to find the
+ * same serializer again.
+ */
 final class Payloads {
   private final Serialization serialization;
 

@@ -11,8 +11,8 @@ import java.util.function.BiFunction;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 
 /**
- * Reads the states of entities that run on other nodes from this node's replicas, without a word to
- * their actors.
+ * Reads the states of entities that run on other nodes from this node's replicas, without
+ * contacting their actors.
  *
  * @param <S> the state, which is what their snapshots are
  */

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the store has of an entity's snapshots, read at one moment, and the rules by which it
- * changes.
+ * An entity's snapshot records in the store, read at one point in time, and the rules for changing
+ * them.
  *
- * <p>Every change carries the generation on, and is refused if another changed it meanwhile. So
- * what was read here still holds when the change is applied: no segment is deleted that a snapshot
- * needs.
+ * <p>Every change advances the generation and is rejected if another change came first. What was
+ * read therefore still holds when the change is applied, and no segment that a snapshot needs is
+ * deleted.
  *
  * @param generation as it is stored; empty: none yet
  * @param roots by sequence number

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.SnapshotMetadata;
 
 /**
- * Saves one snapshot: first a word that so many segments will come, then the segments that are not
- * there yet, last the root with the addresses of all. A snapshot without its root is nothing; what
- * a crash leaves of it is deleted with the next.
+ * Saves one snapshot: first a record announcing the number of segments, then the segments that are
+ * not stored yet, and last the root with the addresses of all of them. A snapshot without its root
+ * does not count; the next snapshot deletes whatever a crash left of it.
  */
 final class SnapshotWrite {
   /** Bytes of segments in one batch: a part of a log entry, so that others find room in it. */

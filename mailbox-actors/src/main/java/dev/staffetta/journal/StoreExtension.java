@@ -14,8 +14,8 @@ import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.ExtensionIdProvider;
 
 /**
- * The store of an actor system: whoever wires the node installs it before the first persistent
- * actor starts, the plugins take it from here.
+ * The Pekko extension that gives the persistence plugins the store. The node's startup code
+ * installs it before the first persistent actor starts.
  */
 public final class StoreExtension implements Extension {
   private record Installed(Store store, StoreSettings settings) {}

@@ -21,12 +21,12 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Pekko's journal over the store.
+ * Pekko's journal plugin over the store.
  *
- * <p>Events that are persisted together are one batch. The store refuses a batch whose first event
- * is not its entity's next: of two actors that believe to be the same entity, one writes, and the
- * other's write fails and stops it. An event that cannot be serialised is rejected; all else that
- * goes wrong is a failure, after which the actor has to recover to know where it stands.
+ * <p>Events that are persisted together form one batch. The store rejects a batch whose first event
+ * is not its entity's next, so if two actors run as the same entity, one writes and the other's
+ * write fails and stops it. An event that cannot be serialized is rejected. Any other error is a
+ * failure, after which the actor must recover to learn its state.
  */
 public final class StoreJournal extends AsyncWriteJournal {
   /** Keys of one batch of a deletion. */

@@ -25,11 +25,11 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Pekko's snapshot store over the store. Saves and deletions of one entity wait for each other; a
- * {@link SegmentedSnapshot} is written in segments.
+ * Pekko's snapshot store plugin over the store. The saves and deletions of one entity run one at a
+ * time; a {@link SegmentedSnapshot} is written in segments.
  *
- * <p>When the newest snapshot that fits cannot be read, the one before it is tried, loudly; when
- * none can, loading fails, since the events before it may be deleted.
+ * <p>If the newest matching snapshot is unreadable, that is logged and the previous one is tried.
+ * If none is readable, loading fails, because the earlier events may have been deleted.
  */
 public final class StoreSnapshots extends SnapshotStore {
   private static final Logger log = LoggerFactory.getLogger(StoreSnapshots.class);

@@ -1,11 +1,12 @@
 /**
- * Pekko Persistence over the store: a journal ({@link dev.staffetta.journal.StoreJournal}) and a
- * snapshot store ({@link dev.staffetta.journal.StoreSnapshots}).
+ * Pekko Persistence plugins over the store: a journal ({@link dev.staffetta.journal.StoreJournal})
+ * and a snapshot store ({@link dev.staffetta.journal.StoreSnapshots}).
  *
- * <p>An actor's events and snapshots lie in the partition that {@link
- * dev.staffetta.journal.EntityPartition} makes of its persistence id. An event may bring contents
- * and references with it ({@link dev.staffetta.journal.ContentReferences}), a snapshot may be
- * written in segments ({@link dev.staffetta.journal.SegmentedSnapshot}). Both plugins find the
- * store by {@link dev.staffetta.journal.StoreExtension}. Knows no particular entity.
+ * <p>An actor's events and snapshots are in the partition that {@link
+ * dev.staffetta.journal.EntityPartition} derives from its persistence id. An event may carry
+ * contents and references ({@link dev.staffetta.journal.ContentReferences}), and a snapshot may be
+ * written in segments ({@link dev.staffetta.journal.SegmentedSnapshot}). Both plugins obtain the
+ * store from {@link dev.staffetta.journal.StoreExtension}. This package depends on no particular
+ * entity.
  */
 package dev.staffetta.journal;

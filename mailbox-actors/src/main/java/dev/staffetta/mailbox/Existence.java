@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What a mailbox that has written nothing knows of itself: what its account says, and the commands
- * that wait for that. Belongs to the mailbox's actor; used on its thread only.
+ * Finds out whether a mailbox without events exists: holds its account's reply, and the commands
+ * waiting for that reply. Owned by the mailbox's actor and used only on its thread.
  */
 final class Existence {
   /** Wait for the account's answer. */

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Keywords were once written as bits above the system flags, by their place in the mailbox's list.
- * What is read so gets them by name, with the list as it stood then.
+ * Converts keywords from an earlier storage format, in which they were bits above the system flags,
+ * indexed by position in the mailbox's keyword list. The bits are resolved to names with the list
+ * as it was at that time.
  */
 final class FormerKeywords {
   private FormerKeywords() {}

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands that a mailbox cannot take yet, as many as there is room for. Belongs to the mailbox's
- * actor; used on its thread only.
+ * A bounded buffer of commands that a mailbox cannot process yet. Owned by the mailbox's actor and
+ * used only on its thread.
  *
  * @param <M> the commands
  */

@@ -11,8 +11,8 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Who waits for what takes more than one write: for a move to have arrived, for a deleted mailbox
- * to be empty. Belongs to the mailbox's actor; used on its thread only.
+ * Tracks the callers waiting for operations that take several writes: the completion of a move, or
+ * the emptying of a deleted mailbox. Owned by the mailbox's actor and used only on its thread.
  */
 final class LongWaits {
   private final Map<ContentId, List<ActorRef<Answer<Transfer>>>> movers = new HashMap<>();

@@ -22,13 +22,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is written of a mailbox: each thing that happened to it, in order. How it looks in bytes
- * says {@code mailbox.proto}; those bytes are read for ever.
+ * A persisted event of a mailbox. The format is defined in {@code mailbox.proto} and must stay
+ * readable forever.
  *
- * <p>Where a change starts or stops referring to contents, it says so to the journal, which writes
- * that in the change's own batch. Contents and what stops are known to whoever decided the change,
- * not to whoever reads it back. In the same way it keeps the sum of what all mailboxes of the
- * account have, which is measured against the account's quota, and for a month which messages went
+ * <p>An event that adds or removes references to contents passes them to the journal, which writes
+ * them in the event's own batch. The contents and removed references are available only when the
+ * event is created, not when it is replayed. In the same way, events maintain the total size of the
+ * account's mailboxes, which is checked against its quota, and a month's log of removed messages
  * ({@link StoredPassages}).
  */
 public sealed interface MailboxChange

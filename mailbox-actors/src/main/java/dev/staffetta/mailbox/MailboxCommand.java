@@ -25,7 +25,7 @@ import java.util.Set;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a mailbox may be asked. */
+/** A command or query for a mailbox entity. */
 public sealed interface MailboxCommand extends EntityMessage {
   /**
    * A command that may change the mailbox. Many at once are decided one after the other and written

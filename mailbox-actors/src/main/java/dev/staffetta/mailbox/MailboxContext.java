@@ -3,7 +3,7 @@ package dev.staffetta.mailbox;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What a mailbox's decisions and answers depend on beside its state.
+ * The inputs to a mailbox's decisions and replies other than its state.
  *
  * @param newUidValidity what its account gave last, see {@link MailboxState#opened}; 0: nothing yet
  * @param epoch when the store was last rolled back, in seconds since 1970; 0: never

@@ -27,7 +27,7 @@ import java.util.PrimitiveIterator;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 
-/** What a mailbox does on each command: pure functions of its state. */
+/** The command handlers of a mailbox, as pure functions of its state. */
 final class MailboxDecisions {
   private MailboxDecisions() {}
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Changes of a mailbox to and from the messages of {@code mailbox.proto}. */
+/** Converts a mailbox's events to and from the messages of {@code mailbox.proto}. */
 final class MailboxEncoding {
   private MailboxEncoding() {}
 

@@ -15,7 +15,10 @@ import dev.staffetta.sharding.ValueForms;
 import java.util.List;
 import java.util.function.Function;
 
-/** Messages and UIDs between nodes, as a mailbox's snapshot has them. Made by Pekko. */
+/**
+ * Codecs for messages and UIDs sent between nodes, in the format of a mailbox's snapshot.
+ * Instantiated by Pekko.
+ */
 public final class MailboxForms extends ValueForms {
   private static final long serialVersionUID = 1;
 

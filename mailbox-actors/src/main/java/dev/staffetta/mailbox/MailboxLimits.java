@@ -3,7 +3,7 @@ package dev.staffetta.mailbox;
 import dev.staffetta.config.MailboxSettings;
 
 /**
- * How much at a time.
+ * Limits on how much a mailbox handles at a time.
  *
  * @param messages in a mailbox
  * @param copied messages in one copy, which is all or none

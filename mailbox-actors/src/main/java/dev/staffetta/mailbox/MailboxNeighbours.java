@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Whom a mailbox talks to. */
+/** The other entities that a mailbox entity calls. */
 public interface MailboxNeighbours {
   /** Where it is. */
   Place<MailboxCommand> place();

@@ -4,7 +4,7 @@ import dev.staffetta.mailbox.proto.MailboxProto;
 import dev.staffetta.ports.MessageSegment;
 import dev.staffetta.sharding.VersionedSerializer;
 
-/** Writes a mailbox's changes and snapshots as {@code mailbox.proto} says. */
+/** Serializes a mailbox's events and snapshots as defined in {@code mailbox.proto}. */
 public final class MailboxSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7301;
 

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * All that a mailbox knows. Immutable; only {@link MailboxChange}s make a new one, and two
- * mailboxes that went through the same changes are the same.
+ * The state of a mailbox. Immutable; a new state results only from applying a {@link
+ * MailboxChange}, and the same events always yield the same state.
  *
  * @param uidValidity RFC 9051 2.3.1.1; 0 before the first change
  * @param uidNext larger than every UID given so far

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** What a session that knows a mailbox from before has missed. */
+/** Computes the changes that a session has missed since it last saw a mailbox. */
 final class MissedChanges {
   /** Of so many changed messages the whole view is hardly dearer. */
   private static final int MANY = 100_000;

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The flags that one command names. Each keyword gets the spelling in which the mailbox knows it:
- * upper and lower case are the same (RFC 9051 2.3.2). Collects what the mailbox meets for the first
- * time. Lives within one decision.
+ * Resolves the flag names in one command. Keywords are case-insensitive (RFC 9051 2.3.2), so each
+ * gets the spelling that the mailbox already uses. Collects the keywords that are new to the
+ * mailbox. Lives for one decision.
  */
 final class NamedFlags {
   /** Longest keyword, in characters; RFC 9051 sets no limit. */

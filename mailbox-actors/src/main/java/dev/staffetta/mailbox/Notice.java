@@ -3,7 +3,7 @@ package dev.staffetta.mailbox;
 import dev.staffetta.ports.MailboxEvent;
 import dev.staffetta.sharding.EntityMessage;
 
-/** What a mailbox tells those who have subscribed to it, in the order in which it happened. */
+/** A notification from a mailbox to its subscribers, sent in event order. */
 public sealed interface Notice extends EntityMessage {
   /**
    * Something happened.

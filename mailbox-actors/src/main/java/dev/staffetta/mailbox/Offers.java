@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Messages that a mailbox offers to others of its account, to be copied or moved there. The target
- * takes all or none of them, and answers an operation that it has seen as it did before: so an
- * offer may be made again. Belongs to the mailbox's actor; used on its thread only.
+ * Sends messages to another mailbox of the same account for a copy or move. The target accepts all
+ * or none, and gives the same reply to an operation it has seen before, so a request can be
+ * retried. Owned by the mailbox's actor and used only on its thread.
  */
 final class Offers {
   private final MailboxNeighbours neighbours;

@@ -7,10 +7,10 @@ import java.util.OptionalLong;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The contents that were appended last, with the UIDs they got: by this an append or delivery whose
- * answer was lost is known again. Immutable, bounded, 24 bytes an id.
+ * Maps the most recently appended content ids to their UIDs, to recognize the retry of an append or
+ * delivery whose reply was lost. Immutable and bounded; 24 bytes per id.
  *
- * <p>Ids lie in sorted chunks; only the newest one is copied when one more comes.
+ * <p>Ids are held in sorted chunks, and adding one copies only the newest chunk.
  */
 final class RecentIds {
   /** Ids in a full chunk. */

@@ -6,7 +6,7 @@ import dev.staffetta.ports.MessageTable;
 import java.util.List;
 
 /**
- * A mailbox's snapshot but for its messages, which are written in segments.
+ * A mailbox's snapshot without its messages, which are written in segments.
  *
  * @param state without messages
  */

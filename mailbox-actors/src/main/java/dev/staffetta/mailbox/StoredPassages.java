@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which messages went out of their reader's sight, or came back, kept beside the mailboxes for a
- * month: by that a client of JMAP that was away learns what is gone. Each is written with the event
- * that did it, some 70 bytes, and is in no actor's memory.
+ * A month's log of the messages that disappeared from the user's view or reappeared, stored beside
+ * the mailboxes. It tells a JMAP client that was offline which messages are gone. Each entry, about
+ * 70 bytes, is written with the event that caused it and is not held in any actor's memory.
  */
 public final class StoredPassages {
   private static final byte GONE = 1;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The answer to a subscription: as a view, or as what was missed. */
+/** The reply to a subscription, sent in chunks: either a full view or the missed changes. */
 record SubscribedParcel(Subscribed value) implements Parcel<Subscribed> {
   /** A range takes some 2 to 6 bytes. */
   private static final int RANGES_IN_A_PART = 30_000;

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The sessions that have a mailbox open. Belongs to the mailbox's actor; used on its thread only.
+ * The sessions that have a mailbox open. Owned by the mailbox's actor and used only on its thread.
  */
 final class Subscribers {
   /** Of more than so many messages or ranges a session on another node has to ask. */

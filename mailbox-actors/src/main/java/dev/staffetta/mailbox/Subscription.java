@@ -32,14 +32,15 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * One session's subscription to one mailbox: hands on what the mailbox tells, and subscribes again
- * when the mailbox crashes or moves. Lives on the session's node, from opening to close.
+ * One session's subscription to one mailbox: forwards the mailbox's notifications, and resubscribes
+ * when the mailbox crashes or moves. Runs on the session's node while the mailbox is open.
  *
- * <p>Each change says on which modseq it builds. Where that is not the last one heard of, something
- * was missed: the subscription is renewed with that modseq, and the session is told what it missed.
- * It is renewed every now and then too, since an event may be lost with nothing after it. And when
- * its partition is led elsewhere, since what a session changes there waits until the session has
- * heard of it: that a node has died is known much earlier by its leads than by its actors' end.
+ * <p>Each change names the modseq it builds on. If that is not the last one seen, something was
+ * missed: the subscription is renewed from that modseq and the session receives the missed changes.
+ * It is also renewed periodically, since the last event may be lost with none following. And it is
+ * renewed when the partition's leader changes, because a session's own changes wait until it has
+ * been notified of them, and a leader change reveals a dead node much sooner than the termination
+ * of its actors does.
  */
 final class Subscription extends AbstractBehavior<Object> {
   /** Changes that may wait for the answer to a subscription; of more it is asked again. */

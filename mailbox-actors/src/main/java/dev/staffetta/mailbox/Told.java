@@ -6,7 +6,7 @@ import dev.staffetta.ports.UidSet;
 import java.util.List;
 import java.util.Optional;
 
-/** What the sessions of a mailbox are told of a change. */
+/** Builds the event that notifies a mailbox's sessions of a change. */
 final class Told {
   private Told() {}
 

@@ -5,7 +5,7 @@ import dev.staffetta.sharding.EntityMessage;
 import java.util.stream.LongStream;
 
 /**
- * What a copy or move did, as a mailbox remembers it. The new UIDs follow one another.
+ * The result of a copy or move, as a mailbox records it. The new UIDs are consecutive.
  *
  * @param source UIDs taken
  * @param targetUidValidity of the mailbox that got them

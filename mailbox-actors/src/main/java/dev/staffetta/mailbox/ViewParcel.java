@@ -8,7 +8,7 @@ import dev.staffetta.sharding.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A view of a mailbox, some segments of its messages a part. */
+/** A mailbox view sent in chunks of a few message segments each. */
 record ViewParcel(MailboxView value) implements Parcel<MailboxView> {
   /** A full segment takes some 25 to 40 KB, or 300 where each message has other keywords. */
   static final int SEGMENTS_IN_A_PART = 3;

@@ -1,11 +1,11 @@
 /**
- * One folder's messages and flags: the persistent actor that owns them, what it remembers and
- * writes, and the port {@code Mailboxes} over it.
+ * The messages and flags of one folder: the persistent actor that owns them, its state and events,
+ * and the mailbox port implemented on top of it.
  *
- * <p>{@link dev.staffetta.mailbox.MailboxCommand} is what may be asked, {@link
- * dev.staffetta.mailbox.MailboxDecisions} decides (pure), {@link
- * dev.staffetta.mailbox.MailboxChange} is what is written, {@link
- * dev.staffetta.mailbox.MailboxState} is what comes of it; {@link dev.staffetta.mailbox.Mailbox}
- * only runs these. Names of folders are not known here: see {@code dev.staffetta.account}.
+ * <p>{@link dev.staffetta.mailbox.MailboxCommand} lists the commands, {@link
+ * dev.staffetta.mailbox.MailboxDecisions} handles them as pure functions, {@link
+ * dev.staffetta.mailbox.MailboxChange} lists the persisted events, and {@link
+ * dev.staffetta.mailbox.MailboxState} is the resulting state; {@link dev.staffetta.mailbox.Mailbox}
+ * only runs these. Folder names are in {@code dev.staffetta.account}.
  */
 package dev.staffetta.mailbox;

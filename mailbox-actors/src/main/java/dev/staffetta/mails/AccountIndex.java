@@ -21,9 +21,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The index of one account's mails, while anybody asks for it. Owns nothing that is not in the
- * mailboxes or in the store: it may end at any time, and the next one says the same. Who waits for
- * it then is told to ask again.
+ * The entity that holds one account's Email index while it is in use. Everything in it is derived
+ * from the mailboxes and the store, so it may stop at any time and its successor gives the same
+ * results. Callers that are waiting at that moment are told to retry.
  */
 final class AccountIndex extends AbstractBehavior<MailsCommand> {
   private final MailIndex index;

@@ -7,7 +7,7 @@ import dev.staffetta.sharding.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Folders, some a part. */
+/** A list of folders sent in chunks. */
 record FoldersParcel(FolderList value, List<List<Folder>> pieces) implements Parcel<FolderList> {
   FoldersParcel(FolderList value) {
     this(value, ListPieces.of(value.folders(), folder -> 200 + 3 * folder.name().length()));

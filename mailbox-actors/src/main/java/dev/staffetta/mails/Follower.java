@@ -19,8 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Follows one account for somebody on this node, and goes on where its index went. Asks again every
- * now and then, since a word between nodes may be lost with nothing after it.
+ * Subscribes a listener on this node to an account's state changes, and resubscribes when the index
+ * moves. It also renews periodically, since the last notification between nodes may be lost with
+ * none following.
  */
 final class Follower extends AbstractBehavior<Object> {
   private static final Duration SOON = Duration.ofMillis(200);

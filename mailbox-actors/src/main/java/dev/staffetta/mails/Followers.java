@@ -15,9 +15,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Those who are told how an account stands. After a write it is looked at once, a little later: a
- * busy account is looked at some times a second, and one that nobody follows never. Belongs to the
- * index's actor; used on its thread only.
+ * Publishes an account's state to its subscribers. The state is read once, shortly after a write: a
+ * few times per second for a busy account, and never for one without subscribers. Owned by the
+ * index's actor and used only on its thread.
  */
 final class Followers {
   private static final Duration PAUSE = Duration.ofMillis(150);

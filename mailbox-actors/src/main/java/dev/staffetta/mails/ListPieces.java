@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** Divides lists into parts that fit one message between nodes each. */
+/** Splits lists into chunks that each fit in one message between nodes. */
 final class ListPieces {
   private ListPieces() {}
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the index of an account may be asked: the questions of {@link Mails}. */
+/** A command for an account's Email index: the queries of {@link Mails}. */
 sealed interface MailsCommand extends EntityMessage {
   /**
    * A question that the index answers.

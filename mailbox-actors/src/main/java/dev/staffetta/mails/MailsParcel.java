@@ -7,7 +7,7 @@ import dev.staffetta.sharding.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mails, some a part: each may have a thousand keywords. */
+/** A list of Emails sent in chunks, since each may have a thousand keywords. */
 record MailsParcel(MailList value, List<List<Mail>> pieces) implements Parcel<MailList> {
   MailsParcel(MailList value) {
     this(value, ListPieces.of(value.mails(), MailsParcel::weight));

@@ -3,5 +3,5 @@ package dev.staffetta.mails;
 import dev.staffetta.ports.AccountId;
 import dev.staffetta.sharding.EntityMessage;
 
-/** A note of an account is another now. */
+/** Announces that one of an account's notes has changed. */
 record NoteChanged(AccountId account) implements EntityMessage {}

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets which messages are gone after some time, and the threads of those that are nowhere any
- * more. Each node sweeps the partitions that it leads.
+ * Deletes expired records of removed messages, and the thread entries of messages that are no
+ * longer in any mailbox. Each node sweeps the partitions it leads.
  */
 final class PassageSweeper {
   private static final Logger log = LoggerFactory.getLogger(PassageSweeper.class);

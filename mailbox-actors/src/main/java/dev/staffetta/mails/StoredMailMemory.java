@@ -27,7 +27,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 
-/** What the store keeps of an account's mails; asked where the account's partition is led. */
+/**
+ * The stored data behind an account's Email index, accessed on the leader of the account's
+ * partition.
+ */
 record StoredMailMemory(Store store, AccountId account) implements MailMemory {
   /** Threads in one write: some 100 bytes each. */
   private static final int WRITTEN_AT_ONCE = 2000;

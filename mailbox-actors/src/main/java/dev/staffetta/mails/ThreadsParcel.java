@@ -8,7 +8,7 @@ import dev.staffetta.sharding.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Threads, some a part; of a long one a part may have no more than a stretch. */
+/** A list of threads sent in chunks. A chunk may hold only a range of a long thread. */
 record ThreadsParcel(ThreadList value, List<List<MailThread>> pieces)
     implements Parcel<ThreadList> {
   private static final int LONGEST = 5000;

@@ -18,8 +18,8 @@ import org.apache.pekko.actor.typed.pubsub.Topic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Notes whose changes all nodes are told of, such as that a mail was sent which had waited. A node
- * that cannot be reached just then does not hear of it. For any thread.
+ * Account notes whose changes, such as the sending of a delayed message, are broadcast to all
+ * nodes. A node that is unreachable at that moment misses the broadcast. Thread-safe.
  */
 public final class ToldNotes implements Notes {
   private static final String TOPIC = "notes";

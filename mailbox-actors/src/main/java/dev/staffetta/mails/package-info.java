@@ -1,6 +1,6 @@
 /**
- * Mails over an account's mailboxes: one index an account, an entity where its partition is led
- * ({@link dev.staffetta.mails.AccountIndex}), which is made anew wherever it is asked for; and what
- * is kept of threads. How an index works is in {@code dev.staffetta.jmap.mail.index}.
+ * The JMAP view of Emails across an account's mailboxes, and the stored thread data. Each account
+ * has one index, an entity on its partition's leader ({@link dev.staffetta.mails.AccountIndex})
+ * that is rebuilt on demand. The index itself is in {@code dev.staffetta.jmap.mail.index}.
  */
 package dev.staffetta.mails;

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How all nodes and partitions stand, as they say themselves: all that a plan depends on.
+ * The self-reported status of all nodes and partitions: the only input of a placement plan.
  *
  * @param nodes by name
  * @param running steps that nodes have been told and have not finished

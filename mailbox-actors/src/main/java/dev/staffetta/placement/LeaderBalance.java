@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Which leads are to go to another node, so that all nodes lead as much. Pure. */
+/** Chooses leadership transfers so that all nodes lead equally many partitions. Pure. */
 final class LeaderBalance {
   private final PeerChanges membership;
 

@@ -3,7 +3,7 @@ package dev.staffetta.placement;
 import java.util.List;
 
 /**
- * A node as the world outside its cluster sees it: what DNS has to say of it.
+ * A node as seen from outside the cluster: the data that its DNS records must contain.
  *
  * @param name in its greetings
  * @param addresses that others reach it under; none: it does not know them

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's side of the placement: reports each second, and when something has come to its end, how
- * the node stands; and does with the store what it is told. What it is told it does at most once at
- * a time; what fails is told again. It keeps nothing that a crash could lose.
+ * The placement agent of a node. It reports the node's status every second and whenever a step
+ * finishes, and executes the assigned steps on the store. A step never runs twice concurrently, and
+ * a failed step is assigned again. It holds no state that a crash could lose.
  */
 final class NodeAgent {
   /** Of the actor, the same on every node: below {@code /system}. */

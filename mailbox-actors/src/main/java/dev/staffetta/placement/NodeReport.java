@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node says that it stands.
+ * The status that a node reports.
  *
  * @param state what it was last told that is wanted of it
  * @param heard number of the last orders that it has had

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What nodes have reported of late, and what they have been told since. Belongs to one {@link
- * Placement}; used on its thread only. Times are those of {@link System#nanoTime}.
+ * Tracks the nodes' recent reports and the steps assigned to them since. Owned by one {@link
+ * Placement} and used only on its thread. Times are from {@link System#nanoTime}.
  */
 final class NodeReports {
   /** Reports come each second. */

@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Looks how this node stands, for its reports. One look at a time; the agent sees to that. It
- * remembers only when each replica began to be copied here, to say how long it will take.
+ * Collects this node's status for its reports. The agent ensures that only one collection runs at a
+ * time. It remembers only when each replica began to be copied here, to estimate the remaining
+ * time.
  */
 final class NodeSelf implements Supplier<NodeReport> {
   private final Store store;

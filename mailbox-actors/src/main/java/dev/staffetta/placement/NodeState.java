@@ -1,6 +1,6 @@
 package dev.staffetta.placement;
 
-/** What the administrator wants of a node. */
+/** The state that the administrator wants a node to be in. */
 public enum NodeState {
   /** It takes its share of replicas and leaders. */
   JOINED,

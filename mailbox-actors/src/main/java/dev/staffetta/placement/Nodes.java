@@ -34,7 +34,7 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** The nodes of the cluster, as one of them sees them, and what may be asked of them. */
+/** One node's interface for listing and administering the nodes of the cluster. */
 public final class Nodes {
   /** How long a node may take to say how it stands. */
   private static final Duration REPORT_PATIENCE = Duration.ofMillis(1_500);

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one partition's group of replicas needs next, by itself: a lost replica is taken out, the
- * address of a node that moved is written down, a replica on a node that leaves is replaced, a
- * missing one is added. Pure.
+ * Plans the next membership change of a single partition's Raft group: removing a lost replica,
+ * updating the address of a node that moved, replacing a replica on a departing node, or adding a
+ * missing one. Pure.
  */
 final class PeerChanges {
   static final int REPLICAS = 3;

@@ -31,12 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who has replicas and who leads: there is one in the cluster, where partition 0 is led, so that of
- * two that believe to be it only one can write.
+ * The single entity that coordinates replica and leader placement. It runs on the leader of
+ * partition 0, so that if two instances exist, only one can write.
  *
- * <p>It owns what an administrator wants of each node; only that is written. All else it hears from
- * the nodes each second, and computes from it again and again what is to be done next. A crash of
- * it loses orders on their way, and nothing else.
+ * <p>It owns the state that the administrator wants for each node, and persists nothing else. The
+ * nodes report everything else each second, and it repeatedly plans the next steps from that. A
+ * crash loses only the assignments in transit.
  */
 public final class Placement
     extends EventSourcedBehavior<PlacementCommand, PlacementChange, Nodes> {

@@ -4,7 +4,10 @@ import dev.staffetta.journal.MakesRoom;
 import dev.staffetta.store.StorePeer;
 import org.pcollections.TreePMap;
 
-/** What is written of the nodes: never more than a few dozen bytes, so also on a full disk. */
+/**
+ * A persisted event about the cluster's nodes. It is at most a few dozen bytes, so it is written
+ * even on a full disk.
+ */
 public sealed interface PlacementChange extends MakesRoom {
   /** The nodes after this. */
   Nodes applyTo(Nodes nodes);

@@ -7,7 +7,7 @@ import dev.staffetta.store.StorePeer;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the placement of replicas is told and asked. */
+/** A command or query for the placement coordinator. */
 public sealed interface PlacementCommand extends EntityMessage {
   /** How a node stands; answered with what it is to do. */
   record Report(NodeReport report, ActorRef<NodeAgent.Message> replyTo)

@@ -5,7 +5,7 @@ import dev.staffetta.sharding.VersionedSerializer;
 import dev.staffetta.store.StorePeer;
 import org.pcollections.TreePMap;
 
-/** Writes what is stored of the placement, as {@code placement.proto} says. */
+/** Serializes the stored placement data as defined in {@code placement.proto}. */
 public final class PlacementSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 9021;
 

@@ -15,13 +15,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What is to be done next, so that every partition has its replicas, and replicas and leads are
- * even over the nodes. Pure: the same view gives the same steps. It remembers nothing, so whatever
- * crash came in between, the way goes on from where things stand.
+ * Plans the next steps so that every partition has its replicas, and replicas and leaders are
+ * spread evenly over the nodes. Pure: the same view yields the same steps. It keeps no state, so
+ * after any crash it continues from the current situation.
  *
- * <p>It holds to three rules. No step leaves a partition without a majority of replicas that live.
- * A node that is only dead is not replaced: it may come back; an administrator says when it will
- * not. Little moves at a time.
+ * <p>It follows three rules. No step leaves a partition without a quorum of live replicas. A node
+ * that is merely down is not replaced, since it may return; an administrator declares when it will
+ * not. Few replicas move at a time.
  */
 public final class Planner {
   /** Partitions that get a replica at the same time. */

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Whether a node may be drained or removed, and what it costs. Pure. */
+/** Checks whether a node may be drained or removed, and at what cost. Pure. */
 final class Removal {
   private Removal() {}
 

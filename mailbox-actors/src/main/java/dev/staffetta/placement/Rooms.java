@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which nodes have room on their disks for which replicas, beside those that are on their way or
+ * Tracks which replicas fit on which nodes' disks, allowing for replicas that are being copied or
  * about to be. Belongs to one plan.
  */
 final class Rooms {

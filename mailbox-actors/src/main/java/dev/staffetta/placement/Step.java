@@ -3,8 +3,8 @@ package dev.staffetta.placement;
 import java.util.List;
 
 /**
- * Something that one node is to do for a partition. Steps are idempotent: one that has been done,
- * or that is not to be done any more, does no harm.
+ * An action that one node is to perform for a partition. Steps are idempotent: one that is already
+ * done or obsolete does no harm.
  */
 public sealed interface Step {
   int partition();

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An attempt to send an item: to one server, or to several where those before were ill.
+ * One attempt to deliver a queue item: to one server, or to several if the earlier ones were
+ * unhealthy.
  *
  * @param tries at least one, in their order
  * @param readAtNanos when the last answer was read, by {@link System#nanoTime}

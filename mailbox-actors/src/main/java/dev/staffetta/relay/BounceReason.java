@@ -3,7 +3,10 @@ package dev.staffetta.relay;
 import dev.staffetta.relay.RecipientState.Stage;
 import java.util.Locale;
 
-/** Why a message came back, as a metric tells it: the subjects of RFC 3463 3, and our own. */
+/**
+ * Why a message bounced, as a metric label: the status code subjects of RFC 3463 3, plus reasons of
+ * our own.
+ */
 enum BounceReason {
   /** X.1: there is no such address. */
   ADDRESS,

@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Counters of the destinations that most mail goes to; all others are one. For any thread.
+ * Counters for the destinations that receive the most mail; all others share one set. Thread-safe.
  *
- * <p>Who mails decides how many destinations there are, so that not each can have a time series. A
- * destination that becomes busy is counted by itself from then on, and no more with the others: no
- * counter ever falls. One that is busy no more loses its series.
+ * <p>Senders decide how many destinations there are, so not every destination can have a time
+ * series. A destination that becomes busy is counted separately from then on and no longer with the
+ * others, so no counter ever decreases. One that is no longer busy loses its series.
  */
 final class BusiestDestinations {
   /** The label of those that have none of their own; no domain has parentheses. */

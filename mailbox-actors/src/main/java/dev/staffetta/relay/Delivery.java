@@ -39,11 +39,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to a destination: finds the way, connects, and sends what its queue gives it, one
- * message after the other. Where the server turns out to be ill, it goes on to another one with the
- * message, unless the first may have taken it (RFC 5321 5.1, RFC 1047). It owns the connection and
- * its place among the node's connections; nothing of it is stored. When it crashes, its queue sees
- * it end, and counts an attempt in vain for the message it had.
+ * The actor for one connection to a destination: resolves the route, connects, and sends the
+ * messages that its queue gives it, one at a time. If the server turns out to be unhealthy, it
+ * tries the message on another server, unless the first may have accepted it (RFC 5321 5.1, RFC
+ * 1047). It owns the connection and its slot among the node's connections; nothing is persisted. If
+ * it crashes, its queue sees it terminate and counts a failed attempt for the message in flight.
  */
 final class Delivery extends AbstractBehavior<Delivery.Command> {
   private static final Logger log = LoggerFactory.getLogger(Delivery.class);

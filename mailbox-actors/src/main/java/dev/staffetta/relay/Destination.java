@@ -17,8 +17,8 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What a queue has in memory of one destination: only what is due is loaded. Changed by its {@link
- * RelayQueue} on that actor's thread only.
+ * A queue's in-memory state for one destination; only items that are due are loaded. Modified only
+ * by its {@link RelayQueue}, on that actor's thread.
  */
 final class Destination {
   /** Items that are loaded at a time, and about how many are ready at most. */

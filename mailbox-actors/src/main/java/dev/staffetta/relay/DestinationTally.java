@@ -5,8 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What has become of mail for one destination, for {@link BusiestDestinations}. Counted by any
- * thread; all else is done by its owner only, one thread at a time.
+ * Delivery outcome counts of one destination, for {@link BusiestDestinations}. Any thread may
+ * count; everything else is done only by its owner, one thread at a time.
  */
 final class DestinationTally {
   private static final String NAME = "staffetta.relay.destination.recipients";

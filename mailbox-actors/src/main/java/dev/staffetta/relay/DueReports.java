@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes what becomes of items, and sends the reports that are due on them until they are sent. */
+/**
+ * Persists the outcomes of queue items and sends the delivery status notifications (DSNs) that are
+ * due for them, retrying until they are sent.
+ */
 final class DueReports {
   private static final Logger log = LoggerFactory.getLogger(DueReports.class);
   private static final Duration REPORT_PAUSE = Duration.ofMinutes(1);

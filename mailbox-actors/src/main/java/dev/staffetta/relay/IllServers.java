@@ -14,10 +14,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Servers that were ill when a node last had mail for them: not to be reached, or in no state to
- * take any. Others of the same domain are tried before them for a while. For any thread.
+ * Remote servers that were unhealthy when this node last had mail for them: unreachable, or unable
+ * to accept any mail. For a while, other servers of the same domain are tried first. Thread-safe.
  *
- * <p>What one domain makes of a server, by its TLS for one, says nothing to another domain's mail.
+ * <p>Health is tracked per domain: how a server fares for one domain, for example under its TLS
+ * policy, does not affect another domain's mail.
  */
 final class IllServers {
   private static final Duration REMEMBERED = Duration.ofMinutes(10);

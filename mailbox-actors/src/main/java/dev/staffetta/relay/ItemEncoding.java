@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Items to bytes and back, as {@code relay.proto} says. */
+/** Encodes and decodes queue items as defined in {@code relay.proto}. */
 final class ItemEncoding {
   // Places in these lists are in the store: new values go to the end.
   private static final List<Stage> STAGES = List.of(Stage.WAITING, Stage.DELIVERED, Stage.FAILED);

@@ -6,7 +6,7 @@ import dev.staffetta.sharding.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Items of a queue, as many a part as are not too large together. */
+/** A list of queue items as a chunked reply, with as many items per chunk as fit the size limit. */
 final class ItemsParcel implements Parcel<Items> {
   private final Items value;
 

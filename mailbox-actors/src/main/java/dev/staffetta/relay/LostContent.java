@@ -7,8 +7,8 @@ import dev.staffetta.smtp.client.RemoteReply;
 import java.util.List;
 
 /**
- * What is done about a content that is not in the store although a message that waits refers to it.
- * It does not come back, so the sender hears of it at once.
+ * Handles a queued message whose content is missing from the store. The content will not come back,
+ * so the sender is notified immediately.
  */
 final class LostContent {
   private static final RemoteReply REPLY =

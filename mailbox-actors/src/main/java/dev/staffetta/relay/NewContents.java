@@ -8,11 +8,12 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Tells without the store that a queue was never offered a content, as is true of nearly all.
+ * Determines without a store lookup that a content has never been offered to a queue, which is true
+ * of nearly all.
  *
- * <p>Ids begin with their time, so it is enough to know all that were offered of a range that ends
- * in the future and whose beginning moves on. Of an id outside it nothing is said: a wrong clock
- * costs a look into the store, and never has a message queued twice.
+ * <p>Ids begin with a timestamp, so it is enough to know all offered ids in a range that ends in
+ * the future and whose start moves forward. Nothing is claimed about an id outside the range: a
+ * wrong clock costs a store lookup, and never causes a message to be queued twice.
  */
 final class NewContents {
   /** Many more than are on their way to one queue at a time. */

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What an administrator asks a queue, and does with its items. */
+/** Handles an administrator's queries to a queue and operations on its items. */
 final class QueueAdministration {
   private static final Logger log = LoggerFactory.getLogger(QueueAdministration.class);
   private static final int OPERATED_AT_ONCE = 500;

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Something of a queue has changed. The items themselves are keys that are written in the event's
- * batch; the event only takes the number that fences it, and says nothing when it is read again.
+ * The event for a change to a queue. The items themselves are keys written in the event's batch;
+ * the event only takes the sequence number that fences the write, and carries no data when it is
+ * replayed.
  */
 record QueueChange(
     List<KeyChange> keys,

@@ -22,7 +22,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections to destinations: gives them what is ready, and writes what becomes of it. */
+/**
+ * Manages a queue's connections to destinations: hands them the items that are ready, and persists
+ * the outcomes.
+ */
 final class QueueConnections {
   private static final Logger log = LoggerFactory.getLogger(QueueConnections.class);
   private static final Duration CROWDED_PAUSE = Duration.ofMillis(100);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** All destinations that a queue has mail for, or is connected to, in the order of their turns. */
+/** All destinations that a queue has mail for or is connected to, in round-robin order. */
 final class QueueDestinations {
   private static final long RECENT_BYTES = 1024 * 1024;
 

@@ -2,7 +2,7 @@ package dev.staffetta.relay;
 
 import dev.staffetta.sharding.ValueForms;
 
-/** A queue's items between nodes, as the store has them. Made by Pekko. */
+/** Serializes queue items between nodes in their stored format. Instantiated by Pekko. */
 public final class QueueForms extends ValueForms {
   private static final long serialVersionUID = 1;
 

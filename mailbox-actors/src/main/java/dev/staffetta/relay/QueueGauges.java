@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much waits in the queues whose partitions this node leads: all nodes together tell of all
- * mail. It is read from the store now and then, off any dispatcher's thread, and the longer that
- * takes the more seldom; a scrape reads nothing.
+ * Gauges for the mail in the queues whose partitions this node leads; all nodes together cover all
+ * queued mail. The values are read from the store periodically, off the dispatcher threads, and
+ * less often the longer a read takes. A scrape reads nothing.
  */
 final class QueueGauges {
   private static final Logger log = LoggerFactory.getLogger(QueueGauges.class);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * A message that waits for a destination.
+ * A message queued for one destination.
  *
  * @param mail its envelope
  * @param messageId of its header; empty text: it has none

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Goes round the destinations: reads what is due, and has connections opened for it. */
+/**
+ * Visits the destinations in turn, loads the items that are due, and has connections opened for
+ * them.
+ */
 final class QueueRound {
   private static final Duration LONGEST_SLEEP = Duration.ofHours(1);
   private static final Duration SHORTEST_SLEEP = Duration.ofMillis(100);

@@ -1,4 +1,7 @@
 package dev.staffetta.relay;
 
-/** Nothing but how often a queue has changed: what it has is in keys of its own. */
+/**
+ * The entity state of a queue: only the number of changes so far. The items are stored under their
+ * own keys.
+ */
 record QueueState(long changes) {}

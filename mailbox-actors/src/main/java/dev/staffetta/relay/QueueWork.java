@@ -10,7 +10,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * What all parts of a {@link RelayQueue} work with. Each part is used on that actor's thread only.
+ * The context shared by all components of a {@link RelayQueue}. Each component is used only on that
+ * actor's thread.
  *
  * @param id of the queue
  * @param owner of the contents of its items

@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * What of a queue is to be written. Remembers what changes while somebody who wants to change items
- * reads them.
+ * Collects a queue's pending writes. Also tracks which items change while they are being read for
+ * an update.
  */
 final class QueueWriting {
   /**

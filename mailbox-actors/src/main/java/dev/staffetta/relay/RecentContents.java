@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Contents of messages that a queue has just accepted: most are sent at once, and need not be read
- * from the store again. Those that are not taken give way to later ones. Belongs to one queue's
- * actor; used on its thread only.
+ * Caches the contents of messages that a queue has just accepted: most are sent immediately and
+ * need not be read back from the store. Entries that are not taken are evicted by newer ones. Owned
+ * by one queue actor and used only on its thread.
  */
 final class RecentContents {
   private final long mostBytes;

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How far a message has come for one recipient.
+ * The delivery state of a message for one recipient.
  *
  * @param due a report that has to be sent, and is not yet
  * @param host that said the last reply; empty: it was decided here

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * How many connections a node has to other servers, all its queues together. For any thread.
+ * Limits a node's connections to other servers, across all its queues. Thread-safe.
  *
- * <p>A destination that does not answer holds a connection for long. So those that failed last get
- * a quarter of all at most, and together with those nobody knows yet three quarters: the rest is
- * for destinations that work.
+ * <p>An unresponsive destination holds a connection for a long time. So destinations whose last
+ * attempt failed get at most a quarter of all connections, and together with unknown destinations
+ * at most three quarters; the rest is reserved for destinations that work.
  */
 final class RelayConnections {
   /** Successes after which one more connection to the same hosts is allowed. */

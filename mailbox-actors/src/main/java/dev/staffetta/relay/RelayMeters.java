@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node measures of its mail for other servers; {@code docs/monitoring.md} says what each is
- * good for. For any thread: all are counters that are found once and kept.
+ * A node's metrics for outbound mail; {@code docs/monitoring.md} explains each. Thread-safe: all
+ * are counters that are looked up once and kept.
  */
 final class RelayMeters {
   private static final String RECIPIENTS = "staffetta.relay.recipients";

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 
-/** What an attempt makes of an item. Pure. */
+/** Computes the next state of a queue item from a delivery attempt. Pure. */
 final class RelayProgress {
   /** What stands for a server's answer when an administrator wants no more attempts. */
   static final RemoteReply TAKEN_OUT =

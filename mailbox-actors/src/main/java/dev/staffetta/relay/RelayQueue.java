@@ -50,14 +50,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mail of one partition that waits for other servers. Owns its items, which are keys of the
- * partition ({@link QueueKeys}); a {@link QueueChange} takes the number that fences the write, and
- * brings the keys along. In memory is what is due, a page a destination.
+ * The outbound mail queue of one partition. Owns its items, which are keys of the partition ({@link
+ * QueueKeys}); a {@link QueueChange} takes the sequence number that fences the write, and carries
+ * the keys. Only due items are held in memory, one page per destination.
  *
- * <p><b>Crashes.</b> An item is there from the write that accepts it until the one that finishes
- * it. What was being sent is sent again: twice only if the other server had taken it and its answer
- * was not yet written (RFC 1047). A report is due from the write that knows of it until it is sent;
- * sent again, it is known by its content id.
+ * <p><b>Crashes.</b> An item exists from the write that accepts it until the write that finishes
+ * it. A message in flight is sent again; it is duplicated only if the remote server had accepted it
+ * and the reply was not yet persisted (RFC 1047). A DSN is due from the write that records it until
+ * it is sent; if it is sent again, it is recognized by its content id.
  */
 final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, QueueState, Instant> {
   private static final Logger log = LoggerFactory.getLogger(RelayQueue.class);

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a queue is told and asked. Each may be sent again without harm. */
+/** The commands and queries of a relay queue. Each can safely be sent again. */
 sealed interface RelayQueueCommand extends EntityMessage {
   /**
    * Takes a message over.

@@ -3,7 +3,7 @@ package dev.staffetta.relay;
 import dev.staffetta.ports.SpooledMessage;
 import java.util.concurrent.CompletionStage;
 
-/** Takes mail for other domains. */
+/** Accepts outbound mail for other domains. */
 public interface RelayQueues {
   /**
    * Accepts a message for one destination; completes when it is durable on a majority. A repeat

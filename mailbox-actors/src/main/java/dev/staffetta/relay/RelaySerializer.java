@@ -3,7 +3,7 @@ package dev.staffetta.relay;
 import dev.staffetta.relay.proto.RelayProto;
 import dev.staffetta.sharding.VersionedSerializer;
 
-/** Writes queues' events and snapshots, as {@code relay.proto} says. */
+/** Serializes the events and snapshots of queues, as defined in {@code relay.proto}. */
 public final class RelaySerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 9040;
 

@@ -12,7 +12,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What became of a message for some of its recipients.
+ * The delivery outcome of a message for some of its recipients, to be reported to the sender.
  *
  * @param mail of its envelope: reverse path and what was asked for are read from it
  * @param recipients at least one

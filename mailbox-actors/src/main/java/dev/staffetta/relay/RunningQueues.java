@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The queues that run on this node, so that each can finish what it sends before it moves: a
- * message whose answer comes when its queue is gone would be sent again by the next. For any
- * thread.
+ * The queues running on this node, tracked so that each can finish its deliveries before it moves:
+ * a message whose reply arrives after its queue has stopped would be sent again by the successor.
+ * Thread-safe.
  */
 final class RunningQueues {
   /** What takes longer is sent twice, perhaps: others wait for the lead meanwhile. */

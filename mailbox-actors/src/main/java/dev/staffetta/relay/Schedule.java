@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.DoubleSupplier;
 
-/** When what failed is tried again. Pure: time and chance, from 0 to 1, are arguments. */
+/**
+ * Computes when failed deliveries are retried. Pure: the time and a random number from 0 to 1 are
+ * arguments.
+ */
 record Schedule(RelayScheduleSettings settings) {
   /** A tenth up or down, so that what failed together is not tried together. */
   static final double JITTER = 0.2;

@@ -2,7 +2,7 @@ package dev.staffetta.relay;
 
 import java.util.concurrent.CompletionStage;
 
-/** Tells senders what became of their mail. */
+/** Sends delivery status notifications (DSNs) to the senders of outbound mail. */
 public interface SenderReports {
   /**
    * Sends a report to those who asked for one; completes when it is durable, or when there is

@@ -1,8 +1,8 @@
 package dev.staffetta.relay;
 
 /**
- * How many messages a minute a destination gets. Pure: time is an argument. Changed by its {@link
- * Destination} only.
+ * Limits the messages per minute sent to a destination. Pure: the time is an argument. Modified
+ * only by its {@link Destination}.
  */
 final class SendingRate {
   /** So much may be sent at once after a pause. */

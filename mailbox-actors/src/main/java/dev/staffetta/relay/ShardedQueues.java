@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * {@link Queues} over the {@link RelayQueue} entities. One domain's mail is in one of them; what
- * goes over all mail goes through them one after the other. A silent one ends the page, so that who
- * asks hears something before he gives up, and goes on behind it.
+ * Implements {@link Queues} over the {@link RelayQueue} entities. All mail for one domain is in one
+ * queue; operations on all mail visit the queues one after the other. An unresponsive queue ends
+ * the page, so that the caller gets a reply before timing out and can continue after that queue.
  */
 final class ShardedQueues implements Queues {
   /** Questions to queues that one call asks at most: little of what they look at may be wanted. */

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** {@link RelayQueues} over the {@link RelayQueue} entities, one a partition. */
+/** Implements {@link RelayQueues} over the {@link RelayQueue} entities, one per partition. */
 public final class ShardedRelayQueues implements RelayQueues {
   private static final EntityTypeKey<RelayQueueCommand> TYPE =
       EntityTypeKey.create(RelayQueueCommand.class, "RelayQueue");

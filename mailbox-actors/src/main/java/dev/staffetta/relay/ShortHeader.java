@@ -9,10 +9,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message's header in lines that every server takes (RFC 5322 2.1.1). What is submitted has them
- * from the start; mail from other servers that is led on, and what an earlier version took, may
- * not, and some servers refuse it for that. Signatures of the relaxed kind (RFC 6376 3.4.2) hold
- * where there is white space to fold at.
+ * Folds a message header into lines that every server accepts (RFC 5322 2.1.1). Submitted mail has
+ * such lines from the start; forwarded mail from other servers, and mail accepted by an earlier
+ * version, may not, and some servers reject it for that. Signatures with relaxed canonicalization
+ * (RFC 6376 3.4.2) stay valid where there is white space to fold at.
  */
 final class ShortHeader {
   /** Without its line end. */

@@ -1,6 +1,6 @@
 /**
- * Mail for other servers: the queues it waits in, the schedule, and the delivery actors that send
- * it. How one connection speaks is {@code dev.staffetta.smtp.client}'s, where it leads {@code
- * route}'s.
+ * Outbound mail: the relay queues, the retry schedule, and the delivery actors that send messages
+ * to other servers. The SMTP client protocol is in {@code dev.staffetta.smtp.client}, routing in
+ * {@code route}.
  */
 package dev.staffetta.relay;

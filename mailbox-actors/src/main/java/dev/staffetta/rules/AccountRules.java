@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * All that an account has said of the mail that comes in for it, as one note has it.
+ * An account's Sieve scripts and vacation settings, as stored in one account note.
  *
  * @param time which time it is, or was, that anything of it holds
  */

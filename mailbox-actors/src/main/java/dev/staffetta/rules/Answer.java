@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.apache.pekko.util.ByteString;
 
 /**
- * An answer for who is away, ready to be sent.
+ * A vacation auto-reply that is ready to be sent.
  *
  * @param kind a sender who had one of this kind lately gets no other
  * @param interval how long ago that must be

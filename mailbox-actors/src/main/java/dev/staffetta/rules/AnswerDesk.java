@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends answers for who is away, each sender one in so many days. That he had it is written
- * together with the answer itself, and whoever leads the account's partition sends it: so a node
- * that dies neither forgets one nor sends it twice.
+ * Sends vacation auto-replies, at most one per sender in a given number of days. The record that a
+ * sender was answered is written together with the reply itself, and the leader of the account's
+ * partition sends it, so a node crash neither loses a reply nor sends it twice.
  */
 public final class AnswerDesk {
   private static final Logger log = LoggerFactory.getLogger(AnswerDesk.class);

@@ -19,8 +19,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Writes what is answered for who is away: what his script says, or else the notice that he has
- * left.
+ * Composes a vacation auto-reply from the user's Sieve script, or else from their vacation
+ * settings.
  */
 public final class AnswerWriter {
   /** Of a notice; RFC 5230 4.1 has it so for scripts that do not say. */

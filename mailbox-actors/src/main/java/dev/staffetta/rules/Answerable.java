@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Whether a mail gets an answer that nobody writes by hand: only one that a person sent to the
- * reader himself does (RFC 3834 2, RFC 5230 4.5 and 4.6).
+ * Decides whether a message may get an auto-reply: only one that a person sent directly to the user
+ * does (RFC 3834 2, RFC 5230 4.5 and 4.6).
  */
 final class Answerable {
   /** Where a mail names whom it is for. */

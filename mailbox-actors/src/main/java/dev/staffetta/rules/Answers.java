@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Who had which answer lately, and the answers that are not sent yet, as a note has them. Both are
- * one: so an answer that is remembered is sent, whatever becomes of the node, and one that is sent
- * is remembered. Immutable.
+ * Which senders recently got which auto-reply, and the replies not yet sent, as stored in an
+ * account note. Both are in the same note, so a recorded reply is sent whatever happens to the
+ * node, and a sent reply is recorded. Immutable.
  */
 record Answers(RulesProto.Answers stored) {
   /** The name of the note. */

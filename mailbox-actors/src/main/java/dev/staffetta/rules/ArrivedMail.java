@@ -17,7 +17,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /**
- * A mail that came in for an account, as its rules see it.
+ * An inbound message as an account's Sieve script sees it.
  *
  * @param header names of its fields are in lower case
  * @param recipient whom the sender named

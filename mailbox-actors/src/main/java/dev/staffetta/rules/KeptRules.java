@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules of accounts, where they are kept: a note of each account, whose domain knows whether
- * any of it holds ({@link Known}).
+ * Stores each account's Sieve scripts and vacation settings in an account note. The account's
+ * domain records whether any of them is active ({@link Known}).
  */
 public final class KeptRules {
   private static final Logger log = LoggerFactory.getLogger(KeptRules.class);

@@ -26,7 +26,7 @@ import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the rules of accounts over mail that comes in for them. */
+/** Applies an account's Sieve script and vacation settings to its inbound mail. */
 public final class MailRules {
   private static final Logger log = LoggerFactory.getLogger(MailRules.class);
 

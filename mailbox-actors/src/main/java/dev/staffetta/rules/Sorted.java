@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the rules of an account make of a mail.
+ * The result of applying an account's rules to a message.
  *
  * @param actions what becomes of it, in order; none: it is thrown away. No answer is among them.
  * @param answer that its sender gets, if he had none lately

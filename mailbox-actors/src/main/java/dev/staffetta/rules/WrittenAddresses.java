@@ -5,7 +5,10 @@ import dev.staffetta.ports.MailAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Addresses as header fields and scripts have them: with names and in groups, or without. */
+/**
+ * Parses addresses as written in header fields and scripts, with or without display names and
+ * groups.
+ */
 final class WrittenAddresses {
   /** So many are looked at in a field. */
   private static final int MOST = 1000;

@@ -1,10 +1,10 @@
 /**
- * Rules for the mail that comes in for an account: kept as a note of it ({@link
- * dev.staffetta.rules.KeptRules}, the ports {@code Scripts} and {@code Absence}), run over a mail
- * ({@link dev.staffetta.rules.MailRules}), and answering for who is away ({@link
- * dev.staffetta.rules.AnswerDesk}).
+ * Sieve filtering and vacation auto-replies for an account's inbound mail. The rules are stored as
+ * an account note ({@link dev.staffetta.rules.KeptRules}, behind the ports {@code SieveScriptStore}
+ * and {@code VacationSettingsStore}) and run on each message ({@link
+ * dev.staffetta.rules.MailRules}); {@link dev.staffetta.rules.AnswerDesk} sends the auto-replies.
  *
- * <p>What a script means says {@code dev.staffetta.sieve}, who carries out what it wants {@code
- * dev.staffetta.delivery}, and that an account has rules at all {@code dev.staffetta.domain}.
+ * <p>{@code dev.staffetta.sieve} interprets scripts, {@code dev.staffetta.delivery} carries out
+ * their actions, and {@code dev.staffetta.domain} records whether an account has rules at all.
  */
 package dev.staffetta.rules;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What an entity answers to a command: a value, or no.
+ * An entity's reply to a command: a value or a refusal.
  *
  * @param <R> the value
  */

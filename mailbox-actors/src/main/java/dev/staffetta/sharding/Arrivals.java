@@ -14,12 +14,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 
 /**
- * Commands that came to an entity and that it has not looked at yet, because it is recovering or
- * writing; as many as fit its {@link WaitingRoom}. Pekko forgets them when the entity ends, as it
- * does when a write fails or its partition is led elsewhere; here they are refused instead, so that
- * whoever sent them asks again at once and not when his patience ends.
+ * Tracks the commands that an entity has received but not yet handled because it is recovering or
+ * writing, up to the capacity of its {@link WaitingRoom}. Pekko drops them when the entity stops,
+ * as it does when a write fails or its partition's leadership moves. This class refuses them
+ * instead, so that senders retry immediately and not after a timeout.
  *
- * <p>Belongs to one entity's actor; used on its thread only.
+ * <p>Owned by one entity actor and used only on its thread.
  *
  * @param <M> the commands
  */

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * What the entities of a kind that run on this node have written last, to be looked at without a
- * word to their actors. Nobody confirms it, so it is only for what may be some seconds old. For any
- * thread.
+ * The state last written by the entities of one type that run on this node, readable without
+ * messaging their actors. It is not confirmed against the store, so use it only where data may be a
+ * few seconds old. Thread-safe.
  *
  * @param <V> a value
  */

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Questions that wait for an answer. When the lead of their partition moves, none of those sent to
- * the old place need be waited for; and until all nodes know the new place, a question may be lost
- * again, so for a while each waits only a short time. Where the old place is a dead node, all go
- * there until the cluster has removed it, and those need not be waited for either.
+ * Tracks requests that are waiting for a reply. When their partition's leadership moves, those sent
+ * to the old node need not be awaited. Until all nodes know the new location a request may be lost
+ * again, so for a while each has a short timeout. If the old node is dead, all requests go there
+ * until the cluster has removed it, and those need not be awaited either.
  */
 final class Attempts {
   /**

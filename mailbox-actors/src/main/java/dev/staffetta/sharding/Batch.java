@@ -9,8 +9,8 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /**
- * Commands that are decided one after the other, each on what those before it made of the state,
- * and written as one. Belongs to one entity's actor; used on its thread only.
+ * Commands that are decided in order, each on the state that the previous ones produced, and
+ * persisted in one write. Owned by one entity actor and used only on its thread.
  */
 public final class Batch<S, C extends MakesRoom, X> {
   private final X context;

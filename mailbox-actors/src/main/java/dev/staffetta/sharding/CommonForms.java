@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
-/** Forms of values that all entities speak of. Made by Pekko. */
+/** Codecs for the values that all entities use. Instantiated by Pekko. */
 public final class CommonForms extends ValueForms {
   private static final long serialVersionUID = 1;
   private static final byte[] NOTHING = {};

@@ -9,13 +9,12 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Questions to an entity which are answered once it is sure that its state is what the store has:
- * an entity that was left behind, because its node was cut off or the partition moved, must not
- * tell what was true before. So are commands that turn out to change nothing, which no write
- * confirms. What comes while the store is being asked waits for the next round and shares it, so a
- * busy entity asks seldom.
+ * Holds an entity's queries until its state is confirmed to match the store: a stale entity, whose
+ * node was cut off or whose partition moved, must not return outdated data. The same applies to
+ * commands that turn out to change nothing, since no write confirms them. Requests that arrive
+ * during a check wait for the next round and share it, so a busy entity checks rarely.
  *
- * <p>Belongs to one entity's actor; used on its thread only.
+ * <p>Owned by one entity actor and used only on its thread.
  *
  * @param <Q> the questions
  */

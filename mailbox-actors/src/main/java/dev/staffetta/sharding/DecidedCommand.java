@@ -3,7 +3,7 @@ package dev.staffetta.sharding;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A command that may change an entity: what it comes to is a pure function of the entity's state.
+ * A command that may change an entity; its outcome is a pure function of the entity's state.
  *
  * @param <S> the entity's state
  * @param <C> its changes: what is written

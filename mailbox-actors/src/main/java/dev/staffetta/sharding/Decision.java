@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a command comes to.
+ * The outcome of a command: the changes to persist, and the reply.
  *
  * @param changes to be written first
  * @param answer empty: it comes later

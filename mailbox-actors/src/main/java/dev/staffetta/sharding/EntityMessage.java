@@ -3,9 +3,9 @@ package dev.staffetta.sharding;
 import dev.staffetta.ports.Refusal;
 
 /**
- * A message to or from an entity: an immutable record of values and actor references. Where the two
- * ends are on different nodes {@link MessageSerializer} writes it as its components say, so it is
- * listed in {@code dev.staffetta.messages} (application.conf), unless it is {@link ToItself}.
+ * A message to or from an entity: an immutable record of values and actor references. Between
+ * nodes, {@link MessageSerializer} serializes it from its components, so it must be listed in
+ * {@code dev.staffetta.messages} (application.conf), unless it is {@link ToItself}.
  */
 public interface EntityMessage {
   /** Tells whoever asked that the answer is no; nothing where nobody waits. */

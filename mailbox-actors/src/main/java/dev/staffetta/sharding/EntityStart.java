@@ -12,13 +12,13 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
- * What an entity is before it is itself: it begins only where its partition is led and can be read.
- * While that is being found out, which takes as long as a new leader takes to be ready, commands
- * wait; then they are the entity's, or are told to try again. So whoever asks an entity that was
- * started in the wrong place, or whose partition has no majority, hears so at once and not from his
- * own deadline.
+ * The behavior of an entity before it starts: it may start only on the node that leads its
+ * partition, once the partition is readable. Commands are buffered during this check, which takes
+ * as long as a new leader needs to become ready; then they are passed to the entity or refused as
+ * retryable. So a caller whose entity was started on the wrong node, or whose partition has no
+ * quorum, is told immediately and does not time out.
  *
- * <p>It persists nothing. The commands it holds are lost only with the node.
+ * <p>Persists nothing. Buffered commands are lost only if the node is.
  *
  * @param <M> what the entity is told
  */

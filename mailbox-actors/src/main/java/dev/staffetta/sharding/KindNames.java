@@ -15,8 +15,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Has Jackson write the kind's name before a value whose field does not say what it is: a field of
- * a sealed interface may hold what that permits, any other what {@link MessageKinds} lists.
+ * Makes Jackson write a type name before a value whose field does not determine its type. A field
+ * of a sealed interface may hold its permitted subtypes; any other may hold the types that {@link
+ * MessageKinds} lists.
  */
 final class KindNames extends DefaultTypeResolverBuilder {
   private static final long serialVersionUID = 1;

@@ -2,7 +2,10 @@ package dev.staffetta.sharding;
 
 import java.time.Duration;
 
-/** The lead of the partition that an entity is in, for who waits for word from that entity. */
+/**
+ * Watches the leadership of an entity's partition, for callers that wait for a message from that
+ * entity.
+ */
 public interface Lead {
   /**
    * Has {@code moved} run each time when another node leads; it must be quick.

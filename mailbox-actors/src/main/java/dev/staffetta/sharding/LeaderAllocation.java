@@ -14,9 +14,9 @@ import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 
 /**
- * Puts each shard where its partition is led, and moves it when the lead has moved. A partition
- * whose leader is not known, or has no region yet, is served where it is asked for, which is to say
- * that it is told at once to try again, until it is known.
+ * Allocates each shard to the node that leads its partition, and moves it when leadership moves.
+ * While a partition's leader is unknown or has no shard region yet, the shard is allocated where it
+ * was requested, so callers are told immediately to retry.
  *
  * <p>Runs in the shard coordinators, on the oldest node.
  */

@@ -23,11 +23,11 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.Cluster;
 
 /**
- * Who leads which partition, as far as this node has heard: from its own store, and from all other
- * nodes. The newest term wins. An actor tells the other nodes what is new at once, and all of it
- * again each second, so what is lost on the way or comes twice does no harm.
+ * The leader of each partition, as this node has learned from its own store and from all other
+ * nodes. The newest term wins. An actor sends changes to the other nodes immediately, and the whole
+ * table every second, so lost or duplicated messages do no harm.
  *
- * <p>What is asked here may be asked from any thread.
+ * <p>Queries are thread-safe.
  */
 public final class LeaderBoard implements Extension {
   private final String self;

@@ -25,7 +25,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link LeaderBoard}'s hands: tells the other nodes, and hears them. */
+/** The actor that exchanges the contents of the {@link LeaderBoard} with the other nodes. */
 final class LeaderBoardActor {
   /** Of the actor, the same on every node: below {@code /system}. */
   static final String NAME = "leader-board";

@@ -1,9 +1,9 @@
 package dev.staffetta.sharding;
 
 /**
- * A node that has, or had, the lead of a partition. In one term there is at most one (Raft), so
- * this never becomes untrue; a newer term makes it old. But while an election is on, a replica may
- * name the new term and still the old leader: see {@link LeaderBoard#learn(Leadership, boolean)}.
+ * A node that leads, or led, a partition in a term. Raft has at most one leader per term, so this
+ * never becomes false; a newer term supersedes it. During an election, however, a replica may
+ * report the new term with the old leader: see {@link LeaderBoard#learn(Leadership, boolean)}.
  *
  * @param term Raft's
  * @param node its name

@@ -8,8 +8,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 
 /**
- * Refuses commands that reached nobody, because their entity had just ended or there was no room
- * for them: whoever sent them asks again at once and not when his patience ends. One a node.
+ * Refuses commands that became dead letters because their entity had just stopped or there was no
+ * room for them, so that senders retry immediately and not after a timeout. One per node.
  */
 public final class LostLetters {
   private LostLetters() {}

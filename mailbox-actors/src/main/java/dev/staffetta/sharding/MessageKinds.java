@@ -8,13 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Kinds of values that nodes tell one another, each with the name that travels with it. Only what
- * is listed here is ever made of bytes that another node sent: a name finds a class in this list,
- * and none by itself.
+ * The types that nodes may send each other, each with its wire name. Only listed types are ever
+ * deserialized from another node's bytes: a name is looked up in this list and never loads a class
+ * by itself.
  *
- * <p>A name is that of the record and of what it stands in, as in {@code AccountCommand.GetTree}. A
- * record that gets another name in a later release keeps the old one between nodes by {@link
- * JsonTypeName}.
+ * <p>The name is that of the record and its enclosing type, as in {@code AccountCommand.GetTree}. A
+ * record that is renamed in a later release keeps its wire name through {@link JsonTypeName}.
  */
 final class MessageKinds {
   private final Map<String, Class<?>> byName = new HashMap<>();

@@ -24,14 +24,14 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 
 /**
- * Writes what nodes tell one another: each {@link EntityMessage} is a record, and its form in CBOR
- * comes from that, by Pekko's Jackson. Pekko's own serializer would do, but it sends names of
- * classes, and unpacks whatever comes compressed however large it gets.
+ * Serializes messages between nodes. Each {@link EntityMessage} is a record, from which Pekko's
+ * Jackson derives its CBOR encoding. Pekko's own serializer would do, but it sends class names and
+ * decompresses input without a size limit.
  *
- * <p>The other side may be of the release before or after. A field that this one does not know is
- * passed over, and one that the other does not know is empty here: nothing, 0, no elements. A
- * question of an unknown kind, or with an unknown value in it, is answered with a temporary
- * refusal; an answer that cannot be read is taken for one.
+ * <p>The peer may run the previous or the next release. An unknown field is ignored, and a field
+ * that the peer does not know is empty here: absent, 0, or no elements. A request of an unknown
+ * type, or containing an unknown value, gets a temporary refusal; an unreadable reply is treated as
+ * one.
  */
 public final class MessageSerializer extends SerializerWithStringManifest {
   private static final String NAME = "staffetta-messages";

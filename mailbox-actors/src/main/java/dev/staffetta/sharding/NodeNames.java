@@ -8,7 +8,7 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
 /**
- * Names of nodes and members of the actors' cluster: a member carries its node's name as a role,
+ * Maps between node names and Pekko cluster members: a member carries its node's name as the role
  * {@code node-NAME}.
  */
 public final class NodeNames {

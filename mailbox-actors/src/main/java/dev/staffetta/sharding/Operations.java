@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The commands that an entity carried out last and that must not be carried out twice, by their
- * ids: one that is sent again, since its answer was lost, is answered as the first was. Immutable,
- * bounded.
+ * The most recent commands that an entity executed and must not execute twice, by operation id. A
+ * command that is resent because its reply was lost gets the original reply. Immutable and bounded.
  *
  * @param <A> what is needed to answer a command again
  * @param capacity commands remembered

@@ -3,8 +3,8 @@ package dev.staffetta.sharding;
 import java.util.List;
 
 /**
- * A value that may be too large for one message between nodes: it is divided into a label and
- * parts, and put together again where it was asked for. On its own node it stays what it is.
+ * A reply that may be too large for one message between nodes: it is split into a header and
+ * chunks, and reassembled by the requester. On the same node it is passed unchanged.
  *
  * @param <R> the value
  */

@@ -16,9 +16,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Holds a {@link Parcel} for one asker on another node and gives its parts out, one a request, so
- * that no more is on its way than the other side takes. A child of the entity that answered; ends
- * with the last part, with the entity, or when nobody asks any more.
+ * Holds a {@link Parcel} for one requester on another node and sends one chunk per request, so that
+ * no more is in flight than the receiver can take. A child of the replying entity; stops after the
+ * last chunk, with the entity, or when requests stop coming.
  */
 public final class ParcelKeeper extends AbstractBehavior<ParcelKeeper.GivePart> {
   private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(15);

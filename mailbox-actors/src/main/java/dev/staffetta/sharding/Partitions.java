@@ -2,7 +2,7 @@ package dev.staffetta.sharding;
 
 import java.util.concurrent.CompletionStage;
 
-/** What an entity's start needs to know of the partitions of the store. */
+/** What a starting entity needs to know about the store's partitions. */
 public interface Partitions {
   /** The partition that an entity's data is in. */
   int of(String entityId);

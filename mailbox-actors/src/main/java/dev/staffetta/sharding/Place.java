@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Where an entity is: the node, its store and the shard.
+ * An entity's view of where it runs: the node, its store and the shard.
  *
  * @param <M> what the entity is told
  */

@@ -2,7 +2,7 @@ package dev.staffetta.sharding;
 
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityContext;
 
-/** Tells each entity that starts on this node where it is. */
+/** Gives each entity that starts on this node its view of the node, store and shard. */
 public interface Places {
   /** The place of one that sharding starts here. */
   <M> Place<M> of(EntityContext<M> entity);

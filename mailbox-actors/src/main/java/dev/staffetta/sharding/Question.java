@@ -4,7 +4,7 @@ import dev.staffetta.ports.Refusal;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A message to an entity that wants an answer.
+ * A message to an entity that expects a reply.
  *
  * @param <R> the value that is hoped for
  */

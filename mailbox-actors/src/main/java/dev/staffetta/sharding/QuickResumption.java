@@ -10,12 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has Pekko's sharding go on as soon as it can after a node was removed. By itself a region asks
- * again where a shard is after a quarter of a second, and coordinators that start anew, because the
- * dead node had them, answer nobody for half a second.
+ * Makes Pekko's sharding resume as soon as possible after a node is removed. By default a region
+ * asks again for a shard's location after 250 ms, and coordinators that restart because they were
+ * on the dead node do not reply for 500 ms.
  *
- * <p>The words are Pekko's own, to itself, which it takes at any time: too early they change
- * nothing. Where another version has other words, all takes as long as Pekko wants.
+ * <p>This sends Pekko's own internal messages, which it accepts at any time: sent too early, they
+ * change nothing. If another Pekko version uses other messages, Pekko's own delays apply.
  */
 final class QuickResumption {
   private static final Logger log = LoggerFactory.getLogger(QuickResumption.class);

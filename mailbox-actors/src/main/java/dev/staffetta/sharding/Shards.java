@@ -21,8 +21,8 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /**
- * Starts entities and asks them. A shard is a partition of the store: an entity lives where the
- * partition of its owner's name is led.
+ * Starts entities and sends requests to them. A shard is a partition of the store: an entity runs
+ * on the node that leads the partition of its owner's name.
  */
 public final class Shards {
   private final ActorSystem<?> system;

@@ -3,7 +3,7 @@ package dev.staffetta.sharding;
 import dev.staffetta.journal.MakesRoom;
 
 /**
- * What is written of an entity.
+ * A persisted change to an entity's state.
  *
  * @param <S> the entity's state
  */

@@ -3,7 +3,7 @@ package dev.staffetta.sharding;
 import java.util.Optional;
 
 /**
- * A question that an entity's state answers, once it is sure that it is the current one.
+ * A query that is answered from an entity's state, once that state is confirmed to be current.
  *
  * @param <S> the entity's state
  * @param <X> what else the answer depends on

@@ -21,13 +21,13 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * An entity whose state is in the store: what all of them do alike. Commands ({@link
- * DecidedCommand}) that come while a write is under way are decided together, each on what those
- * before it made of the state, and are one write. Questions ({@link StateQuestion}), and commands
- * that turn out to change nothing, are answered once it is sure that the state is the current one.
- * A crash leaves the changes of whole writes only; whoever waits is told to ask again.
+ * The base class of entities whose state is in the store. Commands ({@link DecidedCommand}) that
+ * arrive during a write are decided together, each on the state that the previous ones produced,
+ * and persisted in one write. Queries ({@link StateQuestion}), and commands that turn out to change
+ * nothing, are answered once the state is confirmed to be current. A crash leaves only the changes
+ * of complete writes; waiting callers are told to retry.
  *
- * <p>An entity of its own is its state, its changes, its messages, and what follows from them here.
+ * <p>A concrete entity supplies its state, its changes, its messages, and what follows from them.
  *
  * @param <M> what it is told
  * @param <C> what is written of it

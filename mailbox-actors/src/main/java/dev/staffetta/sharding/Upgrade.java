@@ -12,8 +12,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.util.Version;
 
 /**
- * Whether each node of the cluster is of this release. What the one before could not read is not
- * written before that, nor asked of an entity that may live there. For any thread.
+ * Tells whether every node of the cluster runs this release. Until then, nothing that the previous
+ * release could not read is written, or sent to an entity that may run on it. Thread-safe.
  */
 public final class Upgrade {
   /** Kinds of entities that the release before does not have: until it is gone nobody runs them. */

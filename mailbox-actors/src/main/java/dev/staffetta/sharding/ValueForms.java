@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /**
- * Values that go between nodes as bytes of their own making, within the messages that Jackson
- * writes: what is stored has a form already, which is small and is read for ever.
+ * Codecs for values that use their own binary encoding inside the messages that Jackson writes:
+ * stored values already have an encoding that is compact and stays readable forever.
  */
 public abstract class ValueForms extends SimpleModule {
   private static final long serialVersionUID = 1;

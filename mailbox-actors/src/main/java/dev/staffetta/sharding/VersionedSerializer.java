@@ -11,10 +11,9 @@ import java.util.function.Function;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Writes values as protobuf messages. The manifest names the value and the version of its form, as
- * in {@code appended.1}. A form that has been released is read for ever: where the message must
- * change its meaning, a form with the next number is added as the one to write, and the old one
- * stays to be read.
+ * Serializes values as protobuf messages. The manifest names the value and its format version, as
+ * in {@code appended.1}. A released format stays readable forever: when a message must change its
+ * meaning, a format with the next number is added for writing, and the old one is kept for reading.
  */
 public abstract class VersionedSerializer extends SerializerWithStringManifest {
   private final int identifier;

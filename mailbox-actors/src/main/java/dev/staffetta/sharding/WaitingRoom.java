@@ -3,11 +3,12 @@ package dev.staffetta.sharding;
 import dev.staffetta.ports.Refusal;
 
 /**
- * How much may wait at one place of an entity. Whoever sends faster than is written is refused for
- * now and tries again, so that no crowd before one mailbox takes the memory of all. What nobody
- * would say again always comes in: what an entity tells itself, and what has no answer.
+ * Limits the messages waiting at one point in an entity. A caller that sends faster than the entity
+ * writes gets a temporary refusal and retries, so that one overloaded mailbox cannot use up
+ * everyone's memory. Messages that nobody would resend are always admitted: the entity's messages
+ * to itself, and those without a reply.
  *
- * <p>Belongs to one entity's actor; used on its thread only.
+ * <p>Owned by one entity actor and used only on its thread.
  */
 public final class WaitingRoom {
   /** Pekko's own stash for an entity that writes holds a little more, and ends it when full. */

@@ -1,5 +1,5 @@
 /**
- * What all entities have in common: how one is found by its name, asked, and asked again while it
- * moves. Knows no entity in particular.
+ * What all entities share: how one is located by name, how requests are sent to it, and how they
+ * are retried while it moves. Depends on no particular entity.
  */
 package dev.staffetta.sharding;

@@ -1,6 +1,6 @@
 package dev.staffetta.store;
 
-/** How much room there is, by the marks of the settings. */
+/** The free disk space relative to the configured thresholds. */
 public enum DiskState {
   /** Enough. */
   ROOMY,

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a partition's replica on this node stands.
+ * The status of a partition's replica on this node.
  *
  * @param hasReplica whether there is one that runs
  * @param ailment what keeps a replica that is on the disk here from running

@@ -34,12 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitioned, ordered, replicated key-value store, as one node has it.
+ * One node's view of the partitioned, ordered, replicated key-value store.
  *
- * <p>A write is to one partition, atomic, and on the disks of a majority of its replicas when its
- * stage completes; only the node that leads the partition takes it. Reads are of this node's own
- * replica, which may be behind; {@link #barrier} makes sure that it is not. All stages complete on
- * the store's threads: what is hung onto them must not block.
+ * <p>A write goes to one partition, is atomic, and is on the disks of a quorum of its replicas when
+ * its stage completes; only the partition's leader accepts it. Reads use this node's own replica,
+ * which may lag; {@link #barrier} ensures that it does not. All stages complete on the store's
+ * threads, so dependent actions must not block.
  */
 public final class Store implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);

@@ -3,8 +3,8 @@ package dev.staffetta.store;
 import java.util.Optional;
 
 /**
- * What the store tells the node it runs on. Called on the store's threads, one call at a time a
- * partition; must not block.
+ * Receives the store's notifications to its node. Called on the store's threads, one call at a time
+ * per partition; must not block.
  */
 public interface StoreListener {
   /** This node leads the partition from now on and is ready to write it. */

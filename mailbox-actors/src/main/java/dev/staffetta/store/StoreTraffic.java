@@ -3,7 +3,7 @@ package dev.staffetta.store;
 import java.util.Collection;
 
 /**
- * What a node's store has done since it was opened. Only grows.
+ * Counters of a node's store activity since it was opened. They only increase.
  *
  * @param answeredEntries of the log that this node wrote and has heard of
  * @param nanosToAnswer from an entry's way into the log to its answer, of all of them

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 
 /**
- * The entities that mail lives in: mailboxes, accounts, domains and their names.
+ * Starts the entities that hold mail: mailboxes, accounts, domains and their names.
  *
  * @param postmaster of domains that have none of their own
  */

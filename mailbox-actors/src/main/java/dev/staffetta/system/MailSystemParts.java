@@ -76,7 +76,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.stream.Materializer;
 
-/** What a {@link MailSystem} is made of, put together in the order in which it needs each other. */
+/** The components of a {@link MailSystem}, constructed in dependency order. */
 final class MailSystemParts implements AutoCloseable {
   /** An account with many mails that was never indexed takes some seconds. */
   private static final Shards.Patience INDEXING =

@@ -29,7 +29,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
-/** How entities reach one another: by sharding. */
+/** Connects entities to the other entities that they call, through sharding. */
 final class Neighbours {
   private static final UidSet EVERY_UID = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
 

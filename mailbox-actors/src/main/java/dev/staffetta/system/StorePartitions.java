@@ -5,7 +5,7 @@ import dev.staffetta.sharding.Partitions;
 import dev.staffetta.store.Store;
 import java.util.concurrent.CompletionStage;
 
-/** The store's partitions as entities know them. */
+/** The store's partitions as entities see them. */
 record StorePartitions(Store store) implements Partitions {
   @Override
   public int of(String entityId) {

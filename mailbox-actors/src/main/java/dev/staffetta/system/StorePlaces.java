@@ -5,7 +5,10 @@ import dev.staffetta.sharding.Places;
 import dev.staffetta.store.Store;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityContext;
 
-/** Its type and its id make an entity's persistence id. */
+/**
+ * Gives each entity its access to the store and its shard. An entity's persistence id is made of
+ * its type and its id.
+ */
 record StorePlaces(Store store) implements Places {
   @Override
   public <M> Place<M> of(EntityContext<M> entity) {

@@ -21,7 +21,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Who may log in, and by what: passwords, app passwords, the pages' logins with their codes. */
+/**
+ * The authentication services: passwords, app passwords, and browser sessions with their two-factor
+ * codes.
+ */
 final class WaysIn implements AutoCloseable {
   private final PasswordVerifier passwords;
   private final Revocations revocations;

@@ -1,5 +1,5 @@
 /**
- * Starts everything that this module has on one node and hands out the ports. Knows all packages
- * beside it; none of them knows it.
+ * Starts this module on one node and exposes its ports. Depends on all sibling packages; none of
+ * them depends on it.
  */
 package dev.staffetta.system;

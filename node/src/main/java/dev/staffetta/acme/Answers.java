@@ -13,7 +13,7 @@ import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
 import org.shredzone.acme4j.util.KeyPairUtils;
 
-/** Lays out the answers to an authority's challenges where it looks for them. Blocks. */
+/** Publishes the responses to ACME challenges where the CA looks for them. Blocks. */
 final class Answers {
   private static final Duration HOOK_PATIENCE = Duration.ofMinutes(5);
 

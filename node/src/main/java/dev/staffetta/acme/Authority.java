@@ -19,7 +19,9 @@ import org.shredzone.acme4j.exception.AcmeServerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who issues certificates, as the cluster's account speaks with it. Blocks; for one thread. */
+/**
+ * The client that talks to an ACME CA on behalf of the cluster's account. Blocks; not thread-safe.
+ */
 final class Authority {
   private static final Logger log = LoggerFactory.getLogger(Authority.class);
 

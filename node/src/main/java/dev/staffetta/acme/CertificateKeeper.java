@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that there is a good certificate for each list of names. Of all nodes the one that
- * leads partition 0 does it; when that dies the next one looks what there is, and goes on. One
- * thread has it, and may wait.
+ * Ensures that there is a valid certificate for each list of names. Runs on the leader of partition
+ * 0; if that node dies, the next leader reads the stored state and continues. Used by one thread,
+ * which may block.
  */
 final class CertificateKeeper {
   private static final Logger log = LoggerFactory.getLogger(CertificateKeeper.class);

@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one account that the cluster has at an authority, which allows each address a few. Its key is
- * kept before it is made: who asks for an account with a known key gets the one that there is (RFC
- * 8555 7.3), so that a node which dies between the two leaves none behind.
+ * The cluster's single account at an ACME CA, which allows only a few accounts per address. The key
+ * is stored before the account is created. Requesting an account with a known key returns the
+ * existing one (RFC 8555 7.3), so a node that dies between the two steps leaves no orphaned
+ * account.
  */
 final class ClusterAccount {
   private static final Logger log = LoggerFactory.getLogger(ClusterAccount.class);

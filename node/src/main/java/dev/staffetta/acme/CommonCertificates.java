@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates that the cluster got for itself, on one of its nodes: looks whether there are
- * new ones, and gives them to the listeners; and, on the node whose turn it is, asks for them. Two
- * threads, since asking takes minutes.
+ * Manages the cluster's ACME certificates on one node. Polls for new certificates and passes them
+ * to the listeners, and orders certificates if this node is the responsible one. Uses two threads,
+ * because an order takes minutes.
  */
 public final class CommonCertificates implements AutoCloseable {
   /** How often a node looks for new ones. */

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Orders of certificates. Each is noted with its key as soon as it is made, so that whoever asks
- * after a node has died goes on with it: authorities count certificates for the same names, and
- * stop to answer who wants too many.
+ * Places and resumes ACME certificate orders. Each order is stored with its key as soon as it is
+ * placed, so that it can be resumed after a node has died: CAs rate-limit certificates for the same
+ * names.
  */
 final class Orders {
   private static final Logger log = LoggerFactory.getLogger(Orders.class);

@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** What the papers are called that are about certificates. */
+/** The names of the certificate store entries that ACME uses. */
 final class PaperNames {
   /** A certificate with its issuers and its key follows, by its first name. */
   static final String CERTIFICATE = "certificate/";

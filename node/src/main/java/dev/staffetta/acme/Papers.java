@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The cluster's common papers for who may block. What is kept outlives this node. */
+/** A blocking view of the cluster's certificate store. Stored entries outlive this node. */
 interface Papers {
   /** Refused for now: the cluster has no answer. */
   final class NoAnswerException extends IOException {

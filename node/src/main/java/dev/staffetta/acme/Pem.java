@@ -23,7 +23,10 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 
-/** Keys and certificates as text: the key first, as listeners read them. */
+/**
+ * Converts keys and certificates to and from PEM text. The key comes first, as the listeners
+ * expect.
+ */
 final class Pem {
   private Pem() {}
 

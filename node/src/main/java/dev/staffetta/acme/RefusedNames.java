@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How often an authority refused a certificate of late. All nodes know it: it counts that as well,
- * and a node that is started again, or takes over, may not begin from nothing.
+ * Limits retries by counting how often the CA recently refused a certificate. All nodes share the
+ * count, because the CA counts failures too, and a restart or failover must not reset it.
  */
 final class RefusedNames {
   /** Let's Encrypt allows five an hour. */

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When certificates are to be renewed: when the authority says (RFC 9773), else after two thirds of
- * their life. For one thread.
+ * Decides when certificates are renewed: when the CA recommends it (RFC 9773), otherwise after two
+ * thirds of their lifetime. Not thread-safe.
  */
 final class RenewalTimes {
   private static final Logger log = LoggerFactory.getLogger(RenewalTimes.class);

@@ -17,13 +17,13 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Makes an account of each line {@code address,password}, a few at a time. A line that cannot be
- * done costs only itself.
+ * Creates an account for each line {@code address,password}, several at a time. A line that fails
+ * does not affect the others.
  *
- * <p>Lines are as {@link AccountTable} reads them. A password may be hashed already ({@link
- * ImportedPassword}). Who has an account already keeps it as it is, so that a corrected file can be
- * imported again. A request brings few lines, so that it is answered soon; a long file goes in
- * many, several at a time.
+ * <p>{@link AccountTable} parses the lines. A password may already be hashed ({@link
+ * ImportedPassword}). Existing accounts are left unchanged, so a corrected file can be imported
+ * again. Each request carries only a few lines, so that it is answered quickly; a long file is sent
+ * in many requests, several at a time.
  */
 public final class AccountImport {
   /** Most lines of one request. */

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
-/** The routes of the admin API that are about what opens an account beside its password. */
+/** Admin API routes for an account's app passwords and two-factor authentication. */
 final class AccountLoginRoutes extends AdminDirectives {
   private final AppPasswords appPasswords;
   private final SecondFactors secondFactors;

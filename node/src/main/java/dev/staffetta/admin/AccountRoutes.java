@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
-/** The routes of the admin API that are about accounts. */
+/** Admin API routes for accounts. */
 final class AccountRoutes extends AdminDirectives {
   private final Directory directory;
 

@@ -11,12 +11,12 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * Reads a list of accounts, line by line, as people and spreadsheets save it: fields between
- * commas, semicolons or tabs, in quotes or not (RFC 4180), with space around them, empty ones
- * behind them, a title and a heading above them. A heading says which column is which; without one
- * a line is {@code address,password}.
+ * Parses a list of accounts line by line, as people and spreadsheets save it. Fields are separated
+ * by commas, semicolons or tabs and may be quoted (RFC 4180); surrounding spaces, trailing empty
+ * fields, a title and a header row are accepted. A header row names the columns; without one, a
+ * line is {@code address,password}.
  *
- * <p>Remembers what it has read, and is for one thread.
+ * <p>Stateful and not thread-safe.
  */
 public final class AccountTable {
   /** Lines above a list that are of another kind. */

@@ -7,10 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Which names an administrator may give: narrower than what RFC 5321 4.1.2 lets a sender write.
+ * Validates the names that an administrator may create, which are narrower than what RFC 5321 4.1.2
+ * allows a sender.
  *
- * <p>A domain is a host name (RFC 5321 2.3.5), an internationalised one in its ASCII form. A local
- * part is a dot-string without {@code +}, which divides a detail from the account.
+ * <p>A domain is a host name (RFC 5321 2.3.5); an internationalised one is in its ASCII form. A
+ * local part is a dot-string without {@code +}, which separates the subaddress from the account.
  */
 public final class AddressSyntax {
   private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");

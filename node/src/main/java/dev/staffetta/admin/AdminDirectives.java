@@ -8,7 +8,7 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
-/** What the routes of the admin API answer with: every one the same forms. */
+/** Directives shared by the admin API's routes, so that all respond in the same formats. */
 abstract class AdminDirectives extends AllDirectives {
   final <T> Route body(Class<T> type, Function<T, CompletionStage<Void>> change) {
     return entity(

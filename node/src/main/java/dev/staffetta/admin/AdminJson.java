@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 
-/** The API's values as JSON: records, field by field. */
+/** Converts the admin API's records to and from JSON, field by field. */
 public final class AdminJson {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()

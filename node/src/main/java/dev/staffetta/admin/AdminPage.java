@@ -8,7 +8,7 @@ import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * The page that calls the admin API for people.
+ * The admin console: the web interface that calls the admin API.
  *
  * @param route to it and its files. It is open to anyone, since it knows nothing until it is given
  *     the token

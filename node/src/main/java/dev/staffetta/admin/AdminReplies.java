@@ -11,7 +11,7 @@ import org.apache.pekko.http.javadsl.model.headers.WWWAuthenticate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers of the admin API: values as JSON, every no as {@code {"message": …}}. */
+/** Builds the admin API's responses: values as JSON, and every error as {@code {"message": …}}. */
 final class AdminReplies {
   private static final Logger LOG = LoggerFactory.getLogger(AdminReplies.class);
 

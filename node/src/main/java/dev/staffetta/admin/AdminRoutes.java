@@ -14,10 +14,10 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 
 /**
- * The routes of the admin API. {@code docs/operating.md} lists them for those who use it.
+ * The routes of the admin API. {@code docs/operating.md} lists them for its users.
  *
- * <p>{@code /alive} and {@code /ready} are open to anyone, {@code /metrics} has a token of its own
- * besides; all else asks for the admin token.
+ * <p>{@code /alive} and {@code /ready} need no authentication, {@code /metrics} also accepts a
+ * token of its own, and everything else requires the admin token.
  */
 final class AdminRoutes extends AdminDirectives {
   private final DomainRoutes domains;

@@ -10,7 +10,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** A bearer token (RFC 6750): of the admin API, or of those who may only read the metrics. */
+/** A bearer token (RFC 6750), either for the admin API or for read-only access to the metrics. */
 public final class AdminToken {
   private static final String BEARER = "bearer ";
   private static final int RANDOM_BYTES = 32;

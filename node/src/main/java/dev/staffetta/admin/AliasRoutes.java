@@ -11,8 +11,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /**
- * The routes of the admin API that are about where mail goes on to: aliases, accounts that forward
- * theirs, and postmasters. PUT says where all of it goes, POST where it goes too.
+ * Admin API routes for aliases, account forwarding and postmasters. PUT replaces the targets; POST
+ * adds to them.
  */
 final class AliasRoutes extends AdminDirectives {
   private final Directory directory;

@@ -1,8 +1,9 @@
 package dev.staffetta.admin;
 
 /**
- * Browsers open no page on port 10080 (Fetch Standard, "bad port"), which is the admin API's: where
- * that is its port, it listens on another one besides, for them.
+ * The alternate port of the admin console. Browsers block port 10080 (Fetch Standard, "bad port"),
+ * which is the admin API's; when the API uses that port, it also listens on another one for
+ * browsers.
  */
 public final class BrowserPort {
   private static final int REFUSED = 10_080;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a cluster stands, as one of its nodes sees it.
+ * The status of a cluster, as one of its nodes sees it.
  *
  * @param nodes the members, and those that are away
  * @param spread how evenly what there is lies on the nodes that are up; none: none is

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
-/** The routes of the admin API that are about domains and the keys that sign their mail. */
+/** Admin API routes for domains and their DKIM keys. */
 final class DomainRoutes extends AdminDirectives {
   private final Directory directory;
   private final Supplier<DomainAdvice> advice;

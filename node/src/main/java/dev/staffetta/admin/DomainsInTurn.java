@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Lists what domains have. */
+/** Lists the items of one domain, or of all domains one after another. */
 final class DomainsInTurn {
   private final Directory directory;
 

@@ -3,12 +3,12 @@ package dev.staffetta.admin;
 import java.util.regex.Pattern;
 
 /**
- * The password of an import's line: as somebody types it, or hashed elsewhere.
+ * The password field of an imported line: plain text, or a hash made by another system.
  *
- * <p>Hashed is what begins with a scheme in braces, as Dovecot writes it, or as a PHC or crypt(3)
- * string does. What only other programs can read is refused here: as a password it would let in
- * whoever has seen the old table, and not its owner. A password that looks like any of this is
- * written behind {@code {PLAIN}}.
+ * <p>A field is a hash if it begins with a scheme in braces, as Dovecot writes it, or like a PHC or
+ * crypt(3) string. Unsupported hash formats are rejected: treated as a plain password, such a hash
+ * would admit anyone who has seen the old table, and lock out the owner. A plain password that
+ * looks like a hash must be prefixed with {@code {PLAIN}}.
  */
 sealed interface ImportedPassword {
   /** To be hashed. */

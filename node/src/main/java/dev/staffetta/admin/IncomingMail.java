@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What the admin API asks about mail from other servers. */
+/** The admin API's queries about inbound mail: spam verdicts and received DMARC reports. */
 public interface IncomingMail {
   /** Why a message is taken for junk, or is not; empty: the account has none of this Message-ID. */
   CompletionStage<Optional<JunkReasons.Explained>> explain(AccountId account, String messageId);

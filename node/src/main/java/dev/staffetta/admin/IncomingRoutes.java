@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The routes of the admin API that are about mail from other servers. */
+/** Admin API routes for inbound mail. */
 final class IncomingRoutes extends AdminDirectives {
   private final IncomingMail incoming;
 

@@ -3,7 +3,7 @@ package dev.staffetta.admin;
 import java.util.Optional;
 
 /**
- * A machine may become a node of this cluster.
+ * An invitation for a machine to join this cluster as a node.
  *
  * @param node the name that it will have, if no other one that was invited joins before
  * @param invitation for {@code staffetta setup --join}; whoever has it can read all mail

@@ -3,7 +3,7 @@ package dev.staffetta.admin;
 import java.util.function.Supplier;
 
 /**
- * What is read at {@code /metrics}.
+ * The token and the content of the {@code /metrics} endpoint.
  *
  * @param token of those who may read it, and nothing else
  * @param text in Prometheus' format; may block

@@ -11,8 +11,9 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * Lets the pages of other nodes on this machine use the API: by the token, as everybody does.
- * Browsers keep pages of all other origins from reading its answers.
+ * CORS support that lets the admin consoles of other nodes on this machine call the API. They need
+ * the token like any other client. Browsers prevent pages of all other origins from reading the
+ * responses.
  */
 final class NeighbourPages extends AllDirectives {
   private static final HttpHeader VARY = RawHeader.create("Vary", "Origin");

@@ -1,6 +1,6 @@
 package dev.staffetta.admin;
 
-/** What an administrator may want of a node. */
+/** A state change that an administrator can request for a node. */
 public enum NodeChange {
   /** That it leads nothing and takes no connections; its replicas stay. */
   DRAIN,

@@ -7,7 +7,7 @@ import dev.staffetta.zone.DomainAdvice;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What the admin API asks of the node that it runs in. */
+/** The operations that the admin API needs from the node it runs in. */
 public interface Operations {
   /** How the cluster stands. */
   CompletionStage<ClusterStatus> status();

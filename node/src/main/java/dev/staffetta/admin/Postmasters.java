@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Tells who gets the mail of postmasters, as far as the domains answer soon. */
+/** Looks up who receives each domain's postmaster mail, for the domains that respond in time. */
 public final class Postmasters {
   /** A status names no more domains. */
   private static final int MOST = 20;

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A message for one destination as the API shows it. Times are as in RFC 3339.
+ * A queued message for one destination, as the API shows it. Times are in RFC 3339 format.
  *
  * @param id of the item: one message has one for each destination
  * @param queue number of the queue it is or was in

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 
-/** The routes of the admin API that are about mail for other servers. */
+/** Admin API routes for the outbound queue. */
 final class QueueRoutes extends AdminDirectives {
   private static final int PAGE = 100;
 

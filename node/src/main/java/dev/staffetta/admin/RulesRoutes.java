@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The routes of the admin API that are about the rules by which accounts have mail sorted. */
+/** Admin API routes for accounts' Sieve scripts. */
 final class RulesRoutes extends AdminDirectives {
   private final Directory directory;
   private final Scripts scripts;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * An address that mail is led on to. It may be another domain's, who alone says what its local part
- * means (RFC 5321 2.3.11): so that stays as it is written.
+ * Parses the target address of an alias or a forward. It may belong to another domain, which alone
+ * interprets the local part (RFC 5321 2.3.11), so the local part is kept as written.
  */
 final class TargetSyntax {
   /** What must stand in quotes, if at all (RFC 5321 4.1.2). */

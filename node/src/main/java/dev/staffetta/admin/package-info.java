@@ -1,8 +1,8 @@
 /**
- * Administration of a running cluster over HTTP, on any node: its routes, its token, what it tells
- * of the cluster. Whatever it changes goes through the ports {@link dev.staffetta.ports.Directory}
- * and {@link dev.staffetta.ports.Queues}, or is the node's own business ({@link
- * dev.staffetta.admin.Operations}); nothing here knows an actor or a store. The command line's side
- * of it is {@code dev.staffetta.cli}.
+ * The HTTP admin API of a running cluster, served by every node: its routes, its token and its
+ * status reports. Every change goes through the ports {@link dev.staffetta.ports.Directory} and
+ * {@link dev.staffetta.ports.Queues}, or is an operation of the node itself ({@link
+ * dev.staffetta.admin.Operations}); nothing here depends on an actor or a store. The command-line
+ * client is in {@code dev.staffetta.cli.client}.
  */
 package dev.staffetta.admin;

@@ -13,7 +13,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account app-password}: passwords for one program or device each. */
+/**
+ * {@code staffetta account app-password}: manages app passwords, each for one mail client or
+ * device.
+ */
 @Command(
     name = "app-password",
     description = {

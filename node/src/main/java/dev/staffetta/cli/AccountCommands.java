@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account}: who has mailboxes here and can log in. */
+/** {@code staffetta account}: manages accounts. */
 @Command(
     name = "account",
     description = "Accounts: people who have mailboxes here and can log in.",

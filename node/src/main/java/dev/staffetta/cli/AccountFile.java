@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A text file as people and spreadsheets save it: UTF-8, or UTF-16, which shows by its mark or by
- * every other octet being zero. What other code page a file is in cannot be told from it.
+ * Opens a text file as people and spreadsheets save it: in UTF-8, or in UTF-16, which is detected
+ * by its byte order mark or by every other byte being zero. Other encodings cannot be detected.
  */
 final class AccountFile {
   /** Of which the encoding is told. */

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that say which cluster a command administers. */
+/** The command-line options that select the cluster to administer. */
 final class AdminAccess {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What an operator's commands ask of a node about accounts, and change. */
+/** The admin API client for accounts. */
 final class AdminAccounts {
   private final AdminConnection node;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where addresses lead: aliases, and accounts whose mail goes elsewhere. */
+/** The admin API client for aliases and account forwarding. */
 final class AdminAddresses {
   private final AdminConnection node;
 

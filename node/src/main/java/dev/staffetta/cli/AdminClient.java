@@ -12,7 +12,7 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A node as an operator's commands speak with it, by its admin API. */
+/** The client of one node's admin API, used by the commands. */
 final class AdminClient {
   private final AdminConnection node;
 

@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The way to the admin API of a node: blocking, a failure is a line. */
+/**
+ * A blocking HTTP connection to a node's admin API. A failure is reported as a one-line message.
+ */
 final class AdminConnection {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

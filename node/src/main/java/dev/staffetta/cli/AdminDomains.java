@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What an operator's commands ask of a node about domains. */
+/** The admin API client for domains. */
 final class AdminDomains {
   private final AdminConnection node;
 

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The mail that waits for other servers, and what became of it, as a node tells it. */
+/** The admin API client for the outbound queue and for message traces. */
 final class AdminQueue {
   private final AdminConnection node;
 

@@ -6,7 +6,7 @@ import dev.staffetta.admin.AdminJson;
 import java.util.List;
 import java.util.Map;
 
-/** What an operator's commands ask of a node about an account's rules, and change. */
+/** The admin API client for an account's Sieve scripts. */
 final class AdminRules {
   private final AdminConnection node;
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta alias}: addresses whose mail goes to others. */
+/** {@code staffetta alias}: manages aliases. */
 @Command(
     name = "alias",
     description = "Aliases: addresses whose mail goes to others, here or elsewhere.",

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Numbers for people. */
+/** Formats counts, durations and sizes in human-readable form, and parses sizes. */
 final class Amounts {
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
   private static final Pattern SIZE =

@@ -1,6 +1,8 @@
 package dev.staffetta.cli;
 
-/** A command failed: one line says why and what to do. The exit code is 1. */
+/**
+ * Thrown when a command fails. Its one-line message says why and what to do. The exit code is 1.
+ */
 final class CommandFailure extends Exception {
   private static final long serialVersionUID = 1L;
 

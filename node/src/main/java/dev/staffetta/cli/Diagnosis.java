@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What is wrong with a cluster and what can be done, in sentences for an operator. Pure. */
+/** Describes a cluster's problems and their remedies for an operator. Has no side effects. */
 record Diagnosis(ClusterStatus status) {
   private static final long REPLICAS = 3;
 

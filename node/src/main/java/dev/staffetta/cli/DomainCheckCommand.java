@@ -15,7 +15,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta domain check}: whether DNS and strangers see a domain as they should. */
+/**
+ * {@code staffetta domain check}: checks a domain's DNS records and its reachability from outside.
+ */
 @Command(
     name = "check",
     description = {

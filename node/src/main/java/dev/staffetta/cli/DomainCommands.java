@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta domain}: the domains that mail is taken for. */
+/** {@code staffetta domain}: manages the domains for which mail is accepted. */
 @Command(
     name = "domain",
     description = "Domains that this cluster takes mail for.",

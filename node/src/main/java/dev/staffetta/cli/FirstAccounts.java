@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The accounts that a new server made without settings starts with, in its {@link FirstDomain}. A
- * server killed before it could print their passwords does it at its next start.
+ * The accounts that a new server started without settings gets in its {@link FirstDomain}. If the
+ * server is killed before it has printed their passwords, it does so at its next start.
  */
 final class FirstAccounts {
   private static final List<String> NAMES = List.of("alice", "bob");

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A domain with its first account and its signing key, each made where it is missing, and its DNS
- * records. Where no node runs, one runs for that time, and lets nobody in.
+ * Creates a domain, its first account and its DKIM key, each only if missing, and shows its DNS
+ * records. If no node is running, starts a temporary one that accepts no clients.
  */
 final class FirstSteps {
   private final Settings settings;

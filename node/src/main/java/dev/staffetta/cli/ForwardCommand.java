@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account forward}: accounts whose mail goes elsewhere. */
+/** {@code staffetta account forward}: manages the forwarding of an account's mail. */
 @Command(
     name = "forward",
     description = {

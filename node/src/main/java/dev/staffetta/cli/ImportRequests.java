@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A file of accounts on its way to a node: in small requests, some at a time, so that the store has
- * always something to write and each answer comes soon. Results come in the order of the lines.
+ * Uploads a file of accounts to a node in small, concurrent requests, so that the store stays busy
+ * and each response comes quickly. Results are reported in line order.
  */
 final class ImportRequests {
   /** So few that an answer comes soon, though hashing a password takes a while. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account junk}: why mail is taken for junk. */
+/** {@code staffetta account junk}: explains why a message is classified as spam. */
 @Command(
     name = "junk",
     description = {

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings that {@code staffetta setup} finds. It writes them only once, so an option that says
- * something else now is refused, with the way to it, and never passed over.
+ * The settings that already exist when {@code staffetta setup} runs. Setup writes them only once,
+ * so an option that contradicts them is never ignored: it is rejected, with instructions for making
+ * the change.
  */
 final class KeptSettings {
   /** Beside the data, unless something else is said. */

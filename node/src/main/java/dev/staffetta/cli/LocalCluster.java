@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** The processes of a local cluster: started, watched, started again, stopped together. */
+/** Starts, supervises, restarts and stops the node processes of a local cluster. */
 final class LocalCluster {
   private static final Duration POLL = Duration.ofMillis(100);
 

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The settings of a node of a local cluster: its name, where its data lies, its ports, which are
- * the well-known ones and 10000 times its number, and where the others are.
+ * Generates the settings of a node in a local cluster: its name, data directory, ports and peers.
+ * Its ports are the well-known ones plus 10000 times the node's number.
  */
 final class LocalSettings {
   private static final int PORTS_PER_NODE = 10_000;

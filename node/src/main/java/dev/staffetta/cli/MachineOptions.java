@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * What {@code staffetta setup} has to know of the machine: its options say it, or it is asked for.
+ * The facts that {@code staffetta setup} needs about the machine, taken from options or by
+ * prompting.
  */
 final class MachineOptions {
   /** What counts as an address where there is none to propose. */

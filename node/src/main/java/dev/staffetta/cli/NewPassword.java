@@ -12,7 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Where a command gets a new password from: the terminal, or the first line of its input. */
+/**
+ * Reads a new password for a command, from the terminal or from the first line of standard input.
+ */
 final class NewPassword {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;

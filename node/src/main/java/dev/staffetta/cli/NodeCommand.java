@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta node}: the nodes of the cluster. */
+/** {@code staffetta node}: manages the nodes of the cluster. */
 @Command(name = "node", description = "Nodes of this cluster.", synopsisSubcommandLabel = "COMMAND")
 final class NodeCommand implements Runnable {
   @Spec private CommandSpec spec;

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One node of a local cluster as a child process.
+ * One node of a local cluster, run as a child process.
  *
- * <p>The child's input is a pipe that this process holds: if this process is killed the pipe ends,
- * and the child stops by itself.
+ * <p>The child's standard input is a pipe held by this process. If this process is killed, the pipe
+ * closes and the child stops by itself.
  */
 final class NodeProcess {
   private static final long SECONDS_BEFORE_RESTART = 1;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Follows a node that is being drained or removed, and prints what has changed each second. */
+/** Polls a node that is being drained or removed, and prints its progress each second. */
 final class NodeProgress {
   private static final long LOOK_MILLIS = 1_000;
 

@@ -3,8 +3,8 @@ package dev.staffetta.cli;
 import java.util.concurrent.Callable;
 
 /**
- * Runs a command that lasts until a signal: then it is stopped in order, and the exit code is 0,
- * since being stopped is what it was asked for. A command that ends by itself keeps its own.
+ * Runs a command until a signal arrives, then shuts it down gracefully with exit code 0, since the
+ * stop was requested. A command that ends by itself keeps its own exit code.
  */
 final class OrderlyEnd {
   private volatile boolean hasReturned;

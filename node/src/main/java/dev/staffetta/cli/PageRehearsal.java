@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the mail page says to a server from the login to the first letter, once through: whoever
- * logs in first after a start is not to wait for what Java loads.
+ * Sends webmail's requests once, from login to the first message, so that the first user after a
+ * start does not wait for class loading.
  */
 final class PageRehearsal {
   private static final Pattern ACCOUNT_ID = Pattern.compile("\"accounts\":\\{\"([^\"]+)\"");

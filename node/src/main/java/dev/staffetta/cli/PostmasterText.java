@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Who gets postmasters' mail, as the commands print it. */
+/** Formats the recipients of postmaster mail for the commands' output. */
 final class PostmasterText {
   private PostmasterText() {}
 

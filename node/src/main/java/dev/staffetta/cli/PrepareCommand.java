@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /**
- * {@code staffetta prepare}: runs a server of its own for a moment and puts it to its usual work.
- * The launcher has told Java to keep what it loads for that, so that later starts find it ready
- * (class data sharing, JEP 350).
+ * {@code staffetta prepare}: briefly runs a temporary server under a typical workload. The launcher
+ * has told the JVM to archive the classes that it loads, so that later starts are faster (class
+ * data sharing, JEP 350).
  */
 @Command(
     name = "prepare",

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Asks on the terminal what options do not say. Where there is no terminal the proposals count, and
- * are told, so that scripts are never kept waiting.
+ * Prompts on the terminal for values that no option gives. Without a terminal the defaults are used
+ * and printed, so that scripts never block.
  */
 final class Questions {
   private final Optional<Terminal> terminal;

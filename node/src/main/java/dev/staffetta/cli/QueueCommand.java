@@ -15,7 +15,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta queue}: mail that waits for other servers. */
+/** {@code staffetta queue}: manages the outbound queue. */
 @Command(
     name = "queue",
     description = "Mail that waits for other servers.",

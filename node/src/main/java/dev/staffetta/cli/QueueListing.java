@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Prints the messages that wait, page by page as they come: a long queue has no room in memory. */
+/**
+ * Prints queued messages page by page as they arrive, because a long queue does not fit in memory.
+ */
 final class QueueListing {
   private final AdminClient client;
   private final Optional<String> domain;

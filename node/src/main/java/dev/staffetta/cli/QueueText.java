@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Messages of the queue for people. */
+/** Formats queued messages in human-readable form. */
 final class QueueText {
   private static final int LONGEST_REPLY = 60;
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta recover}: a cluster goes on with the one node that is left of it. */
+/** {@code staffetta recover}: recovers a cluster from its only surviving node. */
 @Command(
     name = "recover",
     description = {

@@ -18,8 +18,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * What clients usually say to a server, once through, over each protocol: a mail comes in and is
- * submitted, is read by IMAP and POP3, flagged, copied and deleted, and is seen in a browser.
+ * Runs a typical client workload once over each protocol to warm up a server. A message is received
+ * and submitted, read by IMAP and POP3, flagged, copied, deleted and viewed in webmail.
  */
 final class Rehearsal {
   static final String DOMAIN = "rehearsal.example";

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta domain reports}: what others say of mail in a domain's name. */
+/** {@code staffetta domain reports}: shows the DMARC reports received for a domain. */
 @Command(
     name = "reports",
     description = {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account rules}: the scripts by which an account has its mail sorted. */
+/** {@code staffetta account rules}: manages an account's Sieve scripts. */
 @Command(
     name = "rules",
     description = {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta serve}: this process becomes a node. */
+/** {@code staffetta serve}: runs a node in this process. */
 @Command(
     name = "serve",
     description = {

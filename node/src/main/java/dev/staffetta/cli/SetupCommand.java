@@ -20,7 +20,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta setup}: from a bare machine to a node, a domain, and its DNS records. */
+/**
+ * {@code staffetta setup}: sets up a node and a domain on a new machine, and shows the DNS records.
+ */
 @Command(
     name = "setup",
     description = {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command itself: its subcommands, and how any of them ends. */
+/** The entry point of the command line: its subcommands and their exit codes. */
 @Command(
     name = "staffetta",
     description = "A mail server that can be a cluster: SMTP, POP3 and IMAP.",

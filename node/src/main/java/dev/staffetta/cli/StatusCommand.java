@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta status}: how the cluster stands. */
+/** {@code staffetta status}: shows the status of the cluster. */
 @Command(
     name = "status",
     description = {

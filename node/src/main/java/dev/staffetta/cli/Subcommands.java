@@ -4,7 +4,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** What a command that only has subcommands answers when none is given. */
+/** The usage error of a command that is called without its required subcommand. */
 final class Subcommands {
   private Subcommands() {}
 

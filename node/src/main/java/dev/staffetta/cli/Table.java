@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows as columns that stand below one another. */
+/** Prints rows in aligned columns. */
 final class Table {
   private final PrintWriter out;
   private final int[] widths;

@@ -5,7 +5,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta tls}: the certificate that clients see. */
+/** {@code staffetta tls}: manages the certificate presented to clients. */
 @Command(
     name = "tls",
     description = "The certificate that mail clients see.",

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta trace}: what became of a message for other servers. */
+/** {@code staffetta trace}: shows what happened to an outbound message. */
 @Command(
     name = "trace",
     description = {

@@ -3,7 +3,7 @@ package dev.staffetta.cli;
 import com.google.common.net.InternetDomainName;
 import dev.staffetta.config.DomainName;
 
-/** Names as they are typed, told apart from slips of the pen. */
+/** Validates the domain and host names that an operator types, to catch typos. */
 final class TypedNames {
   private TypedNames() {}
 

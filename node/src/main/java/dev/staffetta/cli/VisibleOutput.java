@@ -7,7 +7,10 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import picocli.CommandLine;
 
-/** What a command prints, of which no stranger's word steers the terminal ({@link VisibleText}). */
+/**
+ * Escapes a command's output, so that untrusted text cannot control the terminal ({@link
+ * VisibleText}).
+ */
 final class VisibleOutput extends FilterWriter {
   private VisibleOutput(Writer out) {
     super(out);

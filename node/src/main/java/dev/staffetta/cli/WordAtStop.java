@@ -2,7 +2,10 @@ package dev.staffetta.cli;
 
 import java.io.PrintWriter;
 
-/** Tells who stops a command before its end, by Ctrl-C say, what he has then. */
+/**
+ * A shutdown hook that tells the user what state things are in when a command is interrupted, for
+ * example by Ctrl-C.
+ */
 final class WordAtStop implements AutoCloseable {
   private final Thread onSignal;
 

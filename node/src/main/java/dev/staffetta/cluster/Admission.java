@@ -14,11 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers nodes that ask to join. There is one a node, from before it is in a cluster itself until
- * its end; it is found by its path, since those who ask know nothing but an address.
+ * The actor that answers other nodes' join requests. Each node has one, from before it joins a
+ * cluster itself until it stops. It is addressed by its path, because requesters know only an
+ * address.
  *
- * <p>It owns who this node says it is, which becomes more when the node gets data; a crash starts
- * the node anew.
+ * <p>It owns the identity that this node presents, which is extended when the node gets data; a
+ * crash restarts the node.
  */
 final class Admission {
   /** Where it is, in the actor system of every node. */

@@ -4,7 +4,7 @@ import dev.staffetta.config.NodeAddress;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a node says to one that asks to join. */
+/** A node's response to a join request. */
 sealed interface AdmissionAnswer extends AdmissionMessage {
   /**
    * Join, here.

@@ -1,4 +1,6 @@
 package dev.staffetta.cluster;
 
-/** What goes between nodes before they are one cluster; see {@link AdmissionSerializer}. */
+/**
+ * A message between nodes that are not yet in the same cluster; see {@link AdmissionSerializer}.
+ */
 interface AdmissionMessage {}

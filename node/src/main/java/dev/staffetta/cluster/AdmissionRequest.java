@@ -2,6 +2,6 @@ package dev.staffetta.cluster;
 
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** May I join? */
+/** A node's request to join a cluster. */
 record AdmissionRequest(Applicant applicant, ActorRef<AdmissionAnswer> replyTo)
     implements AdmissionMessage, Admission.Command {}

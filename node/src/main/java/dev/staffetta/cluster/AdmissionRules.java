@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Who is let in.
+ * Decides whether a node may join the cluster.
  *
  * @param self the node that is asked
  * @param isUp whether it is in a cluster

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
-/** Writes {@link AdmissionMessage}s as {@code admission.proto} says. */
+/** Serializes {@link AdmissionMessage}s in the format of {@code admission.proto}. */
 public final class AdmissionSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 9030;
 

@@ -4,7 +4,7 @@ import dev.staffetta.config.NodeAddress;
 import java.util.Optional;
 
 /**
- * A node that asks to be let in.
+ * A node that asks to join a cluster.
  *
  * @param protocol version of what it says to other nodes
  * @param oldestProtocol that it still understands

@@ -1,6 +1,6 @@
 package dev.staffetta.cluster;
 
-/** A node cannot get into its cluster: one line says why, and what to do. */
+/** Thrown when a node cannot join its cluster. Its one-line message says why and what to do. */
 public final class CannotJoinException extends Exception {
   private static final long serialVersionUID = 1L;
 

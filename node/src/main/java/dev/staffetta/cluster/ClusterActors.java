@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 
-/** A node's actor system, as the settings of the cluster want it. */
+/** Creates a node's actor system from the cluster settings. */
 public final class ClusterActors {
   /** The same on every node, as it is part of every actor's address. */
   private static final String NAME = "staffetta";

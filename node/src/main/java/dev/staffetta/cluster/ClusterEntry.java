@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of one node into its cluster: it asks, as {@link Formation} says, until it knows what to
- * do, and does it. For the thread that starts the node, which it blocks; it waits as long as it
- * must, until it is told to stop.
+ * Joins one node to its cluster: queries other nodes until {@link Formation} reaches a decision,
+ * then carries it out. Runs on the thread that starts the node, and blocks it for as long as
+ * necessary or until told to stop.
  */
 public final class ClusterEntry {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);

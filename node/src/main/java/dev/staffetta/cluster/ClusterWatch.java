@@ -18,12 +18,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Notices that this node is in the wrong actors' cluster. Two clusters over one store can come of a
- * split at a bad moment; the right one is where the leader of partition 0 is. Who that is the node
- * knows from its own replica, or it asks the nodes that it knows of and that are not in its
- * cluster.
+ * Detects that this node is in the wrong actor cluster. A badly timed network partition can leave
+ * two actor clusters over one store; the right one contains the leader of partition 0. The node
+ * learns who that is from its own replica, or by asking the known nodes outside its cluster.
  *
- * <p>It owns the time since which the leader has been elsewhere; a crash would begin to count anew.
+ * <p>The actor owns the time since which the leader has been elsewhere; a crash would reset it.
  */
 final class ClusterWatch {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);

@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 
-/** Asks the {@link Admission} of other nodes, all at once. */
+/** Sends a request to the {@link Admission} of several other nodes in parallel. */
 final class Enquiry {
   /** A node that is there answers in milliseconds; one that is just starting may take its time. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);

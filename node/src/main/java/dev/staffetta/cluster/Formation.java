@@ -15,13 +15,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What a node that is in no cluster does next. A pure function of what it knows and was told.
+ * Decides the next step of a node that is in no cluster. A pure function of what the node knows and
+ * the responses it has received.
  *
- * <p>There must never be two clusters of one id that both take writes, and there are not, since
- * Raft decides that; but two clusters of actors over one store would keep each other from working.
- * So: a node with data makes a cluster of actors only when it leads partition 0, which one node
- * does at a time. A node without data founds a store only if it was meant to: it knows of no other,
- * or is the first seed, or the lowest of those that were discovered.
+ * <p>Raft ensures that two clusters with the same id never both accept writes, but two actor
+ * clusters over one store would obstruct each other. A node with data therefore forms an actor
+ * cluster only while it leads partition 0, which one node does at a time. A node without data
+ * creates a store only if it was meant to: it knows no other node, is the first seed, or is the
+ * lowest of the discovered nodes.
  *
  * @param self its own address
  * @param cluster whose data it has; empty: none

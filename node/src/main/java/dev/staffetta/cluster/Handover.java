@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives away what a node leads, before it stops: so the others need not find out that it is gone,
- * and what lives on it moves while it can still help. What cannot be given away in time is taken
- * from it by an election, a second or two later.
+ * Transfers a node's Raft leaderships before it stops, so that the other nodes need not detect its
+ * absence and its entities move while it can still help. A leadership that is not transferred in
+ * time moves by election, a second or two later.
  */
 public final class Handover {
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);

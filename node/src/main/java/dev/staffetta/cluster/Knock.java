@@ -19,8 +19,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * A look at the door of a node that does not answer: whether anybody is there, and what stands
- * between the two. Actors are not told why a connection fails.
+ * Probes a node that does not respond, to find out whether anything is listening and what prevents
+ * the connection. Actors are not told why a connection fails.
  *
  * @param tls as this node's actors have it; empty: none
  */

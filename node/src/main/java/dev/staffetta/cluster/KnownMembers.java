@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code members} of a node: what other nodes it has seen in its cluster, and where, the
- * latest first. With it a node finds its cluster again when every seed is dead.
+ * A node's {@code members} file: the other nodes it has seen in its cluster and their addresses,
+ * most recent first. It lets the node find its cluster again when all seeds are down.
  *
- * <p>Not safe for threads.
+ * <p>Not thread-safe.
  */
 public final class KnownMembers {
   private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Whether nodes may talk to each other as the settings say. */
+/** Checks whether the settings secure the connections between nodes well enough to allow them. */
 public final class LinkSecurity {
   /** RFC 6761 6.3 and RFC 1122 3.2.1.3 (g): addresses that never leave the machine. */
   private static final Pattern LOOPBACK =

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which nodes have lately lost a leadership to another node in a newer term of Raft: a majority of
- * that partition's replicas has found that the node is gone. Safe for threads.
+ * Tracks which nodes have recently lost a leadership to another node in a newer Raft term, which
+ * means that a quorum of that partition's replicas found the node gone. Thread-safe.
  */
 final class LostLeaderships {
   /** Long enough that it does not matter whether Raft or the failure detector is the quicker. */

@@ -14,9 +14,9 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * Writes down who is in the cluster, and tells the log who is lost and found. It owns {@link
- * KnownMembers}; a crash between two changes loses the last line of a file that is only a hint, and
- * the actor is started again, since the disk may have been full for a moment.
+ * The actor that records cluster membership and logs which nodes are lost and found again. It owns
+ * {@link KnownMembers}. A crash between two changes loses the last line of that file, which is only
+ * a hint; the actor is then restarted, since the disk may have been full only briefly.
  */
 final class MemberRecorder {
   private MemberRecorder() {}

@@ -12,7 +12,7 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
-/** The members of the actors' cluster, as nodes with names. */
+/** Maps the members of the actor cluster to node names and addresses. */
 final class Members {
   /** In a cluster, and not on their way out for good. */
   private static final Set<MemberStatus> PRESENT =

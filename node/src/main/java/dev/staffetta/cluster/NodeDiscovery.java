@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds nodes by a name: in DNS, or by asking Kubernetes. Only whom to ask is found so; what they
- * answer decides. Blocks the thread that starts the node for as long as a lookup may take.
+ * Discovers nodes by name, through DNS or the Kubernetes API. Discovery only finds which nodes to
+ * ask; their responses decide. Blocks the thread that starts the node for the duration of a lookup.
  */
 final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);

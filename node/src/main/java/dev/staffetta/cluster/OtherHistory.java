@@ -10,9 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is said when nodes meet whose data was that of one cluster until one of them went on alone
- * ({@code staffetta recover}). They never join. The older one must begin anew; the newer one need
- * not wait for it. Both say so in their logs, as nobody knows which of the two is being looked at.
+ * Handles contact between nodes whose histories have diverged: their data belonged to one cluster
+ * until one of them continued alone ({@code staffetta recover}). They never join. The older one
+ * must start afresh; the newer one need not wait for it. Both log this, because the operator may be
+ * looking at either.
  */
 final class OtherHistory {
   private static final Logger LOG = LoggerFactory.getLogger(OtherHistory.class);

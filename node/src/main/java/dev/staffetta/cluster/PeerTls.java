@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Mutual TLS between two nodes, for their actors and for Raft: each shows a certificate that the
- * cluster's authority has issued, and takes no other. Actors do not compare names in certificates
- * with addresses, since whoever has a certificate of this authority may do all that a node may.
+ * Mutual TLS between nodes, for actors and for Raft. Each side presents a certificate issued by the
+ * cluster's CA and accepts no other. Actors do not verify host names, because any holder of a
+ * certificate from this CA has all the rights of a node.
  *
- * <p>Safe for threads. New connections follow the certificates when these are renewed.
+ * <p>Thread-safe. New connections use renewed certificates.
  */
 public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);

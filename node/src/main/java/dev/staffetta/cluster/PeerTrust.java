@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whom a node believes, with a line in the log for who is refused: TLS itself tells the other side
- * little, and this side's operator nothing.
+ * The trust manager for peer certificates, which logs each rejection. TLS itself tells the other
+ * side little, and the local operator nothing.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTrust.class);

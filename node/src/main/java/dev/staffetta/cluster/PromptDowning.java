@@ -9,11 +9,11 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Pekko's split brain resolver, with the margin that is set between a removal and a start elsewhere
- * even if that is none: Pekko's own provider then takes the resolver's {@code stable-after}, and
- * the least that can be set instead takes two ticks of the scheduler, at each of two places.
+ * Pekko's split brain resolver, with the configured down-removal margin applied even when it is
+ * zero. Pekko's own provider would then use the resolver's {@code stable-after}, and the smallest
+ * non-zero margin costs two scheduler ticks in each of two places.
  *
- * <p>Pekko makes it, by the name of this class in the configuration.
+ * <p>Pekko instantiates this class by its name in the configuration.
  */
 public final class PromptDowning extends DowningProvider {
   private final ActorSystem system;

@@ -26,18 +26,18 @@ import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * Gives up a member at once that two witnesses find dead: Raft, in which it has lost a leadership
- * to a newer term, and either the failure detector, to which it is unreachable, or its own machine,
- * which refuses connections to it. What lived on it can then start where its partitions are led
- * now, without the time that the split brain resolver waits to see a larger picture. After the end
- * of a process the machine's word comes a second or two before the failure detector's.
+ * Marks a member down at once when two independent sources find it dead. One is Raft, in which it
+ * has lost a leadership to a newer term. The other is either the failure detector, which finds it
+ * unreachable, or its own host, which refuses connections to it. Its entities can then start on the
+ * new partition leaders without waiting for the split brain resolver. When a process ends, the
+ * refused connection comes a second or two before the failure detector's verdict.
  *
- * <p>Only where most members answer this node when they are asked then, so that the few on the
- * wrong side of a split give up nobody. That they are not known to be unreachable says too little:
- * of a split the failure detectors tell one node after the other. It may still be wrong about a
- * node that stood still for some seconds; that one joins again, and could not have written
- * meanwhile. The actor owns nothing but whom its machine has said to be gone and who is
- * unreachable; every event makes it look at all again.
+ * <p>It acts only if a majority of members answer this node when polled at that moment, so that the
+ * minority side of a network partition marks nobody down. It is not enough that they are not known
+ * to be unreachable, because the failure detectors report a partition one node at a time. It may
+ * still be wrong about a node that paused for a few seconds; that node rejoins, and could not have
+ * written in the meantime. The actor owns only which members their hosts have reported gone and
+ * which are unreachable; every event makes it re-evaluate all of them.
  */
 final class QuickDowning {
   private final ActorContext<Object> context;

@@ -11,12 +11,12 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.InternalClusterAction;
 
 /**
- * Has Pekko's cluster do at once what it does each fifth of a second: find out who is unreachable,
- * tell the others, and remove who was given up. Each of these waits for the one before, and all
- * that lived on a dead node waits for the last. To have all of it more often for good would cost an
- * idle node a part of its time.
+ * Makes Pekko's cluster run its periodic tasks at once instead of every 200 ms: detecting
+ * unreachable members, gossiping, and removing downed members. Each task waits for the previous
+ * one, and the entities of a dead node wait for the last. Running them more often all the time
+ * would cost CPU time on an idle node.
  *
- * <p>The words are Pekko's own, to itself; it takes them at any time.
+ * <p>The messages are Pekko's internal ones, which it accepts at any time.
  */
 final class QuickRemoval {
   private static final List<Object> WORK =

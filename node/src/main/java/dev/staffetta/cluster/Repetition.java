@@ -5,10 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Keeps a log from repeating itself: who is refused tries again several times a second, and may be
- * anybody, under any name.
+ * Rate-limits repeated log lines. A rejected peer retries several times a second, and may be anyone
+ * under any name.
  *
- * <p>Safe for threads.
+ * <p>Thread-safe.
  */
 final class Repetition {
   private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();

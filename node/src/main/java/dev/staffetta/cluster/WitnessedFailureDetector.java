@@ -15,16 +15,16 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Pekko's failure detector, that also believes two witnesses.
+ * Pekko's failure detector, extended with two more sources of evidence.
  *
- * <p>A node whose machine says that its process is gone is unreachable from then on. Without that a
- * member that was given up stays in the cluster until the missing heartbeats have been noticed too.
+ * <p>A node whose host reports that its process is gone is unreachable from then on. Otherwise a
+ * downed member would stay in the cluster until the missing heartbeats had been noticed too.
  *
- * <p>A node whose store goes on talking to this one's is reachable though its heartbeats are
- * missing, for a while. They take their turn behind the sessions, and under more load than the
- * machine bears they come late: to give a node up would leave its load to the others.
+ * <p>A node whose store still talks to this node's store counts as reachable for a while, even
+ * without heartbeats. Heartbeats queue behind the sessions and arrive late under overload, and
+ * marking the node down would move its load to the others.
  *
- * <p>Pekko makes one for each node it watches, by the name of this class in the configuration.
+ * <p>Pekko creates one instance per monitored node, by the name of this class in the configuration.
  */
 public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
   /** For so many acceptable pauses a sign of life stands for heartbeats: its actors may hang. */

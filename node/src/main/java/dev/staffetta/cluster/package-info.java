@@ -1,6 +1,6 @@
 /**
- * How nodes become one cluster of actors and stay one: who may join whom, who founds, when a node
- * is given up, how it leaves. Which node has what of the store is decided elsewhere ({@code
- * placement}); here Raft is only asked who leads.
+ * Formation and membership of the actor cluster: which node may join, which one founds the cluster,
+ * when a node is marked down and how it leaves. Replica placement is decided elsewhere ({@code
+ * placement}); this package only asks Raft who the leader is.
  */
 package dev.staffetta.cluster;

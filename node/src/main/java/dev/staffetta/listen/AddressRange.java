@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Addresses that count together.
+ * A range of client addresses that count together towards a connection limit.
  *
  * @param share how many times the connections of one client they may have
  */

@@ -3,7 +3,7 @@ package dev.staffetta.listen;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 
-/** Why an address and port could not be had, in an operator's words. */
+/** Explains to an operator why an address and port could not be bound. */
 public final class BindFailure {
   private BindFailure() {}
 

@@ -4,7 +4,7 @@ import dev.staffetta.config.Service;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
-/** What a listener counts of its connections. */
+/** The connection metrics of a listener. */
 record ConnectionMeters(Counter admitted, Counter refused) {
   static ConnectionMeters of(MeterRegistry registry, Service service) {
     return new ConnectionMeters(

@@ -7,10 +7,10 @@ import java.time.Instant;
 import java.util.Collection;
 
 /**
- * The authority that the nodes of one data directory have in common when they are given no
- * certificates: {@code cluster-key}, a key and its certificate, readable by its owner only. Whoever
- * can read it is one of the nodes; each issues its own certificate by it at its start, and keeps
- * that in memory.
+ * The CA shared by the nodes of one data directory when no certificates are configured. It is the
+ * file {@code cluster-key}: a key and its certificate, readable only by its owner. Anyone who can
+ * read it counts as a node; each node uses it at startup to issue its own certificate, which it
+ * keeps in memory.
  */
 final class DirectoryAuthority {
   /** In the data directory. */

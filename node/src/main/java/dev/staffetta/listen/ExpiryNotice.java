@@ -8,8 +8,8 @@ import java.time.InstantSource;
 import org.slf4j.Logger;
 
 /**
- * Tells the operator that a certificate of the node ends: from 30 days before on, and each day
- * again, until there is another.
+ * Warns the operator that a certificate of the node expires: daily, from 30 days before, until it
+ * is replaced.
  */
 final class ExpiryNotice {
   private static final Duration BEFORE = Duration.ofDays(30);

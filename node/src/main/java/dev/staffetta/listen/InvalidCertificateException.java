@@ -1,6 +1,9 @@
 package dev.staffetta.listen;
 
-/** A certificate or key that cannot be used; says of which file, why, and what would be right. */
+/**
+ * Thrown when a certificate or key is unusable. The message names the file, the reason and what is
+ * expected.
+ */
 public final class InvalidCertificateException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -17,8 +17,8 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Shows each client the certificate for the name that it asks for (RFC 6066 3), and the first one
- * to who asks for none, or for one that there is no certificate for.
+ * Selects the certificate for the name that a client requests by SNI (RFC 6066 3). A client that
+ * requests no name, or one without a certificate, gets the first certificate.
  */
 final class KeysByName extends X509ExtendedKeyManager {
   /** By which an authority asks for the answer to its challenge (RFC 8737 6.2). */

@@ -34,7 +34,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All listeners of the node, from start to orderly stop. */
+/** All listeners of the node, from startup to graceful shutdown. */
 public final class Listeners {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 

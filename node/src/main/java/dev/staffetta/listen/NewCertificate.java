@@ -33,7 +33,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * A certificate that the node makes itself, with a key of its own.
+ * A certificate that the node generates itself, with its own key.
  *
  * @param keys the certificate's, and the private one to it
  */

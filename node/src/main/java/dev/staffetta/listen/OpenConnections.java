@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The connections that are open on the node, and whether there may be one more.
+ * Tracks the node's open connections and decides whether another one is allowed.
  *
- * <p>Safe for threads: every method holds the lock for a few steps only, and calls nothing foreign
- * while it does.
+ * <p>Thread-safe: every method holds the lock only briefly, and calls no outside code while it
+ * does.
  */
 final class OpenConnections {
   private final int max;

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes secrets to files that are there whole or not at all, and never for others to read: a
- * process may die at any moment, and another may look at any moment.
+ * Writes secrets atomically to files that are never readable by other users. A process may die at
+ * any moment, and another may read the file at any moment.
  */
 public final class OwnerOnlyFile {
   private static final String OWNER_ONLY = "rw-------";

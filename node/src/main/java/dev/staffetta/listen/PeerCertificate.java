@@ -14,7 +14,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** What a node shows other nodes, and whom it believes. */
+/** The certificate that a node presents to other nodes, and the CAs that it trusts. */
 public final class PeerCertificate {
   private static final char[] NO_PASSWORD = new char[0];
 

@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's certificate for other nodes as it is now: read from the configured files, and again
- * when they change, or issued by the authority of the data directory.
+ * Provides the node's current certificate for connections between nodes. It is read from the
+ * configured files and reloaded when they change, or issued by the data directory's CA.
  *
- * <p>Safe for threads: what changes is one reference.
+ * <p>Thread-safe: the only mutable state is one reference.
  */
 public final class PeerCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCertificates.class);

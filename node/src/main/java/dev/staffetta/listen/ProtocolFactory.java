@@ -7,7 +7,7 @@ import dev.staffetta.wire.RunningSession;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
-/** What a service speaks that has a protocol of our own. */
+/** Creates the protocol for each connection of a service whose protocol we implement ourselves. */
 public interface ProtocolFactory extends SessionFactory {
   /** A protocol for one connection. Called on a stream's thread: must not block. */
   Protocol<?, ?, ?, ?, ?> open(Connection connection);

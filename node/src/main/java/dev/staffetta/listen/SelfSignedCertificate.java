@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate that a node makes for itself when it is given none: {@code tls.crt} and {@code
- * tls.key} in its directory, the key readable by its owner only. It is made once, so that a client
- * that was told to trust it need not be told again.
+ * The certificate that a node generates when none is configured: {@code tls.crt} and {@code
+ * tls.key} in its directory, the key readable only by its owner. It is generated once, so that a
+ * client that was told to trust it keeps doing so.
  */
 final class SelfSignedCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(SelfSignedCertificate.class);

@@ -6,7 +6,7 @@ import dev.staffetta.wire.RunningSession;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
-/** What a service does with its connections. */
+/** Creates the session for each connection of a service. */
 public interface SessionFactory {
   /**
    * A session for one connection. Called on a stream's thread: must not block.

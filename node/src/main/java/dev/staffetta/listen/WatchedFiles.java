@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Some files that belong together, and whether any has been written since the last look. */
+/** Detects whether any of a group of files has been written since the last check. */
 final class WatchedFiles {
   private record Stamp(FileTime time, long size) {}
 

@@ -1,6 +1,6 @@
 /**
- * Where connections come in: one listener a service, limits on how many there may be, the node's
- * certificate. It gives each connection a protocol and knows nothing of what is spoken; the way
- * goes on in {@link dev.staffetta.wire}.
+ * Accepts connections: one listener per service, connection limits, and the node's certificates. It
+ * hands each connection to a protocol and knows nothing of the protocol itself; read on in {@link
+ * dev.staffetta.wire}.
  */
 package dev.staffetta.listen;

@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Counts who logs in over a protocol, and who does not. */
+/** Counts successful and failed logins over a protocol. */
 public final class MeasuredAccounts implements Accounts {
   private final Accounts accounts;
   private final Counter done;

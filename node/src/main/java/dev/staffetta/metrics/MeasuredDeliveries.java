@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 
-/** Measures how the messages that come over SMTP are placed. */
+/** Measures the delivery of messages received over SMTP. */
 public final class MeasuredDeliveries implements Deliveries {
   private static final long[] BUCKETS_MILLIS = {
     5, 10, 20, 50, 100, 250, 500, 1000, 2500, 10_000, 30_000

@@ -16,8 +16,8 @@ import java.security.cert.X509Certificate;
 import java.util.function.Supplier;
 
 /**
- * The metrics of one life of a node. Whoever counts is given the registry; it is no static one, so
- * that two nodes in a process do not count together.
+ * The metrics of one incarnation of a node. The registry is passed to each component and is not
+ * static, so that two nodes in one process count separately.
  */
 public final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =

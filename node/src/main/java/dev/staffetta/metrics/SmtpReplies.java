@@ -5,8 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * How often each reply code was said to the clients of an SMTP service. There are as many as our
- * sessions know, some twenty.
+ * Counts the replies of an SMTP service by reply code. There is one counter for each code that our
+ * sessions use, about twenty.
  */
 public final class SmtpReplies {
   private static final int CODES = 1000;

@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * What a node's store tells of itself, asked for when it is read. By node and not by partition:
- * {@code staffetta status} names the partition once a number here is wrong.
+ * Metrics of a node's store, computed when they are read. They are per node, not per partition:
+ * {@code staffetta status} names the partition when a value here looks wrong.
  */
 public final class StoreMeters implements MeterBinder {
   /** What is read together is of one moment. */

@@ -1,5 +1,5 @@
 /**
- * What an operator's monitoring reads of a node: the registry, and what is counted where the node
- * is put together. What a queue or a delivery counts is counted there, not here.
+ * A node's metrics for monitoring: the registry, and the meters that are attached where the node is
+ * assembled. The queue and delivery code define their own meters.
  */
 package dev.staffetta.metrics;

@@ -29,11 +29,11 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.SystemMaterializer;
 
 /**
- * All of a node that is below its listeners: its store, its place in the cluster, its mail system.
+ * The layers of a node below its listeners: store, cluster membership and mail system.
  *
- * <p>A node with data opens its store first, since who forms a cluster is decided by who leads
- * partition 0, and then asks for its place; one without data asks first, since it has to know whose
- * data it will have.
+ * <p>A node with data opens its store before it joins, because the leader of partition 0 decides
+ * who forms the cluster. A node without data asks to join first, because it must know which
+ * cluster's data it will hold.
  */
 record Backend(Store store, MailSystem mail) {
   private static final String STORE_DISPATCHER = "dev.staffetta.store-dispatcher";

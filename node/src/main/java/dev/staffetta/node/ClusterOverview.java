@@ -25,8 +25,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes say of themselves, put together: whom an administrator sees in {@code status}.
- * Pure.
+ * Combines the nodes' own reports into the view that {@code status} shows. Has no side effects.
  *
  * @param members those in the actors' cluster
  * @param records what is wanted of each node; none: nobody can tell now

@@ -15,7 +15,10 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The page on a node's admin port, which goes on with another node of the same machine. */
+/**
+ * Creates the admin console for a node's admin port. The console fails over to another node on the
+ * same machine.
+ */
 final class ClusterPage {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPage.class);
 

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's listeners, which are closed while the node is drained, and opened again when it is to
- * take part again. One change follows the other, in the order in which they were wanted.
+ * The node's listeners, which are closed while the node is drained and reopened when it resumes.
+ * Changes are applied one at a time, in the order in which they were requested.
  */
 final class DrainableListeners {
   private static final Logger LOG = LoggerFactory.getLogger(DrainableListeners.class);

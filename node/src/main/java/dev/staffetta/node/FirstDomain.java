@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The domain that a server made without settings starts with, so that there is something to try.
+ * The domain that a server started without settings gets, so that there is something to try.
  *
- * <p>A file in the data directory says that it is expected, and its first accounts with it. Every
- * node makes it before it opens a port, so that whoever waits for one finds it.
+ * <p>A marker file in the data directory says that the domain and its first accounts are still to
+ * be created. Every node creates the domain before it opens a port, so that a client that waits for
+ * the port finds it.
  */
 public final class FirstDomain {
   public static final String NAME = "example.com";

@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
 
-/** How this node calls itself to others. */
+/** Determines the host name that this node announces. */
 final class HostName {
   private HostName() {}
 

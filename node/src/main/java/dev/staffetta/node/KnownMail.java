@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@link IncomingMail} by what the cluster keeps of it. */
+/** Implements {@link IncomingMail} with the data stored in the cluster. */
 record KnownMail(JunkReasons reasons, Reports reports) implements IncomingMail {
   @Override
   public CompletionStage<Optional<JunkReasons.Explained>> explain(

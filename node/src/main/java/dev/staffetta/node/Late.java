@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A port of a node that may not be in its cluster yet: until then whoever asks is asked to try
- * later. For any thread.
+ * A port (interface) whose implementation is bound once the node has joined its cluster. Until
+ * then, callers are told to retry later. Thread-safe.
  *
  * @param <P> the port, whose every method answers by a stage
  */

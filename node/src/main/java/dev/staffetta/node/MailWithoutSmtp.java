@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 
-/** Mail that users send without SMTP. */
+/** Wires up the submission of mail that users send without SMTP. */
 final class MailWithoutSmtp {
   private MailWithoutSmtp() {}
 

@@ -10,9 +10,9 @@ import org.apache.pekko.persistence.typed.internal.JournalFailureException;
 import org.slf4j.Marker;
 
 /**
- * Makes a line of what Pekko logs as an error with its stack: that an entity could not write, or
- * not be read, and stops. When its partition is led elsewhere from now on, or closed here since the
- * node stops, that is how it moves; who asked it asks again there.
+ * Reduces to one line the error and stack trace that Pekko logs when an entity stops because it
+ * could not persist or recover. When its partition has a new leader, or is closed because the node
+ * is stopping, that is how the entity moves; callers retry at its new location.
  */
 public final class MovedEntityLogFilter extends TurboFilter {
   @Override

@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node in this process, with the lock on its data directory, from its start to its stop.
+ * One node in this process, holding the lock on its data directory from start to stop.
  *
- * <p>In between it may live more than once ({@link NodeRun}): when its cluster has given it up, by
- * mistake or since it was cut off, it ends all that it runs and joins again. One thread, its own,
- * starts and stops those lives.
+ * <p>It may go through several incarnations ({@link NodeRun}): when its cluster has marked it down,
+ * by mistake or because it was cut off, it stops everything that it runs and rejoins. Its own
+ * thread starts and stops the incarnations.
  */
 public final class Node {
   /** How long a node may take to start on much data. */

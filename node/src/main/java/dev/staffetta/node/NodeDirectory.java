@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A node's own directory while its process has it: locked against a second process, with the files
- * that tell others of it.
+ * A node's own directory, locked against a second process, with the files that tell other processes
+ * about the node.
  *
  * <ul>
- *   <li>{@code lock}: held by the operating system for the process, so it never outlives it
- *   <li>{@code pid}: the process; removed at an orderly stop
- *   <li>{@code admin-url}: where the admin API listens; removed at an orderly stop
+ *   <li>{@code lock}: an operating system lock, which never outlives the process
+ *   <li>{@code pid}: the process id; removed at a graceful shutdown
+ *   <li>{@code admin-url}: where the admin API listens; removed at a graceful shutdown
  * </ul>
  */
 public final class NodeDirectory implements AutoCloseable {

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What the admin API asks of this node. */
+/** Implements the admin API's operations for this node. */
 final class NodeOperations implements Operations {
   /** How long to wait for what is wanted of the nodes; a status is told without it, too. */
   private static final Duration RECORDS_PATIENCE = Duration.ofMillis(2_500);

@@ -37,11 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One life of a node in its cluster: from its actor system's start to its end. A node whose cluster
- * has given it up ends this life and begins another one, over the same directory.
+ * One incarnation of a node in its cluster, from the start of its actor system to its termination.
+ * A node that has been marked down ends this incarnation and starts another on the same directory.
  *
- * <p>It starts from below: actor system, admin API (which answers from then on that the node is
- * alive), store and cluster, mail system, listeners; and stops in the opposite order.
+ * <p>It starts bottom-up: actor system, admin API (which reports the node alive from then on),
+ * store and cluster, mail system, listeners. It stops in reverse order.
  */
 final class NodeRun {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);

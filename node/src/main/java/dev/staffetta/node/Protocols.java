@@ -36,7 +36,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.util.ByteString;
 
-/** What each service speaks, over one mail system. */
+/** Creates the session factory of each service, all over one mail system. */
 final class Protocols {
   private Protocols() {}
 

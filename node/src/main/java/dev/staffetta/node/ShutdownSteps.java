@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What has been started and must be stopped, last first, within one deadline. A step that fails or
- * takes too long is reported and the next one is taken, so that nothing that hangs keeps the node
- * from its end.
+ * Stops what has been started, in reverse order and within one deadline. A step that fails or times
+ * out is reported and the next one runs, so that nothing that hangs can block the shutdown.
  *
  * <p>Used by one thread at a time.
  */

@@ -1,6 +1,6 @@
 package dev.staffetta.node;
 
-/** A node cannot start: one sentence says why, and what to do. */
+/** Thrown when a node cannot start. Its one-sentence message says why and what to do. */
 public final class StartFailure extends Exception {
   private static final long serialVersionUID = 1L;
 

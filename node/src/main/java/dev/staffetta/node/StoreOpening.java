@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The store of a node, as its settings and its place in the cluster want it opened. */
+/** Opens or creates a node's store according to its settings and its role in the cluster. */
 final class StoreOpening {
   private final Settings settings;
   private final Optional<? extends TransportSecurity> security;

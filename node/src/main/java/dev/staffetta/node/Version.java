@@ -1,6 +1,6 @@
 package dev.staffetta.node;
 
-/** Which Staffetta this is. */
+/** The version of this Staffetta build. */
 final class Version {
   private Version() {}
 

@@ -3,7 +3,7 @@ package dev.staffetta.node;
 import ch.qos.logback.classic.pattern.MessageConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 
-/** {@code %visible} of the log's pattern: the message, in one line. */
+/** The log pattern's {@code %visible} converter: the message, escaped to one line. */
 public final class VisibleMessage extends MessageConverter {
   @Override
   public String convert(ILoggingEvent event) {

@@ -3,9 +3,9 @@ package dev.staffetta.node;
 import java.util.Locale;
 
 /**
- * Text as a terminal or a log may show it. What strangers wrote is among it, and might steer a
- * terminal, look like another line, or turn the direction of what stands beside it: such characters
- * become escapes as in {@code \u001b}, which JSON reads as the same text.
+ * Escapes text for a terminal or a log. Untrusted text could control the terminal, forge another
+ * line or reverse the direction of adjacent text. Such characters become Unicode escapes, which
+ * JSON reads back as the same text.
  */
 public final class VisibleText {
   private VisibleText() {}

@@ -5,7 +5,10 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import java.util.stream.Stream;
 
-/** {@code %visibleEx} of the log's pattern: a stack trace, each of whose messages is one line. */
+/**
+ * The log pattern's {@code %visibleEx} converter: a stack trace with each message escaped to one
+ * line.
+ */
 public final class VisibleThrowable extends ThrowableProxyConverter {
   @Override
   protected String throwableProxyToString(IThrowableProxy throwable) {

@@ -1,6 +1,6 @@
 /**
- * One node as a process: its data directory, its start in order, its orderly stop, and the wiring
- * of listeners, protocols, actors and store. The only package that knows all the others; what it
- * wires decides nothing itself.
+ * One node as a process: its data directory, ordered startup, graceful shutdown, and the wiring of
+ * listeners, protocols, actors and store. This is the only package that knows all the others; the
+ * wiring makes no decisions of its own.
  */
 package dev.staffetta.node;

@@ -5,7 +5,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Believes every server: for who knows the other side by something else. */
+/**
+ * A trust manager that accepts every server certificate, for callers that authenticate the server
+ * by other means.
+ */
 final class AnyCertificate extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) {}

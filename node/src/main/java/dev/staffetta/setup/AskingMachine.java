@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * What this machine is known by to the node that invited it: a random text in its data directory,
- * so that it may ask again when it did not hear the answer, or died over it.
+ * The id by which the inviting node recognises this machine. It is a random string kept in the data
+ * directory, so that the machine can retry after a lost response or a crash.
  */
 final class AskingMachine {
   static final String FILE = "joining";

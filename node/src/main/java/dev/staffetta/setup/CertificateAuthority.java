@@ -3,7 +3,7 @@ package dev.staffetta.setup;
 import com.typesafe.config.ConfigUtil;
 
 /**
- * Who is asked for certificates.
+ * The ACME CA from which certificates are ordered.
  *
  * @param directory by which it is found (RFC 8555 7.1.1)
  * @param contact address that it may write to; may be empty

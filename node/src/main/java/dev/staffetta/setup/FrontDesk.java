@@ -21,7 +21,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * What a node has for those who do not know the cluster yet.
+ * The services that a node offers to parties outside the cluster: domain records and policies,
+ * invitations, and ACME challenge responses.
  *
  * @param domains what DNS and the web should say of them
  * @param newNodes machines that are to join

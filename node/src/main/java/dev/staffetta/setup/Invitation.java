@@ -3,7 +3,7 @@ package dev.staffetta.setup;
 import dev.staffetta.config.NodeAddress;
 
 /**
- * What a new machine is told by hand: {@code 192.0.2.1:443/…}.
+ * The invitation that an operator copies to a new machine: {@code 192.0.2.1:443/…}.
  *
  * @param inviter where the node that gave it answers
  * @param secret that it is known by

@@ -15,14 +15,14 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The invitations that this node has given: each is good for an hour and for one machine, which may
- * ask again if it did not hear the answer. They are in memory only: a node that stops forgets them,
- * and another is quickly made.
+ * The invitations that this node has issued. Each is valid for an hour and for one machine, which
+ * may retry if it missed the response. They are kept in memory only: a node forgets them when it
+ * stops, and a new one is easy to issue.
  *
- * <p>A machine gets its node's name when it joins, and not before: who invites twice by mistake
- * leaves no gap, and who invites two machines has two names.
+ * <p>A machine gets its node name when it joins, not before, so an accidental second invitation
+ * leaves no gap and two invited machines get two names.
  *
- * <p>For any thread; guarded by this object.
+ * <p>Thread-safe; guarded by this object.
  */
 final class Invitations {
   /** How long each is good. */

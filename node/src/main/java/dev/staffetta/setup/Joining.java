@@ -32,8 +32,8 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManager;
 
 /**
- * The side of a new machine: what it gets of its cluster is written before its settings, so that a
- * machine that has settings has all.
+ * Redeems an invitation on a new machine. What it receives from the cluster is written before the
+ * settings, so a machine that has settings has everything.
  */
 public final class Joining {
   /** Where nodes answer: the invitation's id follows. */

@@ -22,7 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The machine that is to be a node: what it has, and whether it will do. */
+/** Inspects the machine that is to become a node: its name, addresses, disk space and ports. */
 public final class Machine {
   /** What a node wants before it takes mail ({@code store.disk.refuse-below-bytes}), and some. */
   private static final long ROOM = 1280L << 20;

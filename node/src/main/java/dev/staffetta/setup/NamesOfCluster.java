@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The names of all nodes that there are, or were, and of machines that joined and have not started
- * theirs yet. These stand among the papers that all nodes have in common until the cluster knows
- * the node: any of them may invite the next machine, and any may die.
+ * The names of all current and former nodes, and of machines that have joined but not yet started
+ * their node. The latter are kept in the cluster's certificate store until the cluster knows the
+ * node, because any node may invite the next machine, and any node may die.
  */
 record NamesOfCluster(Nodes nodes, CommonPapers papers) implements TakenNames {
   /** A name follows. */

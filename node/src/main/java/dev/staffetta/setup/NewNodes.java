@@ -21,7 +21,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** Lets new machines into the cluster that this node is in. */
+/**
+ * Invites new machines into this node's cluster, and answers them when they redeem an invitation.
+ */
 public final class NewNodes {
   private final Settings settings;
   private final String hostName;

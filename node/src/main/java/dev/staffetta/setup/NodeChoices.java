@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What tells one node from another, and from other clusters.
+ * The values chosen at setup that distinguish a node from other nodes and other clusters.
  *
  * @param name of the node
  * @param data directory of its data, absolute

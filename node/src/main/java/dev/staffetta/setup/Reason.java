@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 
-/** Why something failed, in words: Java often names no more than the file. */
+/** Describes a failure in words, because Java's message is often only a file name. */
 public final class Reason {
   private Reason() {}
 

@@ -12,8 +12,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What the two sides of an invitation have in common: nobody else can read what they write each
- * other, or write in their place (AES-256 in GCM, RFC 5116 5.2).
+ * Authenticated encryption with the secret that the two sides of an invitation share. Nobody else
+ * can read or forge their messages (AES-256-GCM, RFC 5116 5.2).
  *
  * @param secret random, in the invitation's text
  */

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a node: a file that its operator may change, and beside it {@code setup.conf}
- * with what was chosen when the node was made, which the first includes. Both are written once.
+ * A node's settings files: one that the operator may edit, and next to it {@code setup.conf}, which
+ * the first includes and which holds the choices made at setup. Both are written once.
  */
 public final class SettingsFile {
   /** Beside the operator's file. */

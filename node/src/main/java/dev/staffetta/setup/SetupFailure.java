@@ -1,6 +1,9 @@
 package dev.staffetta.setup;
 
-/** A step cannot be done; its sentence says why and what to do. What was done before stays. */
+/**
+ * Thrown when a setup step fails. Its message says why and what to do. Earlier steps are not
+ * undone.
+ */
 public final class SetupFailure extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,7 @@ package dev.staffetta.setup;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 
-/** What no new node may be called. */
+/** The names that a new node may not use. */
 interface TakenNames {
   /** All of them. */
   CompletionStage<? extends Collection<String>> all();

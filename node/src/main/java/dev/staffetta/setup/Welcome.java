@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a new node gets of its cluster.
+ * The configuration and secrets that a new node receives from its cluster.
  *
  * @param name of its own, which no other node has
  * @param seeds the actors of nodes that it may ask, the founder's first

@@ -1,7 +1,8 @@
 /**
- * What makes nodes of bare machines: the settings of the first ({@link
- * dev.staffetta.setup.SettingsFile}), and the invitation by which a further one gets what it needs
- * of the cluster ({@link dev.staffetta.setup.Invitations}, {@link dev.staffetta.setup.Joining}).
- * Files are written once and whole, so that who is interrupted begins again and goes on.
+ * Sets up nodes on new machines: the settings of the first node ({@link
+ * dev.staffetta.setup.SettingsFile}), and the invitations through which further nodes get what they
+ * need from the cluster ({@link dev.staffetta.setup.Invitations}, {@link
+ * dev.staffetta.setup.Joining}). Files are written once and atomically, so an interrupted setup can
+ * be run again and continues.
  */
 package dev.staffetta.setup;

@@ -14,8 +14,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.japi.function.Function;
 
 /**
- * Lets pages of other sites use what is served here, if the settings name them. They log in by
- * {@code Authorization}: no cookie is taken from them, since browsers are not told to send any.
+ * CORS support for the origins named in the settings. Their pages authenticate with {@code
+ * Authorization}; no cookies are accepted from them, since browsers are not told to send any.
  */
 final class Cors {
   private static final HttpHeader VARY = RawHeader.create("Vary", "Origin");

@@ -6,9 +6,9 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * Told once, to all that would never end by itself: that a connection has ended, or the server
- * takes leave of it, or that a login counts no more. Safe for threads: it holds its lock for a few
- * steps only, and calls nobody while it does.
+ * A one-time signal for work that would never end by itself: its connection has ended, the server
+ * is closing the connection, or its login is no longer valid. Thread-safe: it holds its lock only
+ * briefly, and calls no listener while it does.
  */
 final class Farewell {
   /** That of the connection on which a request came. */

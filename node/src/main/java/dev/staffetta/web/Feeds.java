@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What changes in accounts, for all clients on this node that want to hear of it at once: however
- * many listen to an account, it is followed once.
+ * Distributes account changes to the push clients on this node. Each account is subscribed to once,
+ * however many clients listen.
  */
 public final class Feeds {
   private static final Logger LOG = LoggerFactory.getLogger(Feeds.class);

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.util.ByteString;
 
 /**
- * How long a client that speaks HTTP/1.1 may take to say what it wants. Who sends a byte now and
- * then is never idle, and would have its connection for ever. Safe for threads.
+ * Limits how long an HTTP/1.1 client may take to send a request. A client that sends a byte now and
+ * then is never idle, and would keep its connection forever. Thread-safe.
  */
 final class Http1Limits {
   private final long longest;

@@ -6,9 +6,9 @@ import org.apache.pekko.stream.StreamTcpException;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a client that speaks HTTP/2 can make the server hold before it has said anything: the
- * library waits for whole frames and whole headers, however large they become and however long they
- * take. Used by one connection's stage only.
+ * Limits what an HTTP/2 client can make the server buffer before a request is complete. The library
+ * waits for whole frames and whole headers, however large or slow they are. Used only by one
+ * connection's stage.
  */
 final class Http2Limits {
   /** No client may send larger ones, since this server does not say that it takes them. */

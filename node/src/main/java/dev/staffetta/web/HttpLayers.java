@@ -34,11 +34,11 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * HTTP/1.1 and HTTP/2 between bytes and requests. Made once and used for every connection, since
- * what they know of header fields is large.
+ * The HTTP/1.1 and HTTP/2 stream layers between bytes and requests. They are created once and
+ * shared by all connections, because their header tables are large.
  *
- * <p>Pekko HTTP offers its HTTP/2 only on sockets of its own. Limits, balancers' headers and the
- * end of a connection are ours, so its layer is taken from inside the library.
+ * <p>Pekko HTTP offers HTTP/2 only on its own sockets. We handle limits, load balancers' headers
+ * and connection shutdown ourselves, so its layer is taken from the library's internals.
  */
 final class HttpLayers {
   /** Requests of one connection at a time, by HTTP/2. */

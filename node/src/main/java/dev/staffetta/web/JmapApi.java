@@ -4,7 +4,7 @@ import dev.staffetta.web.page.MailPage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** All that is there for who has an account: the paths of JMAP (RFC 8620), and the way in. */
+/** Combines the routes for account holders: JMAP (RFC 8620), login and webmail. */
 final class JmapApi extends WebPath {
   private final Route[] routes;
 

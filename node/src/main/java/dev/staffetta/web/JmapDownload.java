@@ -14,9 +14,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /jmap/download/ACCOUNT/BLOB/NAME}: the bytes of a message, a part of one, or an upload
- * (RFC 8620 6.2). Strangers wrote them: whatever they are, a browser that shows them gives them no
- * right on this server.
+ * {@code /jmap/download/ACCOUNT/BLOB/NAME}: serves the bytes of a message, a message part or an
+ * upload (RFC 8620 6.2). The content is untrusted: a browser that displays it grants it no rights
+ * on this server.
  */
 final class JmapDownload extends JmapPath {
   JmapDownload(WebContext context) {

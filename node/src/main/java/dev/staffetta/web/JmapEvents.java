@@ -22,8 +22,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code /jmap/eventsource}: tells at once what has changed (RFC 8620 7.3). A client that does not
- * read is told the last state only, when it reads again.
+ * {@code /jmap/eventsource}: pushes state changes (RFC 8620 7.3). A client that stops reading gets
+ * only the latest state when it reads again.
  */
 final class JmapEvents extends JmapPath {
   /** What a client may wish for (RFC 8620 7.3). */

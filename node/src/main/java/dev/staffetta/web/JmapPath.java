@@ -9,7 +9,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** A path of JMAP: what goes wrong is answered alike on all of them. */
+/** The base class of the JMAP routes, which all report errors in the same way. */
 abstract class JmapPath extends WebPath {
   JmapPath(WebContext context) {
     super(context);

@@ -20,7 +20,7 @@ import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.util.ByteString;
 
-/** What JMAP's paths answer. */
+/** Builds the HTTP responses of the JMAP routes, and reads their JSON request bodies. */
 final class JmapReplies {
   private static final ContentType PROBLEM =
       MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8).toContentType();

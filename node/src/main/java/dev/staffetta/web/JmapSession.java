@@ -9,8 +9,8 @@ import org.apache.pekko.http.javadsl.model.headers.CacheDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /.well-known/jmap}, where every client begins: what there is for it, and where (RFC 8620
- * 2).
+ * {@code /.well-known/jmap}: the JMAP session resource, which every client fetches first to learn
+ * what is available and where (RFC 8620 2).
  */
 final class JmapSession extends WebPath {
   JmapSession(WebContext context) {

@@ -13,7 +13,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code /jmap/upload/ACCOUNT}: takes a file that a later request puts into a message (RFC 8620
+ * {@code /jmap/upload/ACCOUNT}: accepts a file that a later request adds to a message (RFC 8620
  * 6.1).
  */
 final class JmapUpload extends JmapPath {

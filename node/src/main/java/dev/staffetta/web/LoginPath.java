@@ -24,8 +24,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * {@code /login}: how a person gets into a page, and what he may change of what opens his account.
- * Requests and answers are JSON.
+ * {@code /login}: browser login, and users' changes to their own credentials. Requests and
+ * responses are JSON.
  */
 final class LoginPath extends JmapPath {
   /** Passwords are short. */

@@ -11,8 +11,8 @@ import org.apache.pekko.http.javadsl.model.headers.HttpCookiePair;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * By what a browser is known again: a token that no script can read, that goes to this server only,
- * by HTTPS only, and with no request that another site had a part in (RFC 6265bis).
+ * The browser session cookie. Scripts cannot read its token, and it is sent only to this server,
+ * only over HTTPS and never with a cross-site request (RFC 6265bis).
  */
 final class PageCookie {
   /** The prefix has browsers hold the server to it. */

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** So many of a kind of request an account may have answered at a time, on this node. */
+/** Limits how many requests of one kind an account may have in progress on this node. */
 final class PerAccount {
   private final String limit;
   private final int most;

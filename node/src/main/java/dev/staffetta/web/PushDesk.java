@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the devices that have subscribed to accounts whose partitions this node leads (RFC 8620
- * 7.2). What they miss while nobody leads they learn with the next change: the first push of a new
- * leader has all states.
+ * Sends push notifications to the subscribed devices of accounts whose partitions this node leads
+ * (RFC 8620 7.2). Devices learn what they missed while there was no leader with the next change: a
+ * new leader's first push contains all states.
  */
 final class PushDesk {
   private static final Logger LOG = LoggerFactory.getLogger(PushDesk.class);

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The key by which push services know this cluster. The first node makes it, and all have it in
- * common. For any thread.
+ * Provides the VAPID key that identifies this cluster to push services. The first node generates
+ * it, and all nodes share it. Thread-safe.
  */
 public final class PushKey {
   private static final Logger LOG = LoggerFactory.getLogger(PushKey.class);

@@ -35,9 +35,9 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Sends to the push services that clients name (RFC 8030 5). They are strangers' servers, and
- * whoever has an account chooses them: so none is spoken with that is not of the public network,
- * unless the settings allow it ({@code relay.dns.allowed-networks}), wherever its name leads.
+ * Sends messages to the push services that clients name (RFC 8030 5). Any account holder can choose
+ * these untrusted servers, so only public addresses are contacted, whatever the name resolves to,
+ * unless the settings allow others ({@code relay.dns.allowed-networks}).
  */
 final class PushService {
   private static final Duration PATIENCE = Duration.ofSeconds(20);

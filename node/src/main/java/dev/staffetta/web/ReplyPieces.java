@@ -5,8 +5,8 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * What is large, to be sent piece by piece: so it is known when the client has taken it. Until then
- * it is in memory, whether he reads it or not.
+ * Sends a large response in chunks, so that it is known when the client has received it. Until then
+ * it stays in memory, whether or not the client reads.
  */
 final class ReplyPieces {
   /** What is no larger is not worth it. */

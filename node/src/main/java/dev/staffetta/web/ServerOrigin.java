@@ -5,8 +5,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.Uri;
 
 /**
- * This server as a client knows it, whatever is before it: {@code https://mail.example.com}, as
- * browsers write origins (RFC 6454 6.2).
+ * This server's origin as the client sees it, whatever proxy is in front of it: for example {@code
+ * https://mail.example.com} (RFC 6454 6.2).
  */
 final class ServerOrigin {
   private ServerOrigin() {}

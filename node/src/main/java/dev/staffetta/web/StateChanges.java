@@ -13,8 +13,8 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
 /**
- * The states of an account, whenever they have changed: the newest only, however long nobody asks.
- * Ends with the login, and when the server takes leave of the connection.
+ * A stream of an account's state changes, which keeps only the latest states while there is no
+ * demand. It completes when the login ends or the server closes the connection.
  */
 final class StateChanges extends GraphStage<SourceShape<TypeStates>> {
   private final Outlet<TypeStates> out = Outlet.create("StateChanges.out");

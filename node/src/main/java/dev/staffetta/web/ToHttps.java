@@ -7,7 +7,7 @@ import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.model.headers.Location;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Sends who comes without TLS to the same path with it. */
+/** Redirects a plain HTTP request to the same path over HTTPS. */
 final class ToHttps extends WebPath {
   private static final int HTTPS = 443;
 

@@ -16,9 +16,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a client still sends when its request is refused already. Most look for the answer when they
- * have sent all, and never see it when the connection breaks before: so they are heard out, within
- * limits.
+ * Drains, within limits, the body of a request that has already been rejected. Most clients read
+ * the response only after sending everything, and never see it if the connection closes before
+ * that.
  *
  * @param mostBytes that are listened to
  * @param patience for them

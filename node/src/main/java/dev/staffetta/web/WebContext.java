@@ -13,7 +13,7 @@ import dev.staffetta.setup.FrontDesk;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * What the node has for its paths.
+ * The node's services that the web routes use.
  *
  * @param ports to the mail
  * @param logins who is logged in

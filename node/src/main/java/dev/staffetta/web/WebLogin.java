@@ -2,7 +2,7 @@ package dev.staffetta.web;
 
 import dev.staffetta.ports.AccountId;
 
-/** Somebody who is logged in, by whichever way. Safe for threads. */
+/** An authenticated user, whatever the authentication method. Thread-safe. */
 public final class WebLogin {
   private final AccountId account;
   private final String credential;

@@ -25,8 +25,9 @@ import org.apache.pekko.http.javadsl.model.headers.Authorization;
 import org.apache.pekko.http.javadsl.model.headers.BasicHttpCredentials;
 
 /**
- * Who is logged in. HTTP names user and password with each request, and to verify a password takes
- * long on purpose: so what was right once counts for a while, until the account ends it.
+ * Authenticates HTTP requests. HTTP sends the user name and password with every request, and
+ * password verification is deliberately slow, so a successful login is cached for a while, or until
+ * the account revokes it.
  */
 public final class WebLogins {
   /** How long a password is not verified again. */

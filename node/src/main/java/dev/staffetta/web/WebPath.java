@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.server.directives.RouteAdapter;
 
-/** Something that a listener serves below a path of its own. */
+/** The base class of the routes that a listener serves, each below its own path. */
 public abstract class WebPath extends AllDirectives {
   private final WebContext context;
 

@@ -9,7 +9,7 @@ import dev.staffetta.web.discovery.OutlookSettings;
 import dev.staffetta.web.discovery.ThunderbirdSettings;
 import java.util.List;
 
-/** All that the listeners serve, in the order in which it is looked for. */
+/** All routes that the listeners serve, in matching order. */
 final class WebPaths {
   private WebPaths() {}
 

@@ -11,7 +11,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All paths of a listener, and what is said where there is none. */
+/** Combines all routes of a listener, and answers requests that match none. */
 final class WebRoot extends WebPath {
   private static final Logger LOG = LoggerFactory.getLogger(WebRoot.class);
 

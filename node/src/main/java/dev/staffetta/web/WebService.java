@@ -26,7 +26,7 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** HTTP on the connections of a listener, in the version that each client chooses. */
+/** Serves HTTP on a listener's connections, in the version that each client chooses. */
 public final class WebService implements SessionFactory {
   private static final String HTTP2 = "h2";
 

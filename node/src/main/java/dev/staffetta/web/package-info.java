@@ -1,10 +1,10 @@
 /**
- * What is asked for by HTTP, on the listeners {@code web} (HTTPS) and {@code http}.
+ * The HTTP services of the listeners {@code web} (HTTPS) and {@code http}.
  *
- * <p>{@link dev.staffetta.web.WebService} speaks HTTP on a connection; what it serves are {@link
- * dev.staffetta.web.WebPath}s. To add one: a class that extends it, whose route begins with its own
- * path, and its line in {@link dev.staffetta.web.WebPaths}, the list of them all. What a path needs
- * of the node is in {@link dev.staffetta.web.WebContext}; who is logged in, {@link
- * dev.staffetta.web.WebPath#loggedIn} tells.
+ * <p>{@link dev.staffetta.web.WebService} speaks HTTP on a connection and serves {@link
+ * dev.staffetta.web.WebPath}s. To add one, write a subclass whose route begins with its own path,
+ * and list it in {@link dev.staffetta.web.WebPaths}. {@link dev.staffetta.web.WebContext} holds
+ * what a route needs from the node; {@link dev.staffetta.web.WebPath#loggedIn} gives the
+ * authenticated user.
  */
 package dev.staffetta.web;

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether records do what the wanted ones would: they need not be the same, since most domains have
- * a history. Pure functions; what takes more questions to DNS is in {@link RecordJudge}.
+ * Checks whether published DNS records have the same effect as the expected ones. They need not be
+ * identical, since most domains already have records. Pure functions; checks that need further DNS
+ * queries are in {@link RecordJudge}.
  */
 final class Comparison {
   private Comparison() {}

@@ -2,7 +2,10 @@ package dev.staffetta.zone;
 
 import java.util.concurrent.CompletionStage;
 
-/** What an administrator may ask about a domain and DNS; refused where there is no such domain. */
+/**
+ * An administrator's queries about a domain's DNS records. They are refused if the domain does not
+ * exist.
+ */
 public interface DomainAdvice {
   /** The records that it should have. */
   CompletionStage<DomainZone> records(String domain);

@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * What DNS should say of the domains of this cluster, and whether it does. Any node can tell: what
- * it does not know itself the others say of themselves.
+ * Computes the DNS records that this cluster's domains should have, and checks whether they are
+ * published. Works on any node: the other nodes report what it does not know itself.
  */
 public final class DomainCheck implements DomainAdvice {
   /**

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the records of a domain follow from.
+ * The inputs from which a domain's DNS records are derived.
  *
  * @param domain lower-case, in ASCII
  * @param hosts the nodes, as the world sees them

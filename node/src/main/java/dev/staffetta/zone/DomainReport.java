@@ -3,7 +3,7 @@ package dev.staffetta.zone;
 import java.util.List;
 
 /**
- * What DNS and strangers make of a domain.
+ * The result of checking a domain's DNS records and its reachability from outside.
  *
  * @param right whether its mail comes and goes: nothing that is needed is missing or wrong
  * @param silent nodes that did not say how they are seen, so that what concerns them is not checked

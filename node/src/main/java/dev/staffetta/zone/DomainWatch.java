@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the domains' records now and then, one domain after the other, so that somebody hears
- * when one stops being right. Of several nodes one does it.
+ * Periodically checks the domains' DNS records, one domain at a time, so that the operator hears
+ * when one becomes wrong. Only one node of the cluster does this.
  *
- * <p>One look at a time: what it remembers of the last one only that look changes.
+ * <p>One check runs at a time, and only that check changes the remembered results.
  */
 public final class DomainWatch {
   private static final Logger log = LoggerFactory.getLogger(DomainWatch.class);

@@ -3,7 +3,7 @@ package dev.staffetta.zone;
 import java.util.List;
 
 /**
- * The records that a domain should have.
+ * The DNS records that a domain should have.
  *
  * @param silent nodes that did not say how they are seen, and so are missing in the records
  */

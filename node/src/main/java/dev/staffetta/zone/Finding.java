@@ -3,7 +3,7 @@ package dev.staffetta.zone;
 import java.util.List;
 
 /**
- * Whether something is as it should be, seen from outside.
+ * The result of one check of a domain, as seen from outside.
  *
  * @param name whose records, or which host
  * @param what type of the records, or what was tried

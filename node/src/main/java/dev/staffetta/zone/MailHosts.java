@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The nodes as the world sees them. One that is down counts as it was last seen: mail may come to
- * it again any moment. For any thread.
+ * The nodes as they are seen from the internet. A node that is down is included as last seen, since
+ * it may receive mail again at any moment. Thread-safe.
  */
 final class MailHosts {
   private final Nodes nodes;

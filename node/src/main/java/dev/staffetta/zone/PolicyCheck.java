@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLException;
 
 /**
- * The MTA-STS policy of a domain as senders get it (RFC 8461 3.3), whoever serves it. Without one
- * mail comes as before; one that leaves hosts out keeps mail from them.
+ * Checks a domain's MTA-STS policy as senders fetch it (RFC 8461 3.3), whoever serves it. Without a
+ * policy, mail arrives as before; a policy that omits hosts keeps mail from reaching them.
  */
 final class PolicyCheck {
   private final DomainFacts facts;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** How this node is seen from outside, for the records of the domains. */
+/** Describes this node as it is seen from outside, for the domains' DNS records. */
 public final class PublicFace implements Supplier<MailHost> {
   private final String name;
   private final List<String> addresses;

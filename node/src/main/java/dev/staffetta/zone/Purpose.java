@@ -1,6 +1,6 @@
 package dev.staffetta.zone;
 
-/** What records are for, which decides when they are right. */
+/** The purpose of a DNS record, which determines how it is checked. */
 public enum Purpose {
   /** The hosts that take the domain's mail (RFC 5321 5.1). */
   MAIL_HOSTS,

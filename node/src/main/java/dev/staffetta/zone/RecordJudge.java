@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Asks DNS for wanted records, and whether they do what they are for. No stage fails. */
+/**
+ * Looks up the expected records in DNS and verifies that they serve their purpose. The returned
+ * stages never fail.
+ */
 final class RecordJudge {
   private final DomainFacts facts;
   private final FreshDns.Look look;

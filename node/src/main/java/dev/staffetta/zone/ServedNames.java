@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The names that the cluster should have certificates for. Only those count that DNS leads here, to
- * a node that is up: an authority would find no other, and refuse the whole certificate for it.
+ * Finds the names that the cluster should have certificates for. Only names that resolve to a node
+ * that is up are included: the CA could not validate any other, and would refuse the whole
+ * certificate.
  */
 public final class ServedNames {
   private final String clientHost;

@@ -27,8 +27,8 @@ import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Tries what servers that bring mail would: whether the addresses that DNS has of the nodes answer
- * on the port of SMTP, and whether they are on a list that the settings name. No stage fails.
+ * Checks the nodes as a sending server would: whether their published addresses answer on the SMTP
+ * port, and whether they are on a configured DNS blocklist. The returned stages never fail.
  */
 final class StrangersView {
   private static final Duration PATIENCE = Duration.ofSeconds(10);

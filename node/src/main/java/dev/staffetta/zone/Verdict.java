@@ -4,7 +4,7 @@ import dev.staffetta.zone.Finding.State;
 import java.util.List;
 
 /**
- * What a comparison comes to.
+ * The result of comparing published DNS records with the expected ones.
  *
  * @param instead data of the record to write, where it is not the wanted one
  */

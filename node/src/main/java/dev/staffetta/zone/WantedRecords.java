@@ -3,7 +3,7 @@ package dev.staffetta.zone;
 import java.util.List;
 
 /**
- * The records that a name should have of one type.
+ * The DNS records of one type that a name should have.
  *
  * @param name without a dot at its end
  * @param type as a zone file names it: {@code MX}

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.xbill.DNS.ReverseMap;
 
-/** All records that a domain and the cluster's hosts should have. */
+/** Computes all DNS records that a domain and the cluster's hosts should have. */
 final class WantedZone {
   private static final int PREFERENCE = 10;
 

@@ -3,7 +3,7 @@ package dev.staffetta.zone;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records as text for a zone file. */
+/** Formats DNS records for a zone file. */
 public final class ZoneText {
   private ZoneText() {}
 

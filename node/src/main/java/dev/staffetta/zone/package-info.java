@@ -1,6 +1,6 @@
 /**
- * What DNS has to say of a domain so that its mail comes and goes: the records themselves ({@link
- * dev.staffetta.zone.WantedZone}, a pure function), and whether they are there ({@link
- * dev.staffetta.zone.DomainCheck}). It changes nothing, neither here nor in DNS.
+ * The DNS records that a domain needs to send and receive mail: computing them ({@link
+ * dev.staffetta.zone.WantedZone}, a pure function) and checking that they are published ({@link
+ * dev.staffetta.zone.DomainCheck}). This package changes nothing, either in the cluster or in DNS.
  */
 package dev.staffetta.zone;

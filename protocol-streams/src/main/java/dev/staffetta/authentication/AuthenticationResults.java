@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Writes the field that says what was checked of a message, and by whom (RFC 8601 2.2). */
+/**
+ * Writes the Authentication-Results field, which records the checks made on a message and the
+ * server that made them (RFC 8601 2.2).
+ */
 public final class AuthenticationResults {
   /** Where lines are folded (RFC 5322 2.1.1). */
   private static final int FOLD = 78;

@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 /**
- * Who an Authentication-Results field says it is of (authserv-id, RFC 8601 2.5), read octet by
+ * Matches the authserv-id of an Authentication-Results field (RFC 8601 2.5), reading it octet by
  * octet up to the first semicolon.
  *
- * <p>Comments are no part of the name, and neither are quotes; it may stand in pieces, and a
- * version behind it. Whatever somebody could read as the name is taken for it.
+ * <p>Comments and quotes are not part of the name; it may be split into pieces and followed by a
+ * version. Anything that another parser could read as the name is treated as the name.
  */
 final class ClaimedServer {
   /** None of a name (RFC 5322 3.2.3, specials, but the dot). */

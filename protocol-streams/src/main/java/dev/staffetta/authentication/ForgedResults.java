@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes every Authentication-Results field out of a message from outside that says it is ours (RFC
- * 8601 5), while the message goes by; no other octet changes. Holds the beginning of one field.
- * Used by one thread at a time.
+ * Streaming filter that removes from an inbound message every Authentication-Results field that
+ * claims to come from this server (RFC 8601 5). No other octet changes. Buffers the beginning of
+ * one field. Used by one thread at a time.
  */
 public final class ForgedResults implements HeaderReader.Listener {
   /** A message passes a few servers; of more such fields none is read, and none stays. */

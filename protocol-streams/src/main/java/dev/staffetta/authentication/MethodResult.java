@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one check came to (RFC 8601 2.2, resinfo).
+ * The result of one authentication method (RFC 8601 2.2, resinfo).
  *
  * @param method {@code dkim}
  * @param result {@code pass}

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads from a field that {@link AuthenticationResults} wrote which domains vouched for the
- * message. Strangers chose some of the values in it: nothing within quotes is taken for a word of
- * its own.
+ * Extracts the domains that authenticated a message from a field written by {@link
+ * AuthenticationResults}. Senders control some of the values in it, so text inside quotes is never
+ * treated as a token.
  */
 public final class PassedDomains {
   /** What names the domain, by method. */

@@ -1,5 +1,5 @@
 /**
- * What a message says of its own authentication (RFC 8601): the field in which we write what SPF,
- * DKIM and DMARC came to, and the removal of those that only look as if we had written them.
+ * The Authentication-Results header field (RFC 8601): writing the results of SPF, DKIM and DMARC,
+ * and removing forged fields that claim to come from this server.
  */
 package dev.staffetta.authentication;

@@ -3,7 +3,7 @@ package dev.staffetta.dkim;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The digest of a body in one of its canonical forms, chunk by chunk. Belongs to one stream. */
+/** Computes the digest of a canonicalized message body, chunk by chunk. Belongs to one stream. */
 abstract sealed class CanonicalBody permits RelaxedBody, SimpleBody {
   private final MessageDigest digest;
   private final byte[] buffer = new byte[8192];

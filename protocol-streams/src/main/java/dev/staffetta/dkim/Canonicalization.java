@@ -2,7 +2,10 @@ package dev.staffetta.dkim;
 
 import java.util.Locale;
 
-/** How much may change on the way without harm (RFC 6376 3.4). */
+/**
+ * A DKIM canonicalization algorithm, which determines how much a message may change in transit
+ * without breaking its signature (RFC 6376 3.4).
+ */
 enum Canonicalization {
   /** Nothing. */
   SIMPLE,

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** How a signature is made. */
+/** A DKIM signing algorithm. */
 public enum DkimAlgorithm {
   /** RFC 6376 3.3.1. */
   RSA_SHA256("rsa-sha256", "rsa", "RSA", "SHA256withRSA"),

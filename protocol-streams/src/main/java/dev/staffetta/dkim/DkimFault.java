@@ -1,6 +1,6 @@
 package dev.staffetta.dkim;
 
-/** Ends the verification of a signature. Carries no stack trace. */
+/** Aborts the verification of a signature. Carries no stack trace. */
 final class DkimFault extends Exception {
   private static final long serialVersionUID = 1L;
 

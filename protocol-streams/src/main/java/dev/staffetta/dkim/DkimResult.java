@@ -3,7 +3,7 @@ package dev.staffetta.dkim;
 import java.util.Optional;
 
 /**
- * What came of one signature.
+ * The result of verifying one DKIM signature.
  *
  * @param reason in words; holds nothing that a stranger wrote
  * @param signer who is said to have signed; empty: that cannot be read

@@ -14,7 +14,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Signs messages as they stream by; holds their header only. */
+/** Signs messages as they are streamed; only the header is held in memory. */
 public final class DkimSigner {
   /** Fields that say who, what, when and in which form; one more than is there is named in h=. */
   private static final List<String> GUARDED =

@@ -2,7 +2,7 @@ package dev.staffetta.dkim;
 
 import java.util.Locale;
 
-/** What came of a signature (RFC 8601 2.7.1). */
+/** The outcome of verifying a signature (RFC 8601 2.7.1). */
 public enum DkimVerdict {
   /** The domain signed this message, as it is. */
   PASS,

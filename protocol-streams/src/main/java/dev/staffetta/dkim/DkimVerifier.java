@@ -2,7 +2,7 @@ package dev.staffetta.dkim;
 
 import java.time.Instant;
 
-/** Verifies signatures of messages that come in; remembers keys. One a node. */
+/** Verifies the signatures of inbound messages and caches public keys. One instance per node. */
 public final class DkimVerifier {
   private final KeyRecords records;
   private final PublishedKeys keys = new PublishedKeys();

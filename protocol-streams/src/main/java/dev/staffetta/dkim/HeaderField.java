@@ -3,7 +3,7 @@ package dev.staffetta.dkim;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A field of a header.
+ * A header field of a message.
  *
  * @param name lower-case
  * @param octets the whole field as it came, without the line end behind it; a character an octet

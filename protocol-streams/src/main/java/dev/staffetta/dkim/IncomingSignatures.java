@@ -13,11 +13,11 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The signatures of one message, verified while it comes in (RFC 6376 6.1): keys are asked for when
- * the header is over, the body is digested as it goes by. Used by one thread at a time.
+ * Verifies the signatures of one message while it is received (RFC 6376 6.1): keys are looked up
+ * when the header ends, and the body is hashed as it streams. Used by one thread at a time.
  *
- * <p>What a message can cost is limited: of its signatures the topmost {@value #MAX_SIGNATURES}
- * count, and none does in a header of more than {@value #MAX_FIELDS} fields or {@value
+ * <p>The cost of a message is bounded: only the topmost {@value #MAX_SIGNATURES} signatures count,
+ * and none counts in a header of more than {@value #MAX_FIELDS} fields or {@value
  * #MAX_HEADER_IN_BYTES} bytes.
  */
 public final class IncomingSignatures {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Where domains publish their keys: DNS. */
+/** Looks up the key records that domains publish in DNS. */
 @FunctionalInterface
 public interface KeyRecords {
   /** Of a name, the texts of its TXT records; empty: nobody can say now. */

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Divides a message, chunk by chunk, into the fields of its header, which it keeps, and its body,
- * which it hands on. Belongs to one stream.
+ * Splits a message, chunk by chunk, into header fields, which it keeps, and the body, which it
+ * passes on. Belongs to one stream.
  */
 final class MessageReader implements HeaderReader.Listener {
   private final int maxBytes;

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Reads the keys that domains publish (RFC 6376 3.6.1), each once. Used by many threads. */
+/**
+ * Parses the public keys that domains publish (RFC 6376 3.6.1) and caches them, so that each is
+ * parsed once. Thread-safe.
+ */
 final class PublishedKeys {
   /** Below it anybody can find the private key (RFC 8301 3.2). */
   private static final int MIN_RSA_BITS = 1024;

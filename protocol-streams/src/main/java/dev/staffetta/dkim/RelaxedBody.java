@@ -1,8 +1,8 @@
 package dev.staffetta.dkim;
 
 /**
- * A body in its relaxed form (RFC 6376 3.4.4): white space is one space, none at the end of a line,
- * no empty lines at the end.
+ * Hashes a body with relaxed canonicalization (RFC 6376 3.4.4): runs of white space become one
+ * space, and white space at the end of a line and empty lines at the end are removed.
  */
 final class RelaxedBody extends CanonicalBody {
   // What was seen, but may turn out to be left out.

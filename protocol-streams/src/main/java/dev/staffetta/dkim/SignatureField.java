@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A DKIM-Signature field that may make a pass (RFC 6376 3.5).
+ * A parsed DKIM-Signature field that can still pass verification (RFC 6376 3.5).
  *
  * @param field as it stands in the header
  * @param names of the fields that are signed, lower-case

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A header as its signatures see it: which octets each of them signs (RFC 6376 3.7). */
+/**
+ * A message header prepared for DKIM: yields the octets that each signature covers (RFC 6376 3.7).
+ */
 final class SignedHeader {
   private final Map<String, List<HeaderField>> byName = new HashMap<>();
 

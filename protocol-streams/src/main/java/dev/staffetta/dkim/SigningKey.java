@@ -3,7 +3,7 @@ package dev.staffetta.dkim;
 import java.security.PrivateKey;
 
 /**
- * What a domain signs with.
+ * A key with which a domain signs messages.
  *
  * @param domain of A-labels, lower-case
  * @param selector the key's record is at {@code SELECTOR._domainkey.DOMAIN}

@@ -1,8 +1,8 @@
 package dev.staffetta.dkim;
 
 /**
- * A body in its simple form (RFC 6376 3.4.3): as it is, but that empty lines at its end are left
- * out, and that it ends with CRLF.
+ * Hashes a body with simple canonicalization (RFC 6376 3.4.3): unchanged, except that trailing
+ * empty lines are removed and it ends with CRLF.
  */
 final class SimpleBody extends CanonicalBody {
   /** CRLFs that were seen, but may be the end. */

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tags and their values, as signatures and keys have them (RFC 6376 3.2).
+ * A list of tags and values, as used in DKIM signatures and key records (RFC 6376 3.2).
  *
  * @param values without white space around them
  */

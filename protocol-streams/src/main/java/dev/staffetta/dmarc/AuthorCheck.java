@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Checks one author's domain. */
+/** Evaluates DMARC for one author domain. */
 final class AuthorCheck {
   /** Whether a domain may speak for the author's (RFC 9989 4.10.2). */
   private enum Alignment {

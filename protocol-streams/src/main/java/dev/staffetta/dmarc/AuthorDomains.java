@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The domains that a message names as its authors' (RFC 9989 5.3.1).
+ * The author domains of a message, taken from its From fields (RFC 9989 5.3.1).
  *
  * @param domains of A-labels, lower-case, each once
  * @param isWhole whether these stand for all authors; not if there are too many, if one is invalid,

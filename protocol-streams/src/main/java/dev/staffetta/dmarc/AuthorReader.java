@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the domains of a message's authors, and the list that it comes by, while it comes in. Used
- * by one thread at a time.
+ * Extracts the author domains and the mailing list identifier of a message while it is received.
+ * Used by one thread at a time.
  */
 public final class AuthorReader {
   private final List<String> fields = new ArrayList<>();

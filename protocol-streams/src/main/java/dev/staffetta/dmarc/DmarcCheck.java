@@ -11,9 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * Checks whether a message's authors are who it says (RFC 9989 5.3). What one message may ask of
- * DNS is limited: 8 records for a domain, of at most 4 authors' domains and of those that vouch for
- * it.
+ * Evaluates DMARC for a message (RFC 9989 5.3). DNS queries per message are limited: 8 records per
+ * domain, for at most 4 author domains and for the domains that authenticated the message.
  */
 public final class DmarcCheck {
   private final Names names;

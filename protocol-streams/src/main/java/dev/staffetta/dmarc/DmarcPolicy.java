@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a domain wants done with mail that it does not vouch for (RFC 9989 4.7), mildest first. */
+/**
+ * What a domain asks receivers to do with mail that fails DMARC (RFC 9989 4.7), in order of
+ * increasing strictness.
+ */
 public enum DmarcPolicy {
   NONE,
   QUARANTINE,

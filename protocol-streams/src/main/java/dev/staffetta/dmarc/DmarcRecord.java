@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a domain publishes (RFC 9989 4.7). Whatever cannot be read has its default.
+ * The DMARC record that a domain publishes (RFC 9989 4.7). A tag that cannot be parsed takes its
+ * default.
  *
  * @param policy for the domain itself
  * @param subdomains for those below it that exist

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** The records that one message makes us ask for, each once. */
+/** Looks up the DMARC records needed for one message, each at most once. */
 final class DmarcRecords {
   /**
    * What a domain publishes.

@@ -3,7 +3,7 @@ package dev.staffetta.dmarc;
 import java.util.Optional;
 
 /**
- * Whether a message is by whom it says.
+ * The result of evaluating DMARC for a message.
  *
  * @param policy what is to be done: none, unless the verdict is {@code FAIL}
  * @param authorDomain whose name was checked, of A-labels; empty: the message names none

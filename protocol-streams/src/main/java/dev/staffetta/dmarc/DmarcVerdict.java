@@ -2,7 +2,7 @@ package dev.staffetta.dmarc;
 
 import java.util.Locale;
 
-/** What a check comes to (RFC 9989 5.3.5). */
+/** The outcome of a DMARC check (RFC 9989 5.3.5). */
 public enum DmarcVerdict {
   /** The author's domain vouches for the message. */
   PASS,

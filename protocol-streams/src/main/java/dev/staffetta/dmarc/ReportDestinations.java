@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where a domain's aggregate reports go by mail. Who wants them sent to somebody else's domain
- * needs that domain's word (RFC 9990 4), or anybody could have strangers flooded.
+ * Resolves the mail addresses to which a domain's aggregate reports are sent. A destination in
+ * another domain must be authorized by that domain (RFC 9990 4); otherwise anyone could have third
+ * parties flooded with reports.
  */
 public final class ReportDestinations {
   private final Names names;

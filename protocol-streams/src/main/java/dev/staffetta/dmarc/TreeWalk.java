@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The records that were found from a domain upwards (RFC 9989 4.10).
+ * The DMARC records found by a DNS tree walk from a domain upwards (RFC 9989 4.10).
  *
  * @param start the domain
  * @param places the lowest first

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The domains that are known to have to do with a message (RFC 9989 3.2.1, authenticated
- * identifiers), of A-labels.
+ * The domains that are authenticated for a message (RFC 9989 3.2.1, authenticated identifiers), as
+ * A-labels.
  */
 record Vouchers(List<String> spf, List<String> dkim) {
   /**

@@ -1,9 +1,9 @@
 /**
- * Who may write in a domain's name, and what the domain wants done with others' mail (DMARC, RFC
- * 9989), and the reports that domains get of it (RFC 9990). Pure functions of a message's authors,
- * of whom SPF and DKIM know, and of DNS, asked by a port; what is done with a message, others
- * decide.
+ * DMARC (RFC 9989): whether a message may use its From domain and what the domain's policy asks for
+ * if not, and the reports that domains receive (RFC 9990). Pure functions of a message's author
+ * domains, the SPF and DKIM results, and DNS, which is queried through a port; callers decide what
+ * happens to the message.
  *
- * <p>The way in is {@link dev.staffetta.dmarc.DmarcCheck}.
+ * <p>The entry point is {@link dev.staffetta.dmarc.DmarcCheck}.
  */
 package dev.staffetta.dmarc;

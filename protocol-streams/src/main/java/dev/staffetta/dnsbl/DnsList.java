@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A list in DNS.
+ * A DNS blocklist or allowlist.
  *
  * @param zone below which it answers: {@code bl.example.org}
  * @param weight that an entry adds to what speaks against a mail; negative for a list of good ones

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The lists that settings name, each set aside while it answers for everything, for nothing, or not
- * at all. Any thread may ask.
+ * Queries the configured DNS lists. A list is suspended while it lists everything, lists nothing or
+ * does not respond. Thread-safe.
  */
 public final class DnsLists {
   /** Domains of one mail that are looked up. */

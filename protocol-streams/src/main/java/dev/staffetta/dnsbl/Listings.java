@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What lists say of a mail.
+ * The DNS list entries found for a message.
  *
  * @param entries of it, in the order of the settings
  */

@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A list that is asked only while it tells one from another: now and then it must know what every
- * list has, and not know what none has (RFC 5782 5).
+ * A DNS list that is queried only while it passes a periodic health check: it must contain the test
+ * entry that every list has, and not the one that no list may have (RFC 5782 5).
  *
- * <p>Any thread may ask; the fields are guarded by this object.
+ * <p>Thread-safe; the fields are guarded by this object.
  */
 final class TestedList {
   private static final Logger log = LoggerFactory.getLogger(TestedList.class);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** The names below a list's zone, and what its answers mean (RFC 5782 2). */
+/** Builds query names within a DNS list's zone and interprets the answers (RFC 5782 2). */
 final class Zone {
   private static final String ANSWERS = "127.";
 

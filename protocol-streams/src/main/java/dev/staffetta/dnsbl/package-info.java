@@ -1,8 +1,8 @@
 /**
- * Lists of addresses and domains that others keep and DNS answers for (RFC 5782): of those that
- * send junk (DNSBL), and of those that do not (DNSWL). What an entry is worth, and what follows,
- * settings say; nobody is asked whom they do not name.
+ * DNS blocklists (DNSBL) and allowlists (DNSWL) of addresses and domains, maintained by third
+ * parties (RFC 5782). The settings determine the weight of a listing and its consequences; only
+ * configured lists are queried.
  *
- * <p>The way in is {@link dev.staffetta.dnsbl.DnsLists}.
+ * <p>The entry point is {@link dev.staffetta.dnsbl.DnsLists}.
  */
 package dev.staffetta.dnsbl;

@@ -16,11 +16,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes a mail that may hold NUL (RFC 3516 4.4). Parts that do are encoded when it is whole: by no
- * other way can every client get them (RFC 3501 9, CHAR8). A mail without NUL stays as it is, so
- * that its signatures do.
+ * Spools a message that may contain NUL (RFC 3516 4.4). Parts that contain it are encoded once the
+ * message is complete, since otherwise not every client could fetch them (RFC 3501 9, CHAR8). A
+ * message without NUL is left unchanged, so its signatures stay valid.
  *
- * <p>Like every writer it is called by one thread after the other, but for {@link #discard}.
+ * <p>Like every writer it is called by one thread at a time, except for {@link #discard}.
  */
 final class BinaryMail implements Spool.Writer {
   private final Spool spool;

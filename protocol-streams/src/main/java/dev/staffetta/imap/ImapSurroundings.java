@@ -34,8 +34,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * What one connection's effects are carried out with. Mutable; used on the connection's stage but
- * where said otherwise.
+ * The environment in which one connection's effects are executed. Mutable; used on the connection's
+ * stream stage unless noted otherwise.
  */
 final class ImapSurroundings implements Surroundings {
   private final ImapSettings settings;

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Keeps a session's view of a mailbox up to its events, so that what waits for a session that does
- * not listen is one view, however much happened.
+ * Applies a mailbox's events to a session's view of it, so that a session that is not reading has
+ * only one view pending, however many changes occurred.
  *
- * <p>Events come from any thread, one at a time; everything else from the session's. All that is
- * mutable is guarded by this object's lock, under which nothing is done that waits.
+ * <p>Events arrive from any thread, one at a time; all other calls come from the session's thread.
+ * All mutable state is guarded by this object's lock, and nothing blocks while holding it.
  */
 final class MailboxFollower {
   /** How often in a row it asks for a view that is as new as an event it heard of. */

@@ -17,8 +17,9 @@ import org.apache.pekko.japi.function.Creator;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Cuts messages into groups of neighbours whose contents are read in one go: the more there are in
- * one, the less each costs, and what they hold together is bounded. Used by one thread at a time.
+ * Splits messages into batches of adjacent messages whose contents are read together: a larger
+ * batch lowers the cost per message, and the total size of a batch is bounded. Used by one thread
+ * at a time.
  */
 public final class MessageGroups implements Iterator<List<Integer>> {
   /** What the messages of a group may cost together, in bytes. */

@@ -5,8 +5,8 @@ import dev.staffetta.ports.MailboxId;
 import java.util.HexFormat;
 
 /**
- * Names by which a client knows mailboxes and messages again, wherever they went (RFC 8474). They
- * are of one account.
+ * Object identifiers by which a client recognizes mailboxes and messages after a rename or move
+ * (RFC 8474). They are scoped to one account.
  */
 public final class ObjectIds {
   private ObjectIds() {}

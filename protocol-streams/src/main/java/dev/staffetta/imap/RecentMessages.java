@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which messages are \Recent to a session (RFC 3501 2.3.2): those that came since any session was
- * told of the mailbox, but for what was told to another one first.
+ * The messages that are \Recent in a session (RFC 3501 2.3.2): those that arrived since any session
+ * was last notified about the mailbox, except those reported to another session first.
  *
  * @param from the lowest UID that may be
  * @param elsewhere UIDs from there on that are \Recent to another session

@@ -15,7 +15,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
-/** Replies as what the connection sends. */
+/** Converts replies into the output that the connection sends. */
 final class ReplyRenderer {
   /** Lines are sent together up to about so many octets. */
   private static final int GATHERED = 16 * 1024;

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Which replies the client has taken, by their tickets. Mutable; used on the connection's stage,
- * its futures by any thread.
+ * Tracks, by ticket, which replies the client has consumed. Mutable; used on the connection's
+ * stream stage, but its futures may be used by any thread.
  */
 final class TakenReplies {
   private final Map<Long, CompletableFuture<Taken>> replies = new HashMap<>();

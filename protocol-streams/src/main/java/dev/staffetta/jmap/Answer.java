@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a method answers.
+ * The result of a method call.
  *
  * @param arguments of its response
  * @param implied calls that follow from this one, whose responses come after its own and have its

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a method is called with. What is missing or of another type than asked for is refused with
- * {@code invalidArguments} (RFC 8620 3.6.2); {@code null} counts as left out.
+ * The arguments of a method call. A missing argument, or one of the wrong type, is rejected with
+ * {@code invalidArguments} (RFC 8620 3.6.2); {@code null} counts as omitted.
  */
 public record Arguments(ObjectNode json) {
   /** The largest whole number in JMAP, and minus the smallest (RFC 8620 1.3). */

@@ -6,7 +6,7 @@ import dev.staffetta.ports.Accounts.Admission;
 import java.util.List;
 
 /**
- * What the method calls of one request have in common.
+ * The context shared by the method calls of one request.
  *
  * @param account who asks, and whose data it is
  * @param uploads takes what calls upload

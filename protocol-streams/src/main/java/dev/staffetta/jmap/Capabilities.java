@@ -8,7 +8,7 @@ import dev.staffetta.jmap.submission.SubmissionCapability;
 import dev.staffetta.jmap.vacation.VacationCapability;
 import java.util.List;
 
-/** All capabilities there are, in the order in which the session object has them. */
+/** All supported capabilities, in the order in which the session object lists them. */
 public final class Capabilities {
   public static final List<Capability> ALL =
       List.of(

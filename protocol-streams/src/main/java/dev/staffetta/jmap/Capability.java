@@ -3,7 +3,7 @@ package dev.staffetta.jmap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
 
-/** Something that a server can do, as its session object tells (RFC 8620 2). */
+/** A server capability, as advertised in the session object (RFC 8620 2). */
 public interface Capability {
   /** Its name, such as {@code urn:ietf:params:jmap:core}. */
   String uri();

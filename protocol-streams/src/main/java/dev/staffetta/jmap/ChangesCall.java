@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What is asked of every {@code /changes} method (RFC 8620 5.2).
+ * The standard arguments of every {@code /changes} method (RFC 8620 5.2).
  *
  * @param sinceState what the client has
  * @param maxChanges ids in the answer at most, 1 at least

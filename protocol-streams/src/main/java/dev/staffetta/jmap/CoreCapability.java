@@ -3,7 +3,7 @@ package dev.staffetta.jmap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
 
-/** The core (RFC 8620 2): what a client may ask for at a time. */
+/** The core capability (RFC 8620 2): the limits on a client's requests. */
 public enum CoreCapability implements Capability {
   CORE;
 

@@ -2,7 +2,9 @@ package dev.staffetta.jmap;
 
 import java.util.concurrent.CompletionStage;
 
-/** {@code Core/echo}: answers what it is given, so that a client can try its way (RFC 8620 4). */
+/**
+ * {@code Core/echo}: returns its arguments, so that a client can test its connection (RFC 8620 4).
+ */
 final class CoreEcho implements Method {
   @Override
   public String name() {

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a request has created, by the ids that the client chose for it: later calls name it {@code
- * #id} (RFC 8620 5.3). Changed by one method call after the other, each perhaps on another thread.
+ * The objects that a request has created, by the creation ids that the client chose; later calls
+ * refer to them as {@code #id} (RFC 8620 5.3). Changed by one method call at a time, possibly on
+ * different threads.
  */
 public final class CreatedIds {
   private final Map<String, String> ids = new LinkedHashMap<>();

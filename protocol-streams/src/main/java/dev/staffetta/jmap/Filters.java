@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Filters of queries: conditions of a type, put together with AND, OR and NOT (RFC 8620 5.5). */
+/** Parses query filters: a data type's conditions combined with AND, OR and NOT (RFC 8620 5.5). */
 public final class Filters {
   private Filters() {}
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What is asked of every {@code /get} method (RFC 8620 5.1).
+ * The standard arguments of every {@code /get} method (RFC 8620 5.1).
  *
  * @param ids each once, in their order; empty: all there are
  * @param properties that are wanted of each object, {@code id} always among them

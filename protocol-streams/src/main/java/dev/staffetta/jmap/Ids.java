@@ -7,7 +7,7 @@ import dev.staffetta.ports.ContentId;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Names that clients know things by: letters, digits, {@code -} and {@code _} (RFC 8620 1.2). */
+/** JMAP ids, which consist of letters, digits, {@code -} and {@code _} (RFC 8620 1.2). */
 public final class Ids {
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,255}");
   private static final int HASH_IN_BYTES = 15;

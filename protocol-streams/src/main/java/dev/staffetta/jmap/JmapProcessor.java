@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers requests: the calls of each one after the other, in their order (RFC 8620 3.10). */
+/**
+ * Processes requests, running the method calls of each one sequentially and in order (RFC 8620
+ * 3.10).
+ */
 public final class JmapProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(JmapProcessor.class);
 

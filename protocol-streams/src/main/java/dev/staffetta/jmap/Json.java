@@ -21,8 +21,9 @@ import java.util.Comparator;
 import java.util.Map;
 
 /**
- * JSON as JMAP has it: I-JSON (RFC 7493), so no name twice in an object. What strangers send has
- * limits beside its size, since a few bytes of it may cost many in memory.
+ * Reads and writes JSON as JMAP requires: I-JSON (RFC 7493), so no duplicate names in an object.
+ * Untrusted input has limits other than its size, since a few bytes of JSON can take many in
+ * memory.
  */
 public final class Json {
   /** How deep a request may be nested; filters of queries are the deepest. */

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
 /**
- * How long JSON is when it is written. A tree may have the same part in many places, and take
- * little memory though its text takes all there is: so it is counted before it is written, and no
- * further than the limit.
+ * Computes the serialized length of JSON. A tree can contain the same node many times and use
+ * little memory although its text would exhaust it, so the length is counted before writing, and
+ * counting stops at the limit.
  */
 public final class JsonSize {
   /** A bracket, comma, colon, or quote each. */

@@ -2,7 +2,7 @@ package dev.staffetta.jmap;
 
 import java.util.concurrent.CompletionStage;
 
-/** A method that clients call (RFC 8620 3.2). Has no state: one object serves all requests. */
+/** A method that clients call (RFC 8620 3.2). Stateless: one instance serves all requests. */
 public interface Method {
   /** Its name, such as {@code Core/echo}. */
   String name();

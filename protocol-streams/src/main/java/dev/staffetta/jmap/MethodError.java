@@ -5,8 +5,8 @@ import dev.staffetta.ports.Refusal;
 import java.util.List;
 
 /**
- * A method call that is answered by an error (RFC 8620 3.6.2): nothing of it was done, unless its
- * type says otherwise.
+ * A method-level error (RFC 8620 3.6.2): the call had no effect, unless the error type says
+ * otherwise.
  */
 public final class MethodError extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All methods there are. */
+/** All supported methods. */
 public final class Methods {
   public static final List<Method> ALL =
       Stream.of(

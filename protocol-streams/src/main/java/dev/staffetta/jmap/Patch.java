@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** How the changes to an object are written: by paths into it (RFC 8620 5.3, PatchObject). */
+/** Applies changes to an object that are given as paths into it (RFC 8620 5.3, PatchObject). */
 public final class Patch {
   private Patch() {}
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is asked of every {@code /query} method (RFC 8620 5.5).
+ * The standard arguments of every {@code /query} method (RFC 8620 5.5).
  *
  * @param filter see {@link Filters}
  * @param sort the first counts most

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What is asked of every {@code /queryChanges} method (RFC 8620 5.6).
+ * The standard arguments of every {@code /queryChanges} method (RFC 8620 5.6).
  *
  * @param sinceQueryState what the client has
  * @param maxChanges removed and added together

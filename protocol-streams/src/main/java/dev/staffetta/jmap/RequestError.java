@@ -3,7 +3,10 @@ package dev.staffetta.jmap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
-/** A request that is answered as a whole by what is wrong with it (RFC 8620 3.6.1, RFC 7807). */
+/**
+ * A request-level error: the whole request is rejected with problem details (RFC 8620 3.6.1, RFC
+ * 7807).
+ */
 public final class RequestError extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final String TYPES = "urn:ietf:params:jmap:error:";

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Arguments that are taken from the response to an earlier call of the same request (RFC 8620 3.7).
+ * Resolves arguments that refer to the response of an earlier call in the same request (RFC 8620
+ * 3.7).
  */
 final class ResultReferences {
   /** What one reference may give: as many values as a request may have. */

@@ -7,7 +7,8 @@ import dev.staffetta.ports.AccountId;
 import java.util.Optional;
 
 /**
- * What a client learns first: what the server can do, for which accounts, and where (RFC 8620 2).
+ * The session object, which a client fetches first: the server's capabilities, accounts and URLs
+ * (RFC 8620 2).
  */
 public final class SessionObject {
   private final ObjectNode json;

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What is asked of every {@code /set} method (RFC 8620 5.3). Do what it says in its order: create,
- * update, destroy; what comes of each object, a {@link SetResponse} gathers.
+ * The standard arguments of every {@code /set} method (RFC 8620 5.3). Process them in the order
+ * create, update, destroy; a {@link SetResponse} collects the outcome for each object.
  *
  * @param create by the ids that the client chose
  * @param update what is to be changed, by id; see {@link Patch}

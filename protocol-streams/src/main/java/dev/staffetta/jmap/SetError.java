@@ -5,7 +5,7 @@ import dev.staffetta.ports.Refusal;
 import java.util.Collection;
 
 /**
- * Why one object was not created, changed or destroyed, while others may have been (RFC 8620 5.3).
+ * Why one object was not created, updated or destroyed, while others may have been (RFC 8620 5.3).
  *
  * @param type as RFC 8620 5.3 or the type of data names it
  * @param details further members, such as {@code properties} or {@code existingId}

@@ -2,7 +2,10 @@ package dev.staffetta.jmap;
 
 import java.util.List;
 
-/** One object is not created, changed or destroyed (RFC 8620 5.3); the others may be. */
+/**
+ * Thrown when one object cannot be created, updated or destroyed (RFC 8620 5.3); the others may
+ * still succeed.
+ */
 public final class SetRefused extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

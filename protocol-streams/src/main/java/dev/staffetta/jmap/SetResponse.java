@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * What became of each object of a {@link SetCall}. Filled by one step after the other, each perhaps
- * on another thread.
+ * Collects the outcome for each object of a {@link SetCall}. Filled by one step at a time, possibly
+ * on different threads.
  */
 public final class SetResponse {
   private final CallContext context;

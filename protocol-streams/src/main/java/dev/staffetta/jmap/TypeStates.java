@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * The states of an account's types of data, by which a client learns that it has to ask for changes
+ * The states of an account's data types, from which a client learns that it must ask for changes
  * (RFC 8620 7.1).
  */
 public record TypeStates(SortedMap<String, String> byType) {

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * How much each account has uploaded lately: it takes room in the store for an hour, whether it is
- * ever used or not. Counted in memory, so a node that starts again has forgotten it.
+ * Limits how much each account has uploaded recently, since an upload occupies the store for an
+ * hour whether or not it is used. Counted in memory, so the counts are lost when a node restarts.
  *
- * <p>Safe for threads: each method holds the lock for a few steps.
+ * <p>Thread-safe: each method holds the lock briefly.
  */
 final class Uploaded {
   private static final long PERIOD = Duration.ofHours(1).toNanos();

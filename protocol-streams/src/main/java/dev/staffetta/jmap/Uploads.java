@@ -14,8 +14,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes what clients upload, by whichever method: it goes to disk as it comes, and then to where
- * every node finds it.
+ * Accepts client uploads from any method: the data is written to disk as it arrives, then stored
+ * where every node can read it.
  */
 public final class Uploads {
   private final JmapSettings settings;

@@ -3,7 +3,9 @@ package dev.staffetta.jmap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
 
-/** Requests, responses and changes over one WebSocket (RFC 8887 3). */
+/**
+ * The capability for requests, responses and change notifications over one WebSocket (RFC 8887 3).
+ */
 public enum WebSocketCapability implements Capability {
   WEB_SOCKET;
 

@@ -3,7 +3,10 @@ package dev.staffetta.junk;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What {@code &…;} stands for in HTML: any number, and the names that mail has. */
+/**
+ * Decodes HTML character references ({@code &…;}): all numeric ones, and the named ones that occur
+ * in mail.
+ */
 final class CharacterReferences {
   /** Of U+00A0 and the characters that follow. */
   private static final String LATIN_1 =

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * In how many junk and good mails features were, and when last. Sorted by the features' keys; never
- * changed once made.
+ * For each feature, the number of spam and ham messages it occurred in, and when it was last seen.
+ * Sorted by feature key; immutable.
  */
 final class Counts {
 

@@ -4,7 +4,7 @@ import com.google.common.base.CharMatcher;
 import dev.staffetta.config.Unicode;
 
 /**
- * Something that a message has, and others may have, too.
+ * A property of a message that other messages may share, used to classify it.
  *
  * @param text of at most {@link #LONGEST} characters, none of them a control
  */

@@ -14,11 +14,12 @@ import java.util.TreeSet;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the features of a message while its bytes go by: what a reader sees of its text, who sent
- * it, and what its header is like.
+ * Extracts features from a streamed message: from its visible text, its sender and the form of its
+ * header.
  *
- * <p>Looks at the first {@link #MOST_TEXT} bytes of texts as they are sent, and holds the beginning
- * of a word, a tag and a header field besides the features. Used by one thread, for one message.
+ * <p>Examines the first {@link #MOST_TEXT} bytes of text as transmitted. Besides the features it
+ * buffers only the start of one word, one tag and one header field. Not thread-safe; one instance
+ * per message.
  */
 public final class FeatureReader {
   /** A mail of so much text is a book; one that hides its text behind so much is known by that. */

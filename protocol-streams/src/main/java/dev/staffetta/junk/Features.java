@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a message has that may tell junk from good, each once. Does not change once it is read.
+ * The distinct features of one message. Does not change once the message has been read.
  *
- * <p>Of some hundreds only the few that decide are ever named, so they are kept as numbers, and
- * their texts one behind the other.
+ * <p>Of several hundred features only the few decisive ones are ever displayed, so they are stored
+ * as numeric keys, with their texts concatenated.
  */
 public final class Features {
 

@@ -1,6 +1,6 @@
 package dev.staffetta.junk;
 
-/** Fisher's way to combine probabilities that may all be chance. */
+/** Fisher's method for combining probabilities that may all be due to chance. */
 final class Fisher {
   /** Sums are kept below this by taking out powers of e. */
   private static final double LARGE = 1e200;

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds out what a header tells of the program that wrote it, of the subject, and of the servers on
- * the way. The reader's own are in all mails, and so tell nothing.
+ * Extracts features from a header: about the mail client that wrote it, the subject, and the
+ * relaying servers. The user's own servers appear in every message and so carry no information.
  */
 final class HeaderFeatures {
   /** Fields that some programs write, and others do not. */

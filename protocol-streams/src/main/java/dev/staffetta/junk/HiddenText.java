@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whether the text behind a tag is there for filters and not for readers: not displayed, too small,
- * or in the colour of the page. Used by one thread, for one text.
+ * Detects HTML text that is meant for filters and hidden from users: not displayed, too small, or
+ * in the background colour. Not thread-safe; one instance per text.
  */
 final class HiddenText {
   private static final Pattern STYLE =

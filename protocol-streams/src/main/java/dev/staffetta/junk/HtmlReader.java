@@ -4,10 +4,10 @@ import dev.staffetta.config.Unicode;
 import java.util.Set;
 
 /**
- * Takes HTML apart while it goes by: text as it is shown, what is hidden, and which elements begin.
+ * Streaming HTML tokenizer that reports visible text, hidden text and start tags.
  *
- * <p>Knows no tree: however deep elements nest, it holds the beginning of one tag, and one count.
- * Used by one thread, for one text.
+ * <p>Builds no tree: at any nesting depth it holds only the start of one tag and one counter. Not
+ * thread-safe; one instance per text.
  */
 final class HtmlReader {
   /** What is told of a text, in order. */

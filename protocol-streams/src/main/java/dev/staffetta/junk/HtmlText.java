@@ -1,6 +1,6 @@
 package dev.staffetta.junk;
 
-/** The words of HTML without its markup, in time that grows as its length does. */
+/** Strips the markup from HTML, in linear time. */
 public final class HtmlText {
   private HtmlText() {}
 

@@ -10,13 +10,13 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Weighs what a model knows of a message's features.
+ * Classifies a message by what a model knows of its features.
  *
- * <p>A feature's probability is that of junk among mails that have it, if there was as much junk as
- * good mail, and is drawn to a half while it was seen little. Those that say most are combined by
- * Fisher's method, once as evidence for junk, and once for good (Gary Robinson's way, which
- * bogofilter and SpamBayes took). All of them must not be: they depend on each other, and a mailing
- * list's footer would outweigh any text.
+ * <p>A feature's probability is the share of spam among the messages that have it, assuming equal
+ * amounts of spam and ham; it is pulled towards 0.5 while the feature has rarely been seen. The
+ * most significant features are combined by Fisher's method, once as evidence for spam and once for
+ * ham (Gary Robinson's approach, adopted by bogofilter and SpamBayes). Combining all of them would
+ * be wrong: they are correlated, and a mailing list's footer would outweigh any text.
  */
 final class Judgement {
   /** Fewer mails of a kind tell nothing of others. */

@@ -3,7 +3,10 @@ package dev.staffetta.junk;
 import com.google.common.primitives.ImmutableIntArray;
 import java.util.Optional;
 
-/** What was taught of junk and good mail. A value: a lesson makes another model. */
+/**
+ * A spam filter model, trained on spam and ham. Immutable: training with a sample returns a new
+ * model.
+ */
 public final class JunkModel {
   /** Nothing was taught. */
   public static final JunkModel EMPTY = new JunkModel(0, 0, Counts.NONE);

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a model says of a message.
+ * A model's classification of a message.
  *
  * @param evidence above 0 for junk, below for good: by how many powers of ten chance explains one
  *     worse than the other

@@ -4,7 +4,7 @@ import com.google.common.primitives.ImmutableIntArray;
 import java.time.LocalDate;
 
 /**
- * What a reader teaches by one message. Takes some 4 bytes a feature where it is stored.
+ * One message with which a user trains the spam filter. Takes about 4 bytes per feature in storage.
  *
  * @param features by their numbers, ascending, each once
  * @param isTakenBack whether the same was taught before, and was wrong

@@ -4,7 +4,7 @@ import com.google.common.primitives.ImmutableIntArray;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.LocalDate;
 
-/** Models and lessons as bytes: {@code junk_model.proto}. */
+/** Serializes models and training samples as defined in {@code junk_model.proto}. */
 final class ModelFormat {
   private static final int VERSION = 1;
 

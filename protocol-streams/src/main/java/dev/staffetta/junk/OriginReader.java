@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds in the header of a message that is kept here what this server wrote when it came in. That
- * ends with the first Received field; what stands below it is by others. So a message has the same
- * origin when it is judged, and whenever its reader teaches by it. Used by one thread, for one
- * header.
+ * Determines the origin of a stored message from the header fields that this server added on
+ * receipt. These end with the first Received field; everything below it was written by others. A
+ * message therefore has the same origin when it is classified and whenever its user trains with it.
+ * Not thread-safe; one instance per header.
  */
 public final class OriginReader {
   /** The client's address, which stands behind the name that it gave itself (RFC 5321 4.4). */

@@ -4,8 +4,8 @@ import dev.staffetta.junk.Feature.Kind;
 import java.util.List;
 
 /**
- * Finds in Received fields the names and addresses of the servers on a message's way, with the
- * domains and networks that they are in. Used by one thread, for one header.
+ * Extracts from Received fields the names and addresses of the relaying servers, with their domains
+ * and networks. Not thread-safe; one instance per header.
  */
 final class RouteFeatures {
   /** Fields that are looked at. */

@@ -4,7 +4,7 @@ import dev.staffetta.mime.BodyPart;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which parts of a message a mail program shows as its text. */
+/** Selects the parts of a message that a mail client displays as its text. */
 final class ShownParts {
   private ShownParts() {}
 

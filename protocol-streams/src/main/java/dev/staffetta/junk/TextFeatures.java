@@ -3,7 +3,7 @@ package dev.staffetta.junk;
 import dev.staffetta.config.Unicode;
 import dev.staffetta.junk.Feature.Kind;
 
-/** Finds words, pairs of words, links and looks in a text that is shown. Used by one thread. */
+/** Extracts words, word pairs, links and style attributes from displayed text. Not thread-safe. */
 final class TextFeatures implements HtmlReader.Listener {
   /** An attribute that says how something looks is short. */
   private static final int LONGEST_LOOK = 20;

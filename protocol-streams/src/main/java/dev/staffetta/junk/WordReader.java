@@ -5,9 +5,9 @@ import java.text.Normalizer;
 import java.util.Locale;
 
 /**
- * Divides text into words while it goes by. What looks like a letter counts as that letter, what
- * nobody sees as nothing. Scripts that write no spaces are divided into pairs of characters. Used
- * by one thread, for one text.
+ * Splits streamed text into words. Look-alike characters count as the letter they resemble, and
+ * invisible characters are ignored. Scripts written without spaces are split into character pairs.
+ * Not thread-safe; one instance per text.
  */
 final class WordReader {
   /** Told of each word, lower-case, in order. */

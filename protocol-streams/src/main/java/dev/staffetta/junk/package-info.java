@@ -1,8 +1,9 @@
 /**
- * Whether a message is junk, by what its reader taught: {@link dev.staffetta.junk.FeatureReader}
- * finds out what a message has that others may have, too, {@link dev.staffetta.junk.JunkModel}
- * counts in how many junk and good mails each was, and judges by that.
+ * The spam filter, trained by each user. {@link dev.staffetta.junk.FeatureReader} extracts the
+ * features of a message; {@link dev.staffetta.junk.JunkModel} counts in how many spam and ham
+ * messages each feature occurred, and classifies by those counts.
  *
- * <p>Pure: no clock, no store. Where models are kept, and what becomes of junk, others decide.
+ * <p>Pure: no clock and no store. Other packages decide where models are stored and what happens to
+ * spam.
  */
 package dev.staffetta.junk;

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.pekko.util.ByteString;
 
-/** What the server can do (RFC 5804 1.7): all that works, no more. */
+/** The capabilities that the server advertises (RFC 5804 1.7): exactly those that work. */
 final class Capabilities {
   private Capabilities() {}
 

@@ -2,7 +2,7 @@ package dev.staffetta.managesieve;
 
 import java.util.Optional;
 
-/** A command of a client (RFC 5804 2), by the state of the session in which it may come. */
+/** A client command (RFC 5804 2), grouped by the session state in which it is valid. */
 sealed interface Command {
   /** What the command is; a new one cannot be forgotten. */
   void accept(Visitor visitor);

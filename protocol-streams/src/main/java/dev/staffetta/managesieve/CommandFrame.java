@@ -2,7 +2,7 @@ package dev.staffetta.managesieve;
 
 import org.apache.pekko.util.ByteString;
 
-/** What a client sent. */
+/** One unit of client input, as produced by the framer. */
 sealed interface CommandFrame {
   /**
    * A whole command, or what answers a challenge.

@@ -5,11 +5,11 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts what a client sends into commands, each with its literals (RFC 5804 4, literal-c2s).
+ * Splits client input into commands, each with its literals (RFC 5804 4, literal-c2s).
  *
- * <p>No client waits for leave to send a literal; one that leaves the plus sign of {@code {12+}}
- * out sends it all the same. A line ends with CRLF, and with a lone LF, as people type it. Holds a
- * command within its limit, and the last segment. Used by one thread.
+ * <p>No client waits for permission to send a literal, even one that omits the plus sign of {@code
+ * {12+}}. A line ends with CRLF, or with a bare LF as typed by hand. Buffers one command, up to its
+ * limit, and the last segment. Not thread-safe.
  */
 final class CommandFramer implements Framer<CommandFrame> {
   /** A literal beyond this is not waited for. */

@@ -8,10 +8,10 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads commands (RFC 5804 4): a word, then strings and numbers with spaces between. Total: any
- * bytes are some command, if only a malformed one. Used once.
+ * Parses a command (RFC 5804 4): a word followed by space-separated strings and numbers. Never
+ * fails: invalid input yields a malformed command. Single use.
  *
- * <p>One liberty: there may be more spaces than one, also at the end.
+ * <p>Lenient in one respect: repeated and trailing spaces are accepted.
  */
 final class CommandGrammar {
   /** Ends the reading of a command. */

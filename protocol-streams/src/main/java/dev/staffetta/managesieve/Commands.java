@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
-/** What each command does (RFC 5804 2). */
+/** Executes ManageSieve commands (RFC 5804 2). */
 final class Commands implements Command.Visitor {
   private final Turn turn;
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * What a session asks of the ports.
+ * An operation that a ManageSieve session requests from the ports.
  *
  * @param <A> the answer
  */

@@ -10,10 +10,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The ManageSieve session: where inputs come in.
+ * The ManageSieve session state machine, and the entry point for its inputs.
  *
- * <p>A frame goes to what the session is {@link Reading}, a command from there to {@link Commands},
- * the answer of an effect to the command that asked.
+ * <p>A frame goes to the current {@link Reading}, a command from there to {@link Commands}, and an
+ * effect's result to the command that requested it.
  */
 final class ManageSieveSession implements TurnMachine<Turn, SessionState, Outgoing, Surroundings> {
   /** With the largest script and its name, however that is written. */

@@ -2,7 +2,7 @@ package dev.staffetta.managesieve;
 
 import org.apache.pekko.util.ByteString;
 
-/** What the client sends next, and what is done with it. */
+/** Handles the next input that the session expects from the client. */
 @FunctionalInterface
 interface Reading {
   /** A command. */

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** Replies as they go over the wire (RFC 5804 4). */
+/** Encodes replies in wire format (RFC 5804 4). */
 final class Reply {
   /** RFC 5804 4, quoted; a longer text is a literal. */
   private static final int LONGEST_QUOTED = 1024;

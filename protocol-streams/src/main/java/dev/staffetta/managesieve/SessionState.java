@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * All that a session knows.
+ * The complete state of a ManageSieve session.
  *
  * @param tls whether TLS is on
  * @param errors commands that were none, so far

@@ -4,5 +4,5 @@ import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Scripts;
 import dev.staffetta.wire.Backchannel;
 
-/** What an {@link Effect} is carried out with. */
+/** The dependencies with which a {@link Effect} is executed. */
 record Surroundings(Accounts accounts, Scripts scripts, Backchannel<?> session) {}

@@ -9,7 +9,9 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** What a ManageSieve session does on one input, while it is being decided. */
+/**
+ * Collects the new state, replies and effects of a ManageSieve session while it handles one input.
+ */
 final class Turn extends SessionTurn<Turn, SessionState, Outgoing, Surroundings> {
   private final ImapSettings settings;
 

@@ -1,13 +1,14 @@
 /**
- * ManageSieve (RFC 5804): how mail programs show and change an account's Sieve scripts. It knows no
- * socket and no storage: those are behind {@link dev.staffetta.ports} and {@link
- * dev.staffetta.wire}. What a script means is the matter of {@link dev.staffetta.sieve}.
+ * ManageSieve (RFC 5804), with which mail clients read and change an account's Sieve scripts.
+ * Sockets and storage are behind {@link dev.staffetta.wire} and {@link dev.staffetta.ports};
+ * scripts are interpreted in {@link dev.staffetta.sieve}.
  *
- * <p>The way of a command: {@link dev.staffetta.managesieve.CommandFramer} gathers its line with
- * the literals in it, {@link dev.staffetta.managesieve.ManageSieveSession} hands that to what it is
- * {@link dev.staffetta.managesieve.Reading}, {@link dev.staffetta.managesieve.CommandGrammar} makes
- * it a {@link dev.staffetta.managesieve.Command}, and {@link dev.staffetta.managesieve.Commands}
- * answers it, or asks for an {@link dev.staffetta.managesieve.Effect} first. What a {@link
- * dev.staffetta.managesieve.Reply} says is bytes already.
+ * <p>The path of a command: {@link dev.staffetta.managesieve.CommandFramer} collects its line and
+ * literals, {@link dev.staffetta.managesieve.ManageSieveSession} passes the frame to the current
+ * {@link dev.staffetta.managesieve.Reading}, {@link dev.staffetta.managesieve.CommandGrammar}
+ * parses it into a {@link dev.staffetta.managesieve.Command}, and {@link
+ * dev.staffetta.managesieve.Commands} replies, or first requests a {@link
+ * dev.staffetta.managesieve.Effect}. {@link dev.staffetta.managesieve.Reply} produces replies
+ * directly as bytes.
  */
 package dev.staffetta.managesieve;

@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads an address list (RFC 5322 3.4, with the obsolete forms of 4.4), and makes the best of what
- * is none: something is shown for every text between two commas. Linear in the text's length. Used
- * once.
+ * Parses an address list (RFC 5322 3.4, with the obsolete forms of 4.4). Lenient with malformed
+ * input: any text between two commas yields an entry. Runs in linear time. Single use.
  */
 public final class AddressParser {
   /** What ends a word; a dot does not. */

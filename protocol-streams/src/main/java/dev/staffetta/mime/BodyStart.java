@@ -2,10 +2,7 @@ package dev.staffetta.mime;
 
 import java.util.Arrays;
 
-/**
- * The first bytes of a body that goes by, for who must know later what it began with. Used by one
- * thread.
- */
+/** Buffers the first bytes of a streamed body for later inspection. Not thread-safe. */
 final class BodyStart {
   /** Longer headers are read up to here. */
   private static final int MOST = 64 * 1024;

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Charsets by the names that mail uses, and what to do with text that has none. */
+/** Looks up charsets by the names used in mail, and decodes text that declares none. */
 final class Charsets {
   /** ISO 8859-1 with printable characters where that has controls. */
   static final Charset WINDOWS_1252 = Charset.forName("windows-1252");

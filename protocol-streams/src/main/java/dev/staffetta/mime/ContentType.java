@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a body is (RFC 2045 5).
+ * The media type of a body, from its Content-Type field (RFC 2045 5).
  *
  * @param type lower-case: {@code text}
  * @param subtype lower-case: {@code plain}

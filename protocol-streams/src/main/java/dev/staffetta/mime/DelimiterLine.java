@@ -3,8 +3,8 @@ package dev.staffetta.mime;
 import java.util.Arrays;
 
 /**
- * A line that begins with two hyphens, and may divide the parts of a multipart (RFC 2046 5.1.1).
- * Lives as long as the line is looked at, whose bytes it shares.
+ * A line that begins with two hyphens and may be a multipart delimiter (RFC 2046 5.1.1). Shares the
+ * line's bytes, so it is valid only while that line is being examined.
  */
 final class DelimiterLine {
   private static final int HYPHENS = 2;

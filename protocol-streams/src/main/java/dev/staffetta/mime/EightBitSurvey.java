@@ -10,9 +10,8 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds out, while a message's bytes go by, which of its parts have to be encoded so that all of it
- * is of 7 bits, in lines that SMTP allows, and how (RFC 6152 3, RFC 2045 6). Keeps a few numbers a
- * part. Used by one thread.
+ * Scans a streamed message to determine which parts must be encoded, and how, to make it 7-bit with
+ * lines that SMTP allows (RFC 6152 3, RFC 2045 6). Keeps a few counters per part. Not thread-safe.
  */
 public final class EightBitSurvey {
   /** RFC 5321 4.5.3.1.6, without the line end. */

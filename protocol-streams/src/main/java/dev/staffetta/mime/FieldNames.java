@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Names of header fields, lower-case. A header is read several times on its way in, and nearly all
- * its names are among a few: those are not made anew each time.
+ * Interns lower-case header field names. An incoming header is parsed several times and nearly all
+ * its names come from a small set, so those are not allocated again.
  */
 final class FieldNames {
   private static final List<String> USUAL =

@@ -6,8 +6,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Tells the fields of a header with their values, chunk by chunk. Of a field that is longer than
- * {@link #LONGEST} the rest is not looked at. Used by one thread, for one header.
+ * Reports the fields of a streamed header with their values. A field is truncated at {@link
+ * #LONGEST}. Not thread-safe; one instance per header.
  */
 public final class FieldReader implements HeaderReader.Listener {
   private static final int LONGEST = 64 * 1024;

@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Reads a structured field's value from left to right: tokens, quoted strings, comments, parameters
- * (RFC 2045 5.1, RFC 5322 3.2). Never goes back, so that any value is read in linear time: what is
- * opened and not closed goes to the end. Used by one thread.
+ * Scans the value of a structured field for tokens, quoted strings, comments and parameters (RFC
+ * 2045 5.1, RFC 5322 3.2). Never backtracks, so any value takes linear time: an unclosed construct
+ * extends to the end. Not thread-safe.
  */
 final class FieldScanner {
   /** What ends the name of a parameter (RFC 2045 5.1, tspecials). */

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gathers the values of one header's known fields, unfolded (RFC 5322 2.2.3), line by line and
- * within limits. Used by one thread.
+ * Collects the unfolded values (RFC 5322 2.2.3) of one header's known fields, line by line and
+ * within limits. Not thread-safe.
  */
 final class HeaderFields implements HeaderReader.Listener {
   /** What the headers of one message may still keep. */

@@ -3,9 +3,9 @@ package dev.staffetta.mime;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Folds the lines of a header that are longer than RFC 5322 2.1.1 allows, while they go by. It does
- * so before white space, which changes no field (RFC 5322 2.2.3); where there is none, after a
- * comma or a semicolon, else where the line is full. Holds one line. Used by one thread.
+ * Folds streamed header lines that are longer than RFC 5322 2.1.1 allows. It folds before white
+ * space, which leaves the field unchanged (RFC 5322 2.2.3); failing that after a comma or
+ * semicolon; failing that at the length limit. Buffers one line. Not thread-safe.
  */
 public final class HeaderFolder {
   /** Without its line end. */

@@ -3,13 +3,12 @@ package dev.staffetta.mime;
 import java.util.Arrays;
 
 /**
- * Reads a header while its bytes go by, in chunks of any size (RFC 5322 2.2). All that reads
- * headers here does so by this one, so that no two disagree on what is a field of which name.
+ * Streaming header parser that accepts chunks of any size (RFC 5322 2.2). All header parsing uses
+ * this class, so that no two components disagree on field boundaries or names.
  *
- * <p>A line ends with CRLF or a bare LF; one that begins with white space belongs to the field
- * before it; the first empty line ends the header. White space before the colon is obsolete, and
- * read all the same (RFC 5322 4.5). Holds the beginning of one line. Used by one thread, for one
- * header.
+ * <p>A line ends with CRLF or a bare LF; a line that begins with white space continues the previous
+ * field; the first empty line ends the header. Obsolete white space before the colon is accepted
+ * (RFC 5322 4.5). Buffers the start of one line. Not thread-safe; one instance per header.
  */
 public final class HeaderReader {
   /** What is told of a header. Every byte is told once, in order. */

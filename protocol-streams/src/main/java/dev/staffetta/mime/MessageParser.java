@@ -5,12 +5,11 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Learns a message's envelope and structure while its bytes go by (RFC 5322 2, RFC 2045, 2046).
+ * Streaming parser for a message's envelope and MIME structure (RFC 5322 2, RFC 2045, 2046).
  *
- * <p>Takes chunks of any size and remembers little: a line's first {@link #LONGEST_PREFIX} bytes,
- * the values of known header fields, one record a part, all within {@link MimeLimits}. Any bytes
- * are a message; the time is linear in their number. A line ends with CRLF or a bare LF; a bare CR
- * is text.
+ * <p>Accepts chunks of any size and retains only the first {@link #LONGEST_PREFIX} bytes of a line,
+ * the values of known header fields and one record per part, all within {@link MimeLimits}. Any
+ * input parses as a message, in linear time. A line ends with CRLF or a bare LF; a bare CR is text.
  *
  * <p>Used by one thread at a time, for one message.
  */

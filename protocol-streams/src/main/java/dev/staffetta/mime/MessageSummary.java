@@ -3,9 +3,9 @@ package dev.staffetta.mime;
 import java.util.Objects;
 
 /**
- * What is learnt of a message once, when it is received, and kept beside its bytes. One that was
- * stored is read as far as somebody asks: a SEARCH wants the envelopes of a whole mailbox, and a
- * FETCH of headers only where they end.
+ * The envelope and structure of a message, computed once on receipt and stored beside its content.
+ * A stored summary is decoded lazily: a SEARCH needs the envelopes of a whole mailbox, and a FETCH
+ * of headers needs only their end offsets.
  */
 public final class MessageSummary {
   private static final byte[] NOTHING = {};

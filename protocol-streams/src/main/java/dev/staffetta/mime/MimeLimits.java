@@ -1,8 +1,8 @@
 package dev.staffetta.mime;
 
 /**
- * How much of a message's structure is looked at and kept. What lies beyond is not lost: it only
- * becomes one part of type application/octet-stream, or is left out of the summary.
+ * Limits on how much of a message's structure is parsed and kept. Content beyond them is not lost:
+ * it becomes a single application/octet-stream part, or is omitted from the summary.
  *
  * @param depth parts within parts; a message within a message counts as two
  * @param parts in all

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds out, while a message's bytes go by, which of its parts hold a NUL, as binary ones may (RFC
- * 2045 2.9), and have to be encoded where none can be. Used by one thread.
+ * Scans a streamed message for parts that contain NUL, as binary parts may (RFC 2045 2.9), and that
+ * must be encoded where NUL is not allowed. Not thread-safe.
  */
 public final class NulSurvey {
   private final List<PartStretch> segments;

@@ -4,7 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Finds an octet in text, eight at a step: every octet of a mail is looked at several times. */
+/**
+ * Searches for an octet, eight bytes at a time, because every octet of a message is scanned several
+ * times.
+ */
 public final class OctetSearch {
 
   private static final VarHandle EIGHT =

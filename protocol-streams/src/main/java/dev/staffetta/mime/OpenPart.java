@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A part whose end has not been seen. Changed by {@link MessageParser} only. */
+/** A MIME part that is still being parsed. Modified only by {@link MessageParser}. */
 final class OpenPart {
   /** What its body turned out to be when its header was read. */
   enum Kind {

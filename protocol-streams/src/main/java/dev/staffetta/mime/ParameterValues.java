@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Values of parameters in charsets, languages and pieces (RFC 2231). */
+/** Decodes parameter values with charsets, languages and continuations (RFC 2231). */
 public final class ParameterValues {
   /** What an encoded value cannot have as it is (RFC 2231 7, attribute-char). */
   private static final String NOT_PLAIN = "*'%()<>@,;:\\\"/[]?=";

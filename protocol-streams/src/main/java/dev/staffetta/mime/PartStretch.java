@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A stretch of a message. All segments, one after the other, are the message.
+ * A byte range of a message. All ranges, concatenated in order, make up the message.
  *
  * @param end the offset after its last byte
  * @param part whose header or body it is, or in whose body it lies

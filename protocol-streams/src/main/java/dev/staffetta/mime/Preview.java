@@ -6,9 +6,9 @@ import org.jsoup.Jsoup;
 import org.jsoup.nodes.Element;
 
 /**
- * The first words of a message, as its reader sees them: without markup, without what is quoted of
- * earlier mail unless there is nothing else, and with one space between words. Made of the start of
- * a text part; used by one thread, once.
+ * Extracts the first words of a message as the user sees them: without markup, without quoted text
+ * unless there is nothing else, and with white space collapsed. Reads the start of a text part. Not
+ * thread-safe; single use.
  */
 public final class Preview {
   /** Enough of plain text, even below a long quotation. */

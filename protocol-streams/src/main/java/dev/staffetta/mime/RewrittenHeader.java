@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The header of a part that is sent in another encoding, field by field as its bytes go by, in
- * lines of legal length.
+ * Rewrites the streamed header of a part that is being re-encoded, field by field, in lines of
+ * legal length.
  */
 final class RewrittenHeader implements HeaderReader.Listener {
   private final boolean isOfMessage;

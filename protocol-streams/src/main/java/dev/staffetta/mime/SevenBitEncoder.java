@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** Writes a message in its {@link SevenBitForm}, chunk by chunk. Used by one thread. */
+/** Encodes a message according to its {@link SevenBitForm}, chunk by chunk. Not thread-safe. */
 public final class SevenBitEncoder {
   private final SevenBitForm form;
   private final List<PartStretch> segments;

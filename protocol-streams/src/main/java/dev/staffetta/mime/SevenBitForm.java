@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How a message can be written in 7 bits (RFC 6152 3), or in 8 without NUL, so that whoever decodes
- * it finds the same in it: which parts get which encoding, and which headers say so. Structure,
- * boundaries and all other parts stay as they are.
+ * A plan for losslessly converting a message to 7 bits (RFC 6152 3), or to 8 bits without NUL:
+ * which parts get which encoding, and which headers declare it. Structure, boundaries and all other
+ * parts are unchanged.
  */
 public final class SevenBitForm {
   /**

@@ -7,7 +7,10 @@ import dev.staffetta.mime.BodyPart.Parts;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** A summary in bytes: message_summary.proto. {@link SummaryReader} reads them. */
+/**
+ * Serializes a message summary as defined in message_summary.proto. {@link SummaryReader} reads the
+ * result.
+ */
 final class SummaryFormat {
   /** Of the parser; stored so that a later one can tell what an earlier one did not know. */
   private static final int VERSION = 1;

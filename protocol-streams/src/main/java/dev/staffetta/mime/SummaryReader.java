@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a stored summary (message_summary.proto) field by field, without protobuf's objects between
- * the bytes and ours: a FETCH or a SEARCH reads those of a whole mailbox. Used once.
+ * Decodes a stored summary (message_summary.proto) field by field, without intermediate protobuf
+ * objects, because a FETCH or SEARCH reads the summaries of a whole mailbox. Single use.
  */
 final class SummaryReader {
   /** Reads what lies in one field. */

@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Makes text of a text part's body, chunk by chunk: undoes its transfer encoding, then its charset.
- * Never fails. Text that says no charset, or one that nobody knows, is UTF-8 as far as it can be
- * and windows-1252 where it cannot. Used by one thread, for one body.
+ * Decodes the body of a text part chunk by chunk: first its transfer encoding, then its charset.
+ * Never fails. Text with a missing or unknown charset is read as UTF-8 where valid and as
+ * windows-1252 otherwise. Not thread-safe; one instance per body.
  */
 public final class TextDecoder {
   /** More than any charset needs for one character. */

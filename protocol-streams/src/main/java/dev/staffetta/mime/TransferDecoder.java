@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Undoes a Content-Transfer-Encoding (RFC 2045 6), chunk by chunk. Any input decodes to something.
- * Used by one thread, for one body.
+ * Decodes a Content-Transfer-Encoding (RFC 2045 6), chunk by chunk. Accepts any input. Not
+ * thread-safe; one instance per body.
  */
 public interface TransferDecoder {
   /** The decoder of a body with this encoding, lower-case; an unknown one is left as it is. */

@@ -3,8 +3,8 @@ package dev.staffetta.mime;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Applies a Content-Transfer-Encoding (RFC 2045 6), chunk by chunk; what decodes it finds every
- * octet again. Used by one thread, for one body.
+ * Applies a Content-Transfer-Encoding (RFC 2045 6) losslessly, chunk by chunk. Not thread-safe; one
+ * instance per body.
  */
 interface TransferEncoder {
   /** Encodes the bytes from {@code from} up to {@code to}, as far as they tell how. */

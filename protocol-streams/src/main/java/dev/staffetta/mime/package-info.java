@@ -1,11 +1,10 @@
 /**
- * Internet messages as bytes: header fields, MIME structure with byte-exact offsets, envelopes,
- * encoded words and transfer encodings (RFC 5322, 2045 to 2047, 2231). Survives any input in
- * bounded memory; knows no protocol and no storage.
+ * Parses and encodes Internet messages: header fields, MIME structure with exact byte offsets,
+ * envelopes, encoded words and transfer encodings (RFC 5322, 2045 to 2047, 2231). Handles any input
+ * in bounded memory; independent of protocols and storage.
  *
- * <p>The way in is {@link dev.staffetta.mime.MessageParser}, what comes out a {@link
- * dev.staffetta.mime.MessageSummary}. Texts in a summary are octets as the message has them, one
- * char each (ISO 8859-1), nothing decoded: {@link dev.staffetta.mime.EncodedWords} makes them
- * readable.
+ * <p>Start at {@link dev.staffetta.mime.MessageParser}, which produces a {@link
+ * dev.staffetta.mime.MessageSummary}. Strings in a summary are the message's raw octets, one per
+ * char (ISO 8859-1); {@link dev.staffetta.mime.EncodedWords} decodes them for display.
  */
 package dev.staffetta.mime;

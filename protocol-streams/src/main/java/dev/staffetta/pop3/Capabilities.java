@@ -3,7 +3,7 @@ package dev.staffetta.pop3;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The answer to CAPA (RFC 2449 5 and 6): what this server does, and nothing else. */
+/** The response to CAPA (RFC 2449 5 and 6): exactly what this server supports. */
 final class Capabilities {
   private Capabilities() {}
 

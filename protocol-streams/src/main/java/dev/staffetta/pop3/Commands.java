@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 
-/** What each command does (RFC 1939 4 to 7). */
+/** Executes POP3 commands (RFC 1939 4 to 7). */
 final class Commands implements Pop3Command.Visitor {
   private final Turn turn;
 

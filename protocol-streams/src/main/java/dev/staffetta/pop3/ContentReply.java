@@ -14,9 +14,10 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The bytes of a message in, the response to RETR or TOP out. The first line waits for the first
- * bytes: if they cannot be had, the response is an {@code -ERR} and the session goes on. A failure
- * after that fails the stream, as the client must not take a part for the message.
+ * Stream stage that turns the bytes of a message into the response to RETR or TOP. The status line
+ * waits for the first bytes: if they cannot be read, the response is {@code -ERR} and the session
+ * continues. A later failure fails the stream, so that the client does not mistake a fragment for
+ * the whole message.
  */
 final class ContentReply extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final Inlet<ByteString> in = Inlet.create("message");

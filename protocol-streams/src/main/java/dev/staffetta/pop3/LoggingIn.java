@@ -6,7 +6,7 @@ import dev.staffetta.sasl.PlainCredentials;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** USER with PASS, and AUTH PLAIN (RFC 1939 7, RFC 5034 4). */
+/** Handles USER with PASS, and AUTH PLAIN (RFC 1939 7, RFC 5034 4). */
 final class LoggingIn {
   private LoggingIn() {}
 

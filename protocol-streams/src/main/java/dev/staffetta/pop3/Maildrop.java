@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The INBOX as it stood at login, and what the client has marked since. Message numbers count from
- * 1 and are fixed for the session (RFC 1939 5): what others add or remove meanwhile is not seen.
+ * A snapshot of the INBOX at login, with the client's deletion marks. Message numbers start at 1
+ * and are fixed for the session (RFC 1939 5): messages that others add or remove meanwhile are not
+ * reflected.
  *
  * @param login that holds the maildrop's lock
  * @param uidValidity of the INBOX

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A command of the client. Message numbers are as sent: at least 0, and {@link Integer#MAX_VALUE}
- * stands for all that are larger; whether there is such a message is for the session to say.
+ * A client command. Message numbers are as sent: at least 0, with {@link Integer#MAX_VALUE}
+ * standing for any larger number. The session checks whether the message exists.
  */
 sealed interface Pop3Command {
   /** What the command is; a new one cannot be forgotten. */

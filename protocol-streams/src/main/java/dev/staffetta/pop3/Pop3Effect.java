@@ -16,7 +16,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a session asks of the ports.
+ * An operation that a POP3 session requests from the ports.
  *
  * @param <A> the answer
  */

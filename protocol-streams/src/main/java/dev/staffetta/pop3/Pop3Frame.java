@@ -2,7 +2,7 @@ package dev.staffetta.pop3;
 
 import org.apache.pekko.util.ByteString;
 
-/** What the framer cuts the client's bytes into. */
+/** One unit of client input, as produced by the framer. */
 sealed interface Pop3Frame {
   /**
    * One line, without the CRLF or LF that ended it.

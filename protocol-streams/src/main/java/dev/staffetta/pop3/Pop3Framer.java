@@ -5,11 +5,11 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts the client's bytes into lines.
+ * Splits client input into lines.
  *
- * <p>A line ends with CRLF (RFC 1939 3); a lone LF ends one too, since a person at a terminal sends
- * it and no POP3 command carries text in which it could mean something else. A lone CR is part of
- * its line, where the grammar refuses it.
+ * <p>A line ends with CRLF (RFC 1939 3). A bare LF is accepted too, since people at a terminal send
+ * it and no POP3 command carries text in which it could mean anything else. A bare CR stays in its
+ * line, which the parser then rejects.
  */
 final class Pop3Framer implements Framer<Pop3Frame> {
   private final int maxLineLength;

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads command lines (RFC 1939 3, RFC 2449 3): {@code keyword *(SP argument)}, the keyword in any
- * case. Total: any bytes are some command, if only a malformed one.
+ * Parses command lines (RFC 1939 3, RFC 2449 3): {@code keyword *(SP argument)}, with a
+ * case-insensitive keyword. Never fails: invalid input yields a malformed command.
  *
- * <p>Two liberties: blanks at the end of a line mean nothing, but for a password; text may be
+ * <p>Lenient in two respects: trailing blanks are ignored, except in a password, and text may be
  * UTF-8.
  */
 final class Pop3Grammar {

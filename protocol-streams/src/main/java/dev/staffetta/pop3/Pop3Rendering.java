@@ -12,7 +12,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Replies as they go over the wire (RFC 1939 3, RFC 2449 3). */
+/** Encodes replies in wire format (RFC 1939 3, RFC 2449 3). */
 final class Pop3Rendering implements Pop3Reply.Visitor<Outgoing> {
   /** Lines of a listing that are made at a time. */
   private static final int LINES_AT_ONCE = 256;

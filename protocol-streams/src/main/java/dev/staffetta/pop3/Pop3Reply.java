@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.pekko.util.ByteString;
 
-/** What a session says to its client, or does with the connection. */
+/** An output of the session: a response to the client, or an action on the connection. */
 sealed interface Pop3Reply {
   /** What the reply is; a new one cannot be forgotten. */
   <T> T accept(Visitor<T> visitor);

@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The POP3 session (RFC 1939 3): where inputs come in.
+ * The POP3 session state machine (RFC 1939 3), and the entry point for its inputs.
  *
- * <p>A line goes to what the session is {@link Reading}, a command from there to {@link Commands},
- * the answer of an effect to the command that asked.
+ * <p>A line goes to the current {@link Reading}, a command from there to {@link Commands}, and an
+ * effect's result to the command that requested it.
  */
 final class Pop3Session implements TurnMachine<Turn, Pop3State, Pop3Reply, Pop3Surroundings> {
   private final Pop3Settings settings;

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * All that a session knows (RFC 1939 3).
+ * The complete state of a POP3 session (RFC 1939 3).
  *
  * @param reading what the client's next line is
  * @param user what the last USER said, until a PASS was tried

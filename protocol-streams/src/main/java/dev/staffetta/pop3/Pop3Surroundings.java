@@ -5,6 +5,6 @@ import dev.staffetta.ports.Contents;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.Backchannel;
 
-/** What a {@link Pop3Effect} is carried out with. */
+/** The dependencies with which a {@link Pop3Effect} is executed. */
 record Pop3Surroundings(
     Accounts accounts, Mailboxes mailboxes, Contents contents, Backchannel<?> session) {}

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Small messages that were read before the client asked for them. Nearly every client retrieves one
- * after the other, and many are read for about what one costs.
+ * Small messages that were prefetched before the client requested them. Nearly every client
+ * retrieves messages in order, and reading many costs about as much as reading one.
  *
  * @param first the number behind the one that was retrieved last; 0: none was
  * @param contents of that message and those behind it; empty where one is gone

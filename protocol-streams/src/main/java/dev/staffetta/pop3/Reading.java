@@ -2,7 +2,7 @@ package dev.staffetta.pop3;
 
 import org.apache.pekko.util.ByteString;
 
-/** What the client's next line is, and what is done with it. */
+/** Handles the next line that the session expects from the client. */
 @FunctionalInterface
 interface Reading {
   /** A command. */

@@ -3,7 +3,7 @@ package dev.staffetta.pop3;
 import dev.staffetta.ports.Refusal;
 import java.util.Optional;
 
-/** Why an {@code -ERR}, for a program to read (RFC 2449 8, RFC 3206). */
+/** The machine-readable reason for an {@code -ERR} response (RFC 2449 8, RFC 3206). */
 enum ResponseCode {
   /** Another session has the maildrop. */
   IN_USE("IN-USE"),

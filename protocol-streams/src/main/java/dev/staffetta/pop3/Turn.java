@@ -6,7 +6,7 @@ import dev.staffetta.wire.SessionTurn;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What a POP3 session does on one input, while it is being decided. */
+/** Collects the new state, replies and effects of a POP3 session while it handles one input. */
 final class Turn extends SessionTurn<Turn, Pop3State, Pop3Reply, Pop3Surroundings> {
   private final Pop3Settings settings;
 

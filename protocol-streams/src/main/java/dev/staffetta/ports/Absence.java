@@ -4,8 +4,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * Answers for who is away (RFC 8621 8). Every answered change is durable, and holds for all mail
- * that comes after it.
+ * Stores each account's vacation auto-reply settings (RFC 8621 8). An acknowledged change is
+ * durable and applies to all mail that arrives after it.
  */
 public interface Absence {
   /** What an account has answered. */

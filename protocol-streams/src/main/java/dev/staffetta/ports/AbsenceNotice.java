@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is answered for an account whose owner is away (RFC 8621 8).
+ * The vacation auto-reply settings of an account (RFC 8621 8).
  *
  * @param isEnabled whether anything is
  * @param from only mail that comes at this time or later is answered

@@ -7,11 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names an account by its address, lower-case: {@code alice@example.com}. However the address is
- * written, its letters composed or not, its domain in ASCII or not, it is one name.
+ * Identifies an account by its lower-case address: {@code alice@example.com}. All spellings of an
+ * address give the same id, whether its letters are composed or decomposed and whether or not its
+ * domain is in ASCII.
  *
- * <p>Upper and lower case of a local part are different mailboxes by RFC 5321 2.4, but no host that
- * people use tells them apart, and neither does this one.
+ * <p>RFC 5321 2.4 makes local parts case-sensitive, but no host in common use distinguishes them by
+ * case, and neither does this one.
  */
 public record AccountId(String address) {
   /** A letter that is followed by its marks. */

@@ -4,7 +4,10 @@ import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Who may log in. */
+/**
+ * Authenticates users, locks POP3 maildrops, and counts recipients against an account's sending
+ * limit.
+ */
 public interface Accounts {
   /**
    * Lets a session in that knows the password, and ends it when that is changed or the account

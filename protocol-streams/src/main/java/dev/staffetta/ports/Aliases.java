@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where mail for addresses of ours goes: aliases, accounts that forward theirs, and postmaster.
- * Targets are accounts and aliases here, and addresses in domains that are not ours, whose local
- * parts stay as they are given (RFC 5321 2.3.11).
+ * Routes mail for local addresses: aliases, account forwarding and postmaster. Targets are local
+ * accounts and aliases, or addresses in other domains, whose local parts are kept as given (RFC
+ * 5321 2.3.11).
  */
 public interface Aliases {
   /** Mail for {@code address} goes to {@code targets}, and to nobody else. Replaces what it was. */

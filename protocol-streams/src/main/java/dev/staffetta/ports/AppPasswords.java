@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Passwords of an account for one program or device each, beside its own: a lost phone's is removed
- * and nothing else changes. They are random, and nobody can tell one again once it is made. {@link
- * Accounts#authenticate} takes them.
+ * Additional passwords of an account, one per mail client or device, so that a lost phone's
+ * password can be revoked without affecting the others. They are random and cannot be retrieved
+ * after creation. {@link Accounts#authenticate} accepts them.
  */
 public interface AppPasswords {
   /**

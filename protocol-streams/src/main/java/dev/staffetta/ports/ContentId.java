@@ -10,13 +10,13 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Names a content: the bytes of a message, which never change. A time, a count and 64 random bits,
- * so that any node may make one, and that what came together is stored together: neighbours in a
- * mailbox are mostly read from the same blocks. Of two that one node made the later one is the
- * higher, so that mails of one second stand in the order in which they came.
+ * Identifies a content: the immutable bytes of a message. It consists of a timestamp, a counter and
+ * 64 random bits, so that any node can generate one and messages that arrived together are stored
+ * together: adjacent messages of a mailbox are mostly read from the same blocks. Ids from one node
+ * increase, so messages of the same second sort in arrival order.
  *
- * <p>It also names the act that brought the content into a mailbox: the same content offered to the
- * same mailbox twice is a retry of one delivery.
+ * <p>It also identifies the operation that put the content into a mailbox: offering the same
+ * content to the same mailbox twice is a retry of one delivery.
  */
 public record ContentId(long high, long low) implements Comparable<ContentId> {
   /** How far ids may run ahead of the clock, before a clock that was set back is followed. */

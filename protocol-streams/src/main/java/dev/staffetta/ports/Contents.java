@@ -12,11 +12,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The bytes of messages, and what was learnt of them at delivery. They never change, so any replica
- * may answer.
+ * Reads the bytes of messages and the summaries computed at delivery. Both are immutable, so any
+ * replica may answer.
  *
- * <p>An id that a client supplied goes through {@link #summaryIfOwned} first. The other methods
- * trust their callers to have taken the id from one of the account's mailboxes.
+ * <p>An id supplied by a client must go through {@link #summaryIfOwned} first. The other methods
+ * trust that the caller took the id from one of the account's mailboxes.
  */
 public interface Contents {
   /** The longest stretch that {@link #readSmall} gives, in bytes. */

@@ -2,7 +2,7 @@ package dev.staffetta.ports;
 
 import java.util.concurrent.CompletionStage;
 
-/** Where accepted mail goes. */
+/** Looks up recipients and delivers accepted mail. */
 public interface Deliveries {
   /** What can be done for a recipient (RFC 5321 3.3, RCPT). */
   enum Recipient {

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What an administrator may change: domains with their keys, accounts with their quotas, aliases
- * and what else leads mail on. Every answered change is durable.
+ * The administrative operations on domains and their keys, accounts and their quotas, aliases and
+ * forwarding. An acknowledged change is durable.
  */
 public interface Directory extends DkimKeys, Quotas, Aliases {
   CompletionStage<Void> addDomain(String domain);

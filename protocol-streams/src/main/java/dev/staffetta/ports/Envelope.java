@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whence and whither of a message (RFC 5321 2.3.1), and what its sender asked for.
+ * The sender and recipients of a message (RFC 5321 2.3.1), with the options that the sender
+ * requested.
  *
  * @param reversePath empty: the null sender {@code <>}
  * @param recipients at least one, each once

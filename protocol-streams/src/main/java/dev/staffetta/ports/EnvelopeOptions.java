@@ -5,8 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a sender asked for with the parameters of MAIL and RCPT, as far as it goes with the message
- * to the next server.
+ * The MAIL and RCPT parameters that are passed on with a message to the next server.
  *
  * @param isEightBit BODY=8BITMIME (RFC 6152)
  * @param isUtf8 SMTPUTF8 (RFC 6531)

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
-/** Judges mail from other servers while it comes in, and the clients that bring it. */
+/** Checks inbound mail from other servers as it arrives, and the clients that send it. */
 public interface Examiner {
   /** How long a client that has just come is let wait for its greeting. Comes soon. */
   CompletionStage<Duration> welcome(InetAddress client);

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The keywords of a message (RFC 9051 2.3.2) by name, in alphabetical order. Upper and lower case
- * are the same. Immutable; neighbouring messages with the same keywords share one of these.
+ * The keywords of a message (RFC 9051 2.3.2), case-insensitive and in alphabetical order.
+ * Immutable; adjacent messages with the same keywords share one instance.
  */
 public final class Keywords {
   /** No keywords. */

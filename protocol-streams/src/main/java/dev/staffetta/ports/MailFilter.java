@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which of an account's mails are looked for (RFC 8621 4.4.1).
+ * The filter of a query over an account's emails (RFC 8621 4.4.1).
  *
- * <p>Terms that combine others come behind them, so that a filter is flat however deep it was
- * written: {@code a b All(2)} is "a and b".
+ * <p>Terms are in postfix order, so a filter is flat however deeply it was nested: {@code a b
+ * All(2)} is "a and b".
  *
  * @param terms at the end there is one answer
  */

@@ -1,6 +1,6 @@
 package dev.staffetta.ports;
 
-/** By what people use their accounts. Pages speak JMAP. */
+/** The protocol by which a user accesses an account. The web pages use JMAP. */
 public enum MailProtocol {
   IMAP,
   POP3,

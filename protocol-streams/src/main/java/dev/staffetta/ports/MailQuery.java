@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A list of mails that a client wants to see (RFC 8621 4.4).
+ * A client's query for a list of emails (RFC 8621 4.4).
  *
  * @param orders by the first, then by the next; those that are the same in all, newest first
  * @param isCollapsed whether of each thread only the first is in the list

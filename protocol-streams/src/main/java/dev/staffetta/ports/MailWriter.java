@@ -5,8 +5,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes a mail without the NUL octets that it may have: no literal of IMAP holds one (RFC 9051 9,
- * CHAR8), and whoever reads the mail, by whichever protocol, is to get the same (RFC 8621 4.8).
+ * A spool writer that strips NUL octets from a message. An IMAP literal cannot contain them (RFC
+ * 9051 9, CHAR8), and every protocol must return the same message (RFC 8621 4.8).
  */
 record MailWriter(Spool.Writer all) implements Spool.Writer {
   @Override

@@ -3,7 +3,10 @@ package dev.staffetta.ports;
 import java.util.List;
 import java.util.Optional;
 
-/** What a session that has a mailbox open is told, in the order in which it happened. */
+/**
+ * A notification to a session that has a mailbox open. Events arrive in the order in which they
+ * happened.
+ */
 public sealed interface MailboxEvent {
   /**
    * The mailbox changed.

@@ -1,7 +1,8 @@
 package dev.staffetta.ports;
 
 /**
- * Names one mailbox for ever: a rename keeps it, a new mailbox of an old name gets another.
+ * The permanent id of a mailbox: a rename keeps it, and a new mailbox with an old name gets a new
+ * one.
  *
  * @param account who owns it
  * @param number unique within the account; {@link #INBOX} is the INBOX

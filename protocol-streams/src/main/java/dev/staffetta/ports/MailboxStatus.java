@@ -1,7 +1,7 @@
 package dev.staffetta.ports;
 
 /**
- * A mailbox in numbers (RFC 9051 6.3.11, STATUS).
+ * The counters of a mailbox (RFC 9051 6.3.11, STATUS).
  *
  * @param uidNext larger than every UID given so far
  * @param highestModseq RFC 7162 3.1.2.1

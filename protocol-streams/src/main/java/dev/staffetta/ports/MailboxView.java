@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * All that a session needs to know of a mailbox at one moment.
+ * A snapshot of all that a session needs to know about a mailbox.
  *
  * @param uidValidity RFC 9051 2.3.1.1
  * @param uidNext larger than every UID given so far

@@ -7,10 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/**
- * Mailboxes by their id: what they hold, and every change to it. A change that is answered is
- * durable.
- */
+/** Reads and changes mailboxes by id. An acknowledged change is durable. */
 public interface Mailboxes {
   /**
    * Whether the session may change the mailbox; a reader leaves \Recent alone (RFC 9051 6.3.3,

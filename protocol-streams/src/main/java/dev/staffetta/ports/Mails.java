@@ -9,13 +9,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * An account's mails over all its mailboxes, as JMAP sees them (RFC 8621): a message that was
- * copied is one mail in two mailboxes, and replies are threads wherever they lie. Messages with
- * {@code \Deleted} are not seen (RFC 8621 4.1.1).
+ * An account's emails across all its mailboxes, in JMAP's model (RFC 8621): a copied message is one
+ * email in two mailboxes, and threads span mailboxes. Messages with {@code \Deleted} are hidden
+ * (RFC 8621 4.1.1).
  *
- * <p>No answer is older than anything that was answered to anybody before the call. A state is a
- * text that names a moment; what changed since can be asked at least a month later, on any node.
- * Calls with a state that says nothing any more are refused as {@link Refusal.Code#NONEXISTENT}.
+ * <p>A result reflects everything that was acknowledged to any client before the call. A state is a
+ * string that identifies a point in time; the changes since then can be requested for at least a
+ * month, on any node. Calls with an expired state are refused with {@link
+ * Refusal.Code#NONEXISTENT}.
  */
 public interface Mails {
   /** Identifiers in one answer, at most. */

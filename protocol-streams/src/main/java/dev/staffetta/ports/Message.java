@@ -3,7 +3,7 @@ package dev.staffetta.ports;
 import java.time.Instant;
 
 /**
- * One message of a mailbox, as small as it can be said: a row of a {@link MessageTable}.
+ * The minimal metadata of one message in a mailbox: a row of a {@link MessageTable}.
  *
  * @param uid 1 to 2^32-1, ascending in the mailbox, never used again (RFC 9051 2.3.1.1)
  * @param flags the system flags, as bits: {@link Flags}

@@ -3,8 +3,8 @@ package dev.staffetta.ports;
 import java.time.Instant;
 
 /**
- * Goes over the messages of a table and reads what is asked of each, without an object for it: for
- * who tells something of a whole mailbox. Used by one thread.
+ * Reads the rows of a message table without allocating an object for each, for operations over a
+ * whole mailbox. Not thread-safe.
  */
 public final class MessageCursor implements MessageRow {
   private final MessageTable table;

@@ -2,7 +2,7 @@ package dev.staffetta.ports;
 
 import java.time.Instant;
 
-/** What a {@link MessageTable} knows of a message: {@link Message} says what each means. */
+/** The columns of one row of a {@link MessageTable}; {@link Message} documents each. */
 public interface MessageRow {
   long uid();
 

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What DNS says, as far as a check of incoming mail asks it. CNAME records are followed; answers
- * are bounded in number and length. No stage fails: {@link Answer.Failed} says that nobody answers.
+ * The DNS queries that checks of inbound mail need. CNAME records are followed; answers are limited
+ * in number and length. The returned stages never fail: {@link Answer.Failed} means that no server
+ * answered.
  *
- * <p>A name that is asked for is text with dots between its labels, without escapes: any other
- * character of ASCII may be part of a label, as SPF's macros make them.
+ * <p>A query name is dot-separated labels without escapes: a label may contain any other ASCII
+ * character, as SPF macros produce them.
  */
 public interface Names {
   /**

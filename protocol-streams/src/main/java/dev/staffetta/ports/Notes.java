@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Small things that are remembered for an account, each under a name: what its owner and his
- * programs have set that is no mail. What the bytes say is the business of whoever writes them.
- * Every answered change is durable, and seen by all nodes.
+ * Stores small named values per account: data other than mail that the user and their clients have
+ * set. The bytes are opaque to the store. An acknowledged change is durable and visible on all
+ * nodes.
  */
 public interface Notes {
   /** The name of the note with the push subscriptions: a password change deletes it. */

@@ -1,8 +1,8 @@
 package dev.staffetta.ports;
 
 /**
- * A mailbox that a session has selected. Until it is closed, the listener given at opening hears of
- * each change.
+ * A mailbox that a session has selected. Until it is closed, the listener given at opening is
+ * notified of each change.
  */
 public interface OpenMailbox {
   /** How it stood at opening; every change since then reaches the listener. */

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
 /**
- * People who are logged in to pages: their browser keeps a token, which every node knows. It counts
- * until they log out, change their password, or have not logged in anew for a while. App passwords
- * open no page.
+ * Browser login sessions. The browser keeps a token that every node accepts. It is valid until the
+ * user logs out, changes their password, or has not logged in again for some time. App passwords
+ * cannot be used to log in here.
  */
 public interface PageLogins {
   /**

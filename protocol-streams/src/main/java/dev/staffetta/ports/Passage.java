@@ -1,8 +1,8 @@
 package dev.staffetta.ports;
 
 /**
- * A message of a mailbox went out of its reader's sight, or came back: by an expunge, or by
- * \Deleted, which programs that know no expunge take for one (RFC 8621 4.1.1).
+ * Records that a message in a mailbox became hidden from the user, or visible again: by an expunge,
+ * or by \Deleted, which clients without an expunge treat as one (RFC 8621 4.1.1).
  *
  * @param modseq at which it happened
  * @param isGone whether it is out of sight since

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message for one destination, in its queue or, for some days, remembered when it has left it.
+ * An outbound message for one destination, either in its queue or retained for some days after
+ * leaving it.
  *
  * @param id the item's
  * @param queue number of the queue: the partition of the destination's name

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The mail that waits for other servers, as an administrator sees and changes it.
+ * Lets an administrator inspect and change the outbound mail queues.
  *
- * <p>A stage fails with {@link Refusal}. What goes over many messages goes page by page: the answer
- * says where the next page begins, and who asks goes on from there; a message that comes or goes
- * meanwhile may be missed, each other one is met once.
+ * <p>A stage fails with {@link Refusal}. Operations on many messages are paginated: each result
+ * says where the next page begins. A message that is added or removed meanwhile may be missed;
+ * every other one is visited once.
  *
- * <p>A queue may be silent, as when most replicas of its partition are away. What is asked of all
- * queues goes on with the others, and tells how many did not answer.
+ * <p>A queue may not respond, for example when its partition has no quorum. Operations on all
+ * queues continue with the others and report how many did not respond.
  */
 public interface Queues {
   /** How many messages a page has at most, whatever is asked for. */

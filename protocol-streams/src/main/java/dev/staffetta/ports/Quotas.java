@@ -3,7 +3,7 @@ package dev.staffetta.ports;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** How much the messages of an account may take, in all its mailboxes together. */
+/** The storage quota of each account, across all its mailboxes. */
 public interface Quotas {
   /** As good as no limit. */
   long UNLIMITED = Long.MAX_VALUE;

@@ -1,8 +1,8 @@
 package dev.staffetta.ports;
 
 /**
- * The answer no, with a reason that a protocol can put into its own code and words. Carries no
- * stack trace.
+ * Signals that a request was refused, with a reason that each protocol maps to its own code and
+ * text. Has no stack trace.
  */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -8,7 +8,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message with other header fields at its start, seen so without a copy of it.
+ * A view of a message with different header fields at its start; the message is not copied.
  *
  * @param message as it is; released with this
  * @param content names what it is now

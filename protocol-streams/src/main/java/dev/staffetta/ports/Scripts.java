@@ -4,9 +4,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * The Sieve scripts of accounts (RFC 5228), one of which sorts the mail that comes in: what
- * ManageSieve (RFC 5804) and JMAP (RFC 9661) show and change. Every answered change is durable, and
- * holds for all mail that comes after it.
+ * Stores each account's Sieve scripts (RFC 5228), of which the active one filters inbound mail.
+ * ManageSieve (RFC 5804) and JMAP (RFC 9661) read and change them. An acknowledged change is
+ * durable and applies to all mail that arrives after it.
  */
 public interface Scripts {
   /** All scripts of an account; one that has none has an empty list. */

@@ -6,9 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Codes of a device that an account's owner has to give beside his password when he logs in to a
- * page (TOTP, RFC 6238). Mail programs cannot ask for them: where an account has a second factor,
- * they get in by {@link AppPasswords} only.
+ * Two-factor authentication for browser logins (TOTP, RFC 6238). Mail clients cannot prompt for a
+ * code, so on an account that has it enabled they can log in only with {@link AppPasswords}.
  */
 public interface SecondFactors {
   CompletionStage<Boolean> isOn(AccountId account);

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * All Sieve scripts of an account, and what may be done with them. Immutable: each change gives
- * others, or throws a {@link Refusal} that says what is in its way.
+ * All Sieve scripts of an account, with the operations on them. Immutable: each change returns a
+ * new instance, or throws a {@link Refusal} with the reason.
  *
  * @param version rises with each change
  * @param all in the order in which they were made

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Where a message waits between its first byte on the wire and its place in a mailbox: small ones
- * in memory, large ones on the node's disk. Nothing in it is promised to anybody.
+ * Temporary storage for a message between its first received byte and its delivery to a mailbox: in
+ * memory if small, on the node's disk if large. It gives no durability guarantee.
  */
 public interface Spool {
   /** Starts a message, or any other file, of which every octet is kept. */

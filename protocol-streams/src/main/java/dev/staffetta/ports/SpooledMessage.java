@@ -7,8 +7,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A whole message on its way into mailboxes. Whoever finished the spool releases it when it is
- * placed.
+ * A completely received message that awaits delivery. The caller that finished spooling it releases
+ * it after delivery.
  */
 public interface SpooledMessage {
   /** Names its content, and this delivery of it. */

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What was written down of the texts in an account's mails, so that most need not be read to be
- * found. Contents never change: what it says of one is right for ever. Of those that it does not
- * know the content itself has to say it.
+ * The full-text index of an account's emails, which lets a search avoid reading most of them.
+ * Contents are immutable, so an entry never goes stale. Contents that are not indexed must be
+ * searched directly.
  */
 public interface TextIndex {
   /** Knows no mail. */

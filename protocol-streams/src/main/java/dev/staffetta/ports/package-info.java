@@ -1,11 +1,12 @@
 /**
- * What a protocol session may ask of the rest of the product: accounts, folders, mailboxes,
- * contents, deliveries, and the values that travel there and back.
+ * The service interfaces through which protocol sessions reach the rest of the server: accounts,
+ * folders, mailboxes, message contents and delivery. Most of the data types that they exchange are
+ * in {@code dev.staffetta.model}.
  *
- * <p>Interfaces and immutable values only. Nothing here knows a socket, an actor or a store; the
- * module {@code mailbox-actors} implements the interfaces with actors, tests with maps. Every call
- * answers by a {@link java.util.concurrent.CompletionStage} that fails with a {@link
- * dev.staffetta.ports.Refusal} when the answer is no, and with anything else when nobody can say
- * (to the client: a temporary error).
+ * <p>Nothing here depends on a socket, an actor or a store; the module {@code mailbox-actors}
+ * implements the interfaces with actors, and tests implement them with maps. Calls return a {@link
+ * java.util.concurrent.CompletionStage} that fails with a {@link dev.staffetta.ports.Refusal} when
+ * the request is refused, and with any other exception when the outcome is unknown (a temporary
+ * error to the client).
  */
 package dev.staffetta.ports;

@@ -14,7 +14,7 @@ import org.apache.pekko.util.ByteString;
 import org.jsoup.Jsoup;
 
 /**
- * An answer that nobody has written by hand, such as for who is away (RFC 3834, RFC 5230 5).
+ * An automatic reply, such as a vacation auto-reply (RFC 3834, RFC 5230 5).
  *
  * @param id by which it is known; stands in its Message-ID
  * @param from whose it is

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A report on a message to its sender (RFC 3464).
+ * A delivery status notification (DSN) to the sender of a message (RFC 3464).
  *
  * @param reportingMta our host name
  * @param to the sender of the message

@@ -7,7 +7,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** What happened, in plain words, and what the sender can do about it. */
+/** The human-readable part of a DSN: what happened, and what the sender can do about it. */
 final class Explanation {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("d MMMM yyyy HH:mm 'UTC'", Locale.US).withZone(ZoneOffset.UTC);

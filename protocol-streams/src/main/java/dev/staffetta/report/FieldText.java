@@ -2,7 +2,7 @@ package dev.staffetta.report;
 
 import java.nio.charset.StandardCharsets;
 
-/** Texts of others, made fit for a header field or a line of text. */
+/** Sanitizes and wraps untrusted text for use in a header field or a line of text. */
 final class FieldText {
   /** Where lines are folded (RFC 5322 2.1.1). */
   private static final int FOLD = 76;

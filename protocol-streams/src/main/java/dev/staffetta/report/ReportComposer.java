@@ -10,8 +10,9 @@ import java.util.Locale;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Writes a report as a message: {@code multipart/report} of a text, the status, and what of the
- * message comes back (RFC 6522, RFC 3464; RFC 6533 where the message was international).
+ * Composes a DSN as a {@code multipart/report} message of an explanation, the delivery status and
+ * the returned content (RFC 6522, RFC 3464; RFC 6533 if the original message was
+ * internationalized).
  */
 public final class ReportComposer {
   private static final DateTimeFormatter DATE =

@@ -1,6 +1,6 @@
 /**
- * Delivery status notifications as messages (RFC 3462, 3464, 6522, 6533): what is told, in words
- * for people and in fields for programs; and answers that nobody writes by hand (RFC 3834). Pure;
- * when one is due, and to whom it goes, is decided elsewhere.
+ * Composes delivery status notifications (RFC 3462, 3464, 6522, 6533), with their human-readable
+ * and machine-readable parts, and automatic replies (RFC 3834). Pure; other packages decide when
+ * one is sent and to whom.
  */
 package dev.staffetta.report;

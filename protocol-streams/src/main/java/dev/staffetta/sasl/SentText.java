@@ -3,9 +3,9 @@ package dev.staffetta.sasl;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A user name or password as a client sends it: UTF-8 (RFC 4616 2). Old clients use the charset of
- * their machine; what they mean is not known, so it names nobody and opens nothing, but it is no
- * fault of syntax either.
+ * Decodes a user name or password sent by a client as UTF-8 (RFC 4616 2). Old clients use their
+ * local charset; such input cannot be interpreted, so it matches no account or password, but it is
+ * not a syntax error.
  */
 public final class SentText {
   private SentText() {}

@@ -1,5 +1,5 @@
 /**
- * SASL mechanisms (RFC 4422) as every protocol here uses them: what a client's response says. Knows
- * no protocol's framing, and verifies nothing.
+ * Parses client responses of the SASL mechanisms (RFC 4422) for all protocols. Independent of
+ * protocol framing; verifies no credentials.
  */
 package dev.staffetta.sasl;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Something to be done with a mail. No two of an outcome have the same destination. */
+/** An action to take on a message. No two actions of one result have the same destination. */
 public sealed interface Action {
   /** Into the INBOX (RFC 5228 4.3). */
   record Keep(FlagSet flags) implements Action {}

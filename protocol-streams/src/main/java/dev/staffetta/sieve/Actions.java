@@ -12,7 +12,7 @@ import dev.staffetta.smtp.grammar.PathGrammar;
 import java.util.List;
 import java.util.Optional;
 
-/** What commands do with a mail (RFC 5228 4), and those that prepare it. */
+/** Compiles the action commands (RFC 5228 4), and the commands that prepare actions. */
 final class Actions {
   private Actions() {}
 

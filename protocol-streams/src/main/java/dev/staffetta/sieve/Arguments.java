@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command's arguments, as its meaning takes them: first those with a tag, in whatever order they
- * are written (RFC 5228 2.6.2), then the others from left to right, then {@link #end()}. Used
- * within one reading.
+ * Reads a command's arguments during compilation: first the tagged ones, in any order (RFC 5228
+ * 2.6.2), then the positional ones from left to right, then {@link #end()}. Used within one
+ * compilation.
  */
 final class Arguments {
   private final Command command;

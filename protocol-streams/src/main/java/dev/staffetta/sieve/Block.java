@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Commands one after the other, with those that say which of them run (RFC 5228 3). Immutable.
+ * A compiled sequence of commands, including control commands (RFC 5228 3). Immutable.
  *
  * @param instructions in order
  */

@@ -4,7 +4,7 @@ import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** How texts are compared: what the RFCs call a comparator (RFC 5228 2.7.3, RFC 4790). */
+/** A comparator, which defines how strings are compared (RFC 5228 2.7.3, RFC 4790). */
 enum Collation {
   OCTET("i;octet", Optional.empty()),
   ASCII_CASEMAP("i;ascii-casemap", Optional.empty()),

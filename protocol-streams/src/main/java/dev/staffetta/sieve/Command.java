@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command or a test as it is written (RFC 5228 8.2); what its words mean is not known here.
+ * The syntax of a command or test (RFC 5228 8.2), not yet interpreted.
  *
  * @param at where in the script it begins
  * @param name lower-case

@@ -1,6 +1,6 @@
 package dev.staffetta.sieve;
 
-/** What a test finds out. Immutable. */
+/** A compiled Sieve test. Immutable. */
 @FunctionalInterface
 interface Condition {
   boolean holds(Run run) throws RunFault;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a run has decided so far: one action a destination, each in the place of the first for it
- * and as the last said (RFC 5228 2.10.3). Used by one thread.
+ * Collects the actions of one execution, one per destination: a repeated action keeps the position
+ * of the first and the arguments of the last (RFC 5228 2.10.3). Not thread-safe.
  */
 final class Decisions {
   /** By what must not be there twice. */

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a script has required, which variables it sets, and what is odd about it. Filled while the
- * script is read, from top to bottom, by one thread.
+ * The compile-time state of a script: its required extensions, the variables it sets, and warnings.
+ * Filled from top to bottom during compilation, by one thread.
  */
 final class Dialect {
   private final Set<Extension> required = EnumSet.noneOf(Extension.class);

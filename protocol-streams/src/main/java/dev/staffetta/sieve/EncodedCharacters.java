@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Characters and octets that a text names by their numbers (RFC 5228 2.4.2.4). */
+/** Decodes characters and octets that a string gives by number (RFC 5228 2.4.2.4). */
 final class EncodedCharacters {
   private static final String BLANK = "[ \\t\\r\\n]";
 

@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What a script has to require before it uses it (RFC 5228 2.10.5), by the names of the RFCs. */
+/**
+ * An extension that a script must require before using it (RFC 5228 2.10.5), named as in the RFCs.
+ */
 enum Extension {
   FILEINTO("fileinto"),
   REJECT("reject"),

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Flags that a mail gets (RFC 5232): they are kept in variables, as texts. */
+/** The commands and test for message flags (RFC 5232). Flags are kept in variables, as strings. */
 final class FlagCommands {
   /** How a command changes the flags of a variable. */
   private interface Change {

@@ -2,7 +2,7 @@ package dev.staffetta.sieve;
 
 import java.util.Optional;
 
-/** A text in the form in which a {@link Collation} compares it. Immutable. */
+/** A string normalized for comparison by a {@link Collation}. Immutable. */
 final class Folded {
   private final String text;
 

@@ -1,6 +1,6 @@
 package dev.staffetta.sieve;
 
-/** What a command does. Immutable. */
+/** A compiled Sieve command. Immutable. */
 @FunctionalInterface
 interface Instruction {
   void run(Run run) throws RunFault;

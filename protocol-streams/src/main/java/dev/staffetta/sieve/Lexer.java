@@ -4,8 +4,8 @@ import dev.staffetta.sieve.Token.Kind;
 import java.util.Locale;
 
 /**
- * Cuts a script into {@link Token}s (RFC 5228 8.1). A line may end with a bare LF, as files on most
- * machines do. Used within one reading.
+ * Splits a script into {@link Token}s (RFC 5228 8.1). A line may end with a bare LF, as in files on
+ * most systems. Used within one compilation.
  */
 final class Lexer {
   private static final String SEPARATORS = "()[]{},;";

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes from a message, while its bytes go by, what scripts look at. Of a long one that is the
- * beginning: {@link SieveLimits#HEADER}, {@link SieveLimits#BODY}. Used by one thread, for one
+ * Collects from a streamed message what scripts can test. Of a long message only the start is kept:
+ * see {@link SieveLimits#HEADER} and {@link SieveLimits#BODY}. Not thread-safe; one instance per
  * message.
  */
 public final class MailReader {

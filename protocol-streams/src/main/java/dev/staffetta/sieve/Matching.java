@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a test compares what it finds with what the script names: match type (RFC 5228 2.7.1, RFC
- * 5231) and comparator. Immutable.
+ * The match type (RFC 5228 2.7.1, RFC 5231) and comparator with which a test compares values
+ * against keys. Immutable.
  */
 final class Matching {
   private enum Type {

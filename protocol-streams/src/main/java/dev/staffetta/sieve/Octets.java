@@ -2,7 +2,7 @@ package dev.staffetta.sieve;
 
 import java.nio.charset.StandardCharsets;
 
-/** Texts as the octets of their UTF-8, a char an octet, and back. */
+/** Converts between text and strings that hold one UTF-8 octet per char. */
 final class Octets {
   private Octets() {}
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is to be done with a mail.
+ * The result of running a script: what to do with the message.
  *
  * @param actions in the script's order; the implicit keep (RFC 5228 2.10.2) is among them. None:
  *     the mail is thrown away.

@@ -9,12 +9,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What {@code :regex} looks for: the extended expressions of POSIX, but for what looks back at an
- * earlier part. Immutable.
+ * A {@code :regex} pattern: a POSIX extended regular expression without backreferences. Immutable.
  *
- * <p>It is matched without ever trying again (RE2), so that the work is bounded by the product of
- * the text's length and the expression's with all repetitions written out. That much counts as
- * looked at.
+ * <p>Matching never backtracks (RE2), so the work is bounded by the length of the text times the
+ * length of the expression with all repetitions expanded. That amount is charged to the execution
+ * as scanned octets.
  */
 final class RegularExpression {
   /** Characters of an expression. */

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A script on its way over one mail: what it has found out and decided so far. Used by one thread.
+ * The state of one execution of a script on one message: its findings and actions so far. Not
+ * thread-safe.
  */
 final class Run {
   private static final int EFFORT_PER_FIELD_NAME = 8;

@@ -1,6 +1,9 @@
 package dev.staffetta.sieve;
 
-/** Ends a run, after which the mail is kept (RFC 5228 2.10.6). Carries no stack trace. */
+/**
+ * A runtime error that ends the execution of a script; the message is then kept (RFC 5228 2.10.6).
+ * Has no stack trace.
+ */
 final class RunFault extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ import dev.staffetta.ports.FlagSet;
 import java.util.List;
 import java.util.Optional;
 
-/** A Sieve script that was read (RFC 5228). Immutable; runs on any thread. */
+/** A compiled Sieve script (RFC 5228). Immutable and thread-safe. */
 public final class Script {
   /** What {@code require} knows, by the names that are advertised. */
   public static final List<String> EXTENSIONS = Extension.capabilities();

@@ -1,8 +1,8 @@
 package dev.staffetta.sieve;
 
 /**
- * A script that cannot be read, with the place of its first fault. The message is a sentence for
- * who wrote it, without the place. Carries no stack trace.
+ * Signals that a script does not compile, with the position of its first error. The message is a
+ * sentence for the script's author and omits the position. Has no stack trace.
  */
 public final class ScriptError extends Exception {
   private static final long serialVersionUID = 1L;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes commands of tokens (RFC 5228 8.2). Used within one reading. */
+/** Parses tokens into commands (RFC 5228 8.2). Used within one compilation. */
 final class ScriptParser {
   private final Lexer lexer;
   private Token next;

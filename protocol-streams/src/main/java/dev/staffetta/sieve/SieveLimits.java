@@ -1,8 +1,8 @@
 package dev.staffetta.sieve;
 
 /**
- * What a script may be, and what a run of it may cost. A script beyond the first ones cannot be
- * read; a run beyond the others is a fault, and the mail is kept.
+ * Limits on the size of a script and on the cost of running it. A script that exceeds the former
+ * does not compile; exceeding the latter is a runtime error, and the message is kept.
  */
 public final class SieveLimits {
   /** Octets of a script. */

@@ -6,7 +6,10 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
 
-/** What a script may ask of the mail, and of whose it is. Answers at once, and always the same. */
+/**
+ * A script's view of a message and of the account that receives it. Methods return immediately and
+ * always give the same result.
+ */
 public interface SieveMail {
   /** The header, in order. */
   List<Field> header();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Tests of what is around a mail: the server, and the reader's mailboxes. */
+/** Tests of the server environment and of the user's mailboxes. */
 final class SurroundingsTests {
   private static final String VERSION =
       Objects.requireNonNullElse(

@@ -1,6 +1,6 @@
 package dev.staffetta.sieve;
 
-/** Ends the reading of a script. Carries no stack trace. */
+/** A syntax error that ends the compilation of a script. Has no stack trace. */
 final class SyntaxFault extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What tests mean (RFC 5228 5). Those that look at the mail have classes of their own. */
+/** Compiles Sieve tests (RFC 5228 5). Tests that inspect the message have their own classes. */
 final class Tests {
   private Tests() {}
 

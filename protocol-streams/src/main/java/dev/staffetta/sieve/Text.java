@@ -6,8 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A text of a script, in which values of variables may stand (RFC 5229 3). Immutable; its value is
- * octets.
+ * A string in a script, which may reference variables (RFC 5229 3). Immutable; its value is octets.
  */
 final class Text {
   /** A stretch of it. */

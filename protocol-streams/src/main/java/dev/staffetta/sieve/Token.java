@@ -1,7 +1,7 @@
 package dev.staffetta.sieve;
 
 /**
- * A word of a script (RFC 5228 8.1).
+ * A lexical token of a script (RFC 5228 8.1).
  *
  * @param at where in the script it begins
  * @param text of an identifier and a tag in lower case, the tag's with its colon; of a string

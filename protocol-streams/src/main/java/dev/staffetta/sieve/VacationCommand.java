@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers for who is away (RFC 5230, RFC 6131). */
+/** The vacation command, which sends auto-replies (RFC 5230, RFC 6131). */
 final class VacationCommand {
   private static final Duration USUAL_INTERVAL = Duration.ofDays(7);
 

@@ -2,7 +2,7 @@ package dev.staffetta.sieve;
 
 import java.util.Arrays;
 
-/** How variables may be called (RFC 5229 3). */
+/** The syntax of variable names (RFC 5229 3). */
 final class VariableName {
   private VariableName() {}
 

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A pattern with {@code *} for any characters and {@code ?} for one (RFC 5228 2.7.1). Immutable.
+ * A pattern in which {@code *} matches any characters and {@code ?} matches one (RFC 5228 2.7.1).
+ * Immutable.
  *
- * <p>Each {@code *} stands for as little as it can, those before others first (RFC 5229 3.2). Such
- * a match is found without trying back further than to the last one, so that the work is bounded by
- * the product of both lengths, and by what {@link Run#look} allows.
+ * <p>Each {@code *} matches as little as possible, earlier ones first (RFC 5229 3.2). Matching
+ * backtracks only to the last {@code *}, so the work is bounded by the product of both lengths, and
+ * by what {@link Run#look} allows.
  */
 final class Wildcards {
   /** Instead of an octet. */

@@ -34,9 +34,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes mail from somebody who is logged in already and does not speak SMTP. The same is checked
- * and done as for who does: whose name it bears, how many recipients an account may have, what its
- * header lacks, its signature.
+ * Submits mail for an already authenticated user without SMTP. Applies the same checks and changes
+ * as SMTP submission: sender authorization, the account's recipient limit, missing header fields,
+ * and signing.
  */
 public final class DirectSubmission {
   private final SmtpService service;

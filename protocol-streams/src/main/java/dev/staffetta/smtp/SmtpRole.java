@@ -1,6 +1,6 @@
 package dev.staffetta.smtp;
 
-/** What a listener is there for. */
+/** The role of an SMTP listener. */
 public enum SmtpRole {
   /** Takes mail for local domains from anyone (RFC 5321). */
   RECEIVE,

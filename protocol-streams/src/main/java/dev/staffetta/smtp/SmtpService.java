@@ -10,7 +10,7 @@ import dev.staffetta.ports.Spool;
 import java.util.Optional;
 
 /**
- * What all sessions of a listener share.
+ * The dependencies shared by all SMTP sessions of a listener.
  *
  * @param hostName this server's name in greetings and trace fields
  * @param signatures of the mail of those who submit it

@@ -1,12 +1,11 @@
 /**
- * SMTP receive and submission (RFC 5321, 6409). It knows no socket and no storage: those are behind
- * {@link dev.staffetta.ports} and {@link dev.staffetta.wire}. From outside only {@link
- * dev.staffetta.smtp.SmtpService} is needed, and {@link dev.staffetta.smtp.DirectSubmission} for
- * who does not speak SMTP.
+ * SMTP reception and submission (RFC 5321, 6409). Sockets and storage are behind {@link
+ * dev.staffetta.wire} and {@link dev.staffetta.ports}. Other packages need only {@link
+ * dev.staffetta.smtp.SmtpService}, and {@link dev.staffetta.smtp.DirectSubmission} to submit
+ * without SMTP.
  *
- * <p>The way of a message, room by room: {@code framing} cuts what the client sends into lines and
- * octets, {@code grammar} makes commands of lines, {@code session} says what each does, and {@code
- * message} reads the message on its way into the spool, and mends what is submitted. {@code client}
- * is the side that sends.
+ * <p>The path of a message: {@code framing} splits client input into lines and message data, {@code
+ * grammar} parses lines into commands, {@code session} executes them, and {@code message} inspects
+ * the message as it is spooled and repairs submitted messages. {@code client} is the sending side.
  */
 package dev.staffetta.smtp;

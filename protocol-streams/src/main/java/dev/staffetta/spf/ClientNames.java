@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Those names of a client that lead back to its address (RFC 7208 5.5).
+ * The PTR names of a client that resolve back to its address (RFC 7208 5.5).
  *
  * @param isVoid whether DNS says that it has no names at all
  */

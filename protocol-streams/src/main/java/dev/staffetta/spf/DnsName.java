@@ -1,6 +1,6 @@
 package dev.staffetta.spf;
 
-/** What DNS can be asked for (RFC 1035 2.3.4, RFC 2181 11). */
+/** The rules for names that can be queried in DNS (RFC 1035 2.3.4, RFC 2181 11). */
 final class DnsName {
   private DnsName() {}
 

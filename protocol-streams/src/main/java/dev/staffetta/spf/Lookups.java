@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What one check asks DNS, and how much of that it may (RFC 7208 4.6.4). Its counts are changed by
- * one stage after the other.
+ * Performs the DNS lookups of one check and enforces their limits (RFC 7208 4.6.4). Its counters
+ * are updated by one stage at a time.
  */
 final class Lookups {
   private final SpfClaim claim;

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A text in which {@code %{…}} stands for what is known of a client (RFC 7208 7.1).
+ * A string whose {@code %{…}} macros expand to facts about the client (RFC 7208 7.1).
  *
  * @param pieces in order
  */

@@ -1,6 +1,6 @@
 package dev.staffetta.spf;
 
-/** Whether a mechanism is true of a client. */
+/** The result of evaluating a mechanism against a client. */
 sealed interface Match {
   /** It is, or it is not. */
   record Known(boolean isMatch) implements Match {}

@@ -5,7 +5,10 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** What may be true of a client (RFC 7208 5). A domain that is left out is the record's own. */
+/**
+ * An SPF mechanism: a condition that a client may match (RFC 7208 5). An omitted domain defaults to
+ * that of the record.
+ */
 sealed interface Mechanism {
   /** The domain it names, if any. */
   default Optional<MacroString> domain() {

@@ -3,7 +3,7 @@ package dev.staffetta.spf;
 import java.util.Optional;
 
 /**
- * What checking one domain came to, be it the sender's or one that its record names.
+ * The result of checking one domain: the sender's, or one that its record refers to.
  *
  * @param explanation where the words for it are; only of a record that decided
  */

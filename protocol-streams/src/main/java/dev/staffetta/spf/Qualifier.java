@@ -1,6 +1,6 @@
 package dev.staffetta.spf;
 
-/** What it means that a mechanism matches (RFC 7208 4.6.2). */
+/** The qualifier of a mechanism, which gives the result when it matches (RFC 7208 4.6.2). */
 enum Qualifier {
   PASS('+', SpfResult.PASS),
   FAIL('-', SpfResult.FAIL),

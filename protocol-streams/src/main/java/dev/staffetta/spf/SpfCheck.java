@@ -9,11 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One check of one client (RFC 7208 4, check_host).
+ * One SPF check of one client (RFC 7208 4, check_host).
  *
- * <p>Asks DNS for what the next term needs and for no more; {@link SpfLimits} says how often at
- * most, and so how deep included records go. It has no clock: who waits for the verdict decides how
- * long.
+ * <p>Queries DNS only for what the next term needs. {@link SpfLimits} bounds the number of queries,
+ * and thereby the depth of includes. It has no clock: the caller sets the timeout.
  */
 public final class SpfCheck {
   private static final int LONGEST_REASON = 300;

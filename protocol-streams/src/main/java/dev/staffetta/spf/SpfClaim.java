@@ -6,7 +6,8 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
- * Who a client says it is, and whose mail it says it brings.
+ * The input of an SPF check: who the client claims to be, and the sender that it claims to send
+ * for.
  *
  * @param client its address; an IPv4-mapped one is IPv4 (RFC 7208 5)
  * @param greeting what it said in HELO or EHLO

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads records (RFC 7208 12). A fault anywhere is one of the whole record (RFC 7208 4.6). */
+/**
+ * Parses SPF records (RFC 7208 12). A syntax error anywhere invalidates the whole record (RFC 7208
+ * 4.6).
+ */
 final class SpfGrammar {
   private static final String VERSION = "v=spf1";
 

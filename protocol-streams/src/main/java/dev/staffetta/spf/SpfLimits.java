@@ -1,9 +1,9 @@
 package dev.staffetta.spf;
 
 /**
- * What a check may cost (RFC 7208 4.6.4 and 11.1). All in all it asks DNS at most 123 times: for
- * the first record, for ten terms with ten hosts each, for the client's names with their addresses,
- * and for an explanation.
+ * Limits on the cost of a check (RFC 7208 4.6.4 and 11.1). A check makes at most 123 DNS queries:
+ * for the first record, ten terms with ten hosts each, the client's names with their addresses, and
+ * an explanation.
  */
 final class SpfLimits {
   /** Mechanisms and modifiers that ask DNS, those of included records among them. */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a domain published (RFC 7208 3).
+ * A parsed SPF record (RFC 7208 3).
  *
  * @param directives in order; the first that matches decides
  * @param redirect whose record holds where none matches (RFC 7208 6.1)

@@ -2,7 +2,7 @@ package dev.staffetta.spf;
 
 import java.util.Locale;
 
-/** What a check comes to (RFC 7208 2.6). */
+/** The result code of an SPF check (RFC 7208 2.6). */
 public enum SpfResult {
   /** There is no domain to check, or it says nothing of its servers. */
   NONE,

@@ -3,7 +3,7 @@ package dev.staffetta.spf;
 import java.util.Optional;
 
 /**
- * Whether a client may send what it sends.
+ * The outcome of an SPF check: whether the client is authorized to send the message.
  *
  * @param identity by which name it was checked
  * @param domain that name, as the client said it: not to be written anywhere without care

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Several questions at once. */
+/** Helpers for running several asynchronous lookups in parallel. */
 final class Stages {
   private Stages() {}
 

@@ -1,8 +1,8 @@
 /**
- * Which servers may send in the name of a domain (SPF, RFC 7208), as a function of a client's claim
- * and of what DNS answers. It knows no session; what follows from a verdict, others decide.
+ * SPF (RFC 7208): whether a server may send mail for a domain, as a function of the client's
+ * claimed identity and of DNS answers. Independent of sessions; other packages act on the verdict.
  *
- * <p>The way in is {@link dev.staffetta.spf.SpfCheck}. What a stranger's records can cost is
- * bounded by {@link dev.staffetta.spf.SpfLimits}.
+ * <p>Start at {@link dev.staffetta.spf.SpfCheck}. {@link dev.staffetta.spf.SpfLimits} bounds the
+ * cost of untrusted records.
  */
 package dev.staffetta.spf;

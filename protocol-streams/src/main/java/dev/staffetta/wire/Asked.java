@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An effect, and how the session goes on with its answer or without one.
+ * A requested effect, with the continuations for its success and its failure.
  *
  * @param <T> the turn of its protocol
  * @param <P> what the effect is carried out with

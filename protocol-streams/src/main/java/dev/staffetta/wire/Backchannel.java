@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The way back to a running session, for whatever works for it. For any thread.
+ * Lets code that works for a running session send events back to it. Thread-safe.
  *
  * @param <I> its inputs
  */

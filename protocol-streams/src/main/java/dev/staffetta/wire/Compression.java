@@ -7,11 +7,12 @@ import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
 /**
- * A connection that is compressed both ways (RFC 1951), from where the session says so.
+ * Compresses a connection in both directions (RFC 1951), from the point where the session enables
+ * it.
  *
- * <p>Each piece that is sent is compressed by itself, with a compressor that the connections of a
- * thread share: its memory is a quarter of a megabyte, which no idle connection should keep. What
- * is received may refer to all that came before, so each connection has some 40 kB for that. Used
+ * <p>Each outgoing chunk is compressed independently, by a compressor shared among the connections
+ * of a thread: it takes a quarter of a megabyte, which an idle connection should not hold. Incoming
+ * data may refer to anything received before, so each connection keeps about 40 kB for that. Used
  * by one thread at a time.
  */
 final class Compression implements AutoCloseable {

@@ -3,7 +3,7 @@ package dev.staffetta.wire;
 import java.net.InetSocketAddress;
 
 /**
- * What a session knows of its connection from the start.
+ * The properties of a connection that its session knows from the start.
  *
  * @param id names the session in logs; unique on the node
  * @param tls whether TLS was on from the first byte

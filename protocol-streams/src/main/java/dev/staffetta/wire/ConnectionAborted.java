@@ -1,9 +1,9 @@
 package dev.staffetta.wire;
 
 /**
- * Ends a connection's stream with a reset instead of an orderly close, so that the client does not
- * take a part for the whole. Says why; carries no stack trace, since what was wrong is logged where
- * it is known.
+ * Fails a connection's stream so that it ends with a reset instead of an orderly close, and the
+ * client does not mistake partial data for complete. Gives the reason; has no stack trace, since
+ * the cause is logged where it occurs.
  */
 final class ConnectionAborted extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -3,7 +3,7 @@ package dev.staffetta.wire;
 import java.time.Duration;
 
 /**
- * How long a connection waits for its client where no protocol has a say.
+ * The connection timeouts that do not depend on the protocol.
  *
  * @param handshake for a TLS handshake, from its start to its end
  * @param write for the client to take what was sent last; a client that does not read is

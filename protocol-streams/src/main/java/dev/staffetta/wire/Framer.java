@@ -4,11 +4,11 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts a byte stream into a protocol's frames: lines, literals, chunks of data. Its buffer is
- * bounded: input over a limit becomes a frame that says so, never an exception. Used by one thread.
+ * Splits a byte stream into a protocol's frames: lines, literals and data chunks. Its buffer is
+ * bounded: input over a limit yields a frame that reports it, never an exception. Not thread-safe.
  *
- * <p>Whatever the cuts of the byte stream into segments, the frames are the same (but for where
- * chunks of data end).
+ * <p>The frames do not depend on how the stream is segmented, except for the boundaries of data
+ * chunks.
  *
  * @param <F> the protocol's frames
  */

@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives a protocol's {@link Framer}: bytes to frames on the way in; on the way out it takes for
- * the framer what is the framer's, and passes the rest on. Between it and the network it compresses
- * where the session wants that.
+ * Drives a protocol's {@link Framer}. Inbound, it turns bytes into frames; outbound, it applies the
+ * instructions meant for the framer and passes the rest on. It also compresses on the network side
+ * when the session requests it.
  *
- * <p>It reads from the network only when a frame is asked for and none is whole. A change of mode
- * is applied as it passes; since the session asks for a frame only once all it said has been taken,
- * no frame is cut by an old mode.
+ * <p>It reads from the network only when a frame is demanded and none is complete. A mode change is
+ * applied as it passes through; the session demands a frame only after all its output has been
+ * consumed, so no frame is produced in a stale mode.
  */
 final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, ByteString, F>> {
   private static final Logger LOG = LoggerFactory.getLogger(FramingStage.class);

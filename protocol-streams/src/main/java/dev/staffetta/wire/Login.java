@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * A client's login on its connection: a session gets it for the right password, keeps it as long as
- * it acts for the account, and ends it. It ends with the connection at the latest. When the
- * password is changed or the account removed, it is the login that ends the session.
+ * A client's login on its connection. A session obtains it with the correct password, holds it
+ * while acting for the account, and ends it. It ends with the connection at the latest. If the
+ * password is changed or the account is removed, the login ends the session.
  *
  * @param ending lets go of all that was taken for it
  * @param maySend see {@link Accounts.Admission#maySend}

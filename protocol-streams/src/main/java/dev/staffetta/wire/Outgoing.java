@@ -4,7 +4,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** What a session hands to its connection, taken strictly in order. */
+/** An output of a session to its connection, processed strictly in order. */
 public sealed interface Outgoing {
   /** Bytes for the client. */
   record Bytes(ByteString bytes) implements Outgoing {}

@@ -6,14 +6,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Binds a pure session to the world for one connection: how input is framed, what a reply is in
- * bytes, how an effect is carried out. One object a connection; all methods but the completion of
- * stages and events run on the connection's stage.
+ * Binds a pure session to one connection: how input is framed, replies are encoded and effects are
+ * executed. One instance per connection; all methods run on the connection's stage, except the
+ * completion of stages and events.
  *
- * <p>The stage works so: it gives the machine an input only when every reply so far has been taken
- * by the client's side, and it takes a frame when besides no effect is under way, or, while effects
- * are under way, when {@link #readsDuringEffects} says so. It asks {@link #timeout} after each
- * step, and offers {@link #timedOut} when it was the client's turn for so long and no frame came.
+ * <p>The stage gives the state machine an input only after the client's side has consumed all
+ * earlier replies. It reads a frame only if, in addition, no effect is pending or {@link
+ * #readsDuringEffects} allows it. It calls {@link #timeout} after each step, and supplies {@link
+ * #timedOut} if it has waited that long for the client without receiving a frame.
  */
 public interface Protocol<S, F, I, R, E> {
   /** The session. */

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a balancer says first on a connection that it passes on: whose it is. Versions 1 and 2 of
- * the PROXY protocol, as HAProxy's proxy-protocol.txt defines them.
+ * The header with which a load balancer identifies the original client of a connection. Versions 1
+ * and 2 of the PROXY protocol, as defined in HAProxy's proxy-protocol.txt.
  *
  * @param client empty: the balancer speaks for itself, or does not know
  * @param length in octets; what follows is the client's

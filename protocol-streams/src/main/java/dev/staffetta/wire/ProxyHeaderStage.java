@@ -14,9 +14,9 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts off the {@link ProxyHeader} that a connection begins with: it is the first element, and what
- * follows comes as it came. Fails, with an {@link IllegalArgumentException} that says why, when
- * there is none in time.
+ * Strips the {@link ProxyHeader} from the start of a connection and emits it as the first element;
+ * the rest passes through unchanged. Fails with an {@link IllegalArgumentException} that gives the
+ * reason if no header arrives in time.
  */
 public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final Inlet<ByteString> in = Inlet.create("ProxyHeader.in");

@@ -3,7 +3,7 @@ package dev.staffetta.wire;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** A connection under way, seen from outside. All methods may be called from any thread. */
+/** A handle for controlling an active connection from outside. Thread-safe. */
 public interface RunningSession {
   /**
    * Says farewell by the protocol's {@link Protocol#shutdown} and closes, as soon as no effect is

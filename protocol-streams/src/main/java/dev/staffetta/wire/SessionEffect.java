@@ -3,7 +3,8 @@ package dev.staffetta.wire;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a session asks for. Its text may end in a log, so it holds no password.
+ * An asynchronous operation that a session requests. Its string form may be logged, so it must not
+ * contain a password.
  *
  * @param <P> what it is carried out with
  * @param <A> the answer

@@ -1,7 +1,7 @@
 package dev.staffetta.wire;
 
 /**
- * One thing that a session learns: a frame, the answer of an effect, an event.
+ * One input to a session: a frame, the result of an effect, or an event.
  *
  * @param <T> the turn of its protocol
  */

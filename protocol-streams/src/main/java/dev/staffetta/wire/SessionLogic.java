@@ -23,7 +23,9 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running {@link SessionStage}. All its fields are used on the stage's thread only. */
+/**
+ * The stage logic of a {@link SessionStage}. Its fields are accessed only on the stage's thread.
+ */
 final class SessionLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   /** Small replies in a row are sent as one, up to this size. */
   private static final int GATHER_IN_BYTES = 16 * 1024;

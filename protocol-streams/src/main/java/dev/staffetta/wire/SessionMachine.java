@@ -3,8 +3,8 @@ package dev.staffetta.wire;
 import java.time.Instant;
 
 /**
- * A protocol's session as a value: pure, synchronous, total. It has no socket, clock, thread or
- * port of its own.
+ * A protocol session as a state machine: pure, synchronous and total. It has no socket, clock,
+ * thread or port of its own.
  *
  * @param <S> state, immutable
  * @param <I> inputs: frames, answers of effects, events

@@ -11,15 +11,15 @@ import org.apache.pekko.stream.stage.AbstractGraphStageWithMaterializedValue;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
 /**
- * Drives a protocol's {@link SessionMachine}: frames, answers of effects and events in, what the
- * connection is to send out.
+ * Drives a protocol's {@link SessionMachine}: takes frames, effect results and events, and emits
+ * the connection's output.
  *
- * <p>One rule makes everything here bounded: the machine is given its next input, whatever it is,
- * only when all that it said on the one before has been taken by the client's side. So what waits
- * to be sent is at most what one input makes. What waits to be given is one frame, the answers of
- * effects under way, and events; of these at most {@link WaitingInputs#MAX_EVENTS}, less where the
- * protocol can make one of two ({@link Protocol#coalesce}); a client that lets more than that pile
- * up is disconnected. Only {@link Protocol#shutdown} does not wait for the client.
+ * <p>One rule keeps all buffers bounded: the machine gets its next input, of any kind, only after
+ * the client's side has consumed all output of the previous one. Pending output is therefore at
+ * most that of one input. Pending input is one frame, the results of running effects, and at most
+ * {@link WaitingInputs#MAX_EVENTS} events, fewer if the protocol can merge them ({@link
+ * Protocol#coalesce}); a client that lets more accumulate is disconnected. Only {@link
+ * Protocol#shutdown} does not wait for the client.
  */
 final class SessionStage<S, F, I, R, E>
     extends AbstractGraphStageWithMaterializedValue<FlowShape<F, Outgoing>, SessionStage.Control> {

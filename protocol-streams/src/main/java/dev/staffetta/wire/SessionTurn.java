@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a session does on one input, while it is being decided: whoever decides a part says it here.
- * Each protocol's turn adds the words of its replies.
+ * Collects the new state, replies and effects of a session while it handles one input. Each
+ * protocol's subclass adds methods for its own replies.
  *
- * <p>Mutable; lives within one call of the session's machine, on its thread.
+ * <p>Mutable; confined to one call of the session's state machine, on its thread.
  *
  * @param <T> the protocol's turn
  * @param <S> the session's state, immutable

@@ -3,7 +3,7 @@ package dev.staffetta.wire;
 import java.util.List;
 
 /**
- * What a session does on an input.
+ * The result of handling one input: the session's new state, replies and effects.
  *
  * @param state the session from now on
  * @param replies for the client, in order

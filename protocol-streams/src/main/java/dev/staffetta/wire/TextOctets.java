@@ -3,9 +3,8 @@ package dev.staffetta.wire;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message's octets for protocols that carry text. NUL is none of theirs (RFC 5322 2.3, RFC 9051
- * 9, CHAR8); a message that came as the RFCs want it has none, but older ones may have been taken
- * with it.
+ * Replaces NUL in message data for protocols that carry text and do not allow it (RFC 5322 2.3, RFC
+ * 9051 9, CHAR8). A conforming message has none, but older messages may have been accepted with it.
  */
 public final class TextOctets {
   private TextOctets() {}

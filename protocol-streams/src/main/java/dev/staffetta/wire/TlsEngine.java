@@ -11,12 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An {@link SSLEngine} over byte strings: ciphertext in, plain text out, and the other way round.
- * It does no I/O and decides nothing but that there is no renegotiation. Used by one thread at a
- * time.
+ * Wraps an {@link SSLEngine} to encrypt and decrypt byte strings. It does no I/O, and its only
+ * policy is to forbid renegotiation. Used by one thread at a time.
  *
- * <p>An idle connection holds no buffer: records are made and opened in a scratch area that all
- * connections of a thread share.
+ * <p>An idle connection holds no buffer: records are encrypted and decrypted in a scratch area
+ * shared by all connections of a thread.
  */
 final class TlsEngine {
   /** At most this much plain text is put into records, or taken out of them, in one call. */

@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running {@link TlsStage}. All its fields are used on the stage's thread only. */
+/** The stage logic of a {@link TlsStage}. Its fields are accessed only on the stage's thread. */
 final class TlsLogic extends TimerGraphStageLogic {
   private static final Logger LOG = LoggerFactory.getLogger(TlsStage.class);
 

@@ -12,19 +12,19 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The end of a connection that faces the network: plain text at first, or TLS from the first byte;
- * TLS from where {@link Outgoing.StartTls} stands among what the session sends.
+ * The network-facing stage of a connection. It uses TLS from the first byte, or starts in plain
+ * text and switches where {@link Outgoing.StartTls} appears in the session's output.
  *
- * <p>It also owns how a connection ends. What was sent last is given to the operating system whole,
- * then close_notify, then the end of the stream; then the client has a moment to end its side. A
- * client that does not take what it is sent is cut off.
+ * <p>It also closes the connection: the last output is handed to the operating system in full, then
+ * close_notify, then the end of the stream; the client then has a moment to close its side. A
+ * client that does not read its output is disconnected.
  *
- * <p>Bounded: it takes no more from the session while {@link TlsLogic#PENDING_IN_BYTES} wait for
- * the network, and reads from the network only what the session asks for, or a handshake needs.
- * What the session says in one go, or while a write is under way, goes out together.
+ * <p>Buffers are bounded: it takes no more from the session while {@link TlsLogic#PENDING_IN_BYTES}
+ * are waiting for the network, and reads only what the session demands or a handshake needs. Output
+ * produced at once, or during a write, is sent together.
  *
- * <p>Of TLS 1.2 and 1.3 whatever the engine is set to; a failed handshake, a time limit, or a
- * broken record ends this connection with an alert and a line in the log at DEBUG.
+ * <p>Supports TLS 1.2 and 1.3, as the engine is configured. A failed handshake, a timeout or a
+ * corrupt record ends the connection with an alert and a DEBUG log line.
  */
 final class TlsStage
     extends AbstractGraphStageWithMaterializedValue<

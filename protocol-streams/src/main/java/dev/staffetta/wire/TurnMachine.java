@@ -3,8 +3,8 @@ package dev.staffetta.wire;
 import java.time.Instant;
 
 /**
- * A {@link SessionMachine} whose inputs say themselves what is done on them, in a turn of the
- * protocol. This is how every protocol here is written.
+ * A {@link SessionMachine} whose inputs apply themselves to the protocol's step builder. All
+ * protocols here are written this way.
  *
  * @param <T> the protocol's turn
  * @param <S> state, immutable

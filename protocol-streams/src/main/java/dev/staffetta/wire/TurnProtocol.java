@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The {@link Protocol} of a {@link TurnMachine}, whose effects carry themselves out.
+ * The {@link Protocol} of a {@link TurnMachine}, whose effects execute themselves.
  *
  * @param <F> frames; the other parameters are the machine's
  */

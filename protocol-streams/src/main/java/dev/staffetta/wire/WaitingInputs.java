@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * The inputs of one session's machine that came and were not given to it yet, in their order:
- * answers of effects, and events. Belongs to the session's stage; used on its thread only.
+ * The queue of effect results and events that have not yet been given to a session's state machine.
+ * Owned by the session's stage and used only on its thread.
  */
 final class WaitingInputs<I> {
   /** So many events may wait for a client that does not take what it is sent. */

@@ -1,10 +1,10 @@
 /**
- * How any protocol meets a connection: the stages for TLS, framing and session that every
- * listener's flow is made of, and what a protocol fills in. Knows no particular protocol.
+ * Protocol-independent connection handling: the TLS, framing and session stages that make up every
+ * listener's flow, and the interfaces that a protocol implements.
  *
- * <p>A protocol is a {@link dev.staffetta.wire.Framer}, a grammar, and a session. Each input of the
- * session is decided in a {@link dev.staffetta.wire.SessionTurn}, which gathers what is said, and
- * what is asked of the ports together with how it goes on ({@link dev.staffetta.wire.Asked}). A
- * {@link dev.staffetta.wire.TurnProtocol} binds that to a connection.
+ * <p>A protocol consists of a {@link dev.staffetta.wire.Framer}, a grammar and a session. The
+ * session handles each input with a {@link dev.staffetta.wire.SessionTurn}, which collects replies,
+ * and requests to the ports with their continuations ({@link dev.staffetta.wire.Asked}). A {@link
+ * dev.staffetta.wire.TurnProtocol} binds the session to a connection.
  */
 package dev.staffetta.wire;

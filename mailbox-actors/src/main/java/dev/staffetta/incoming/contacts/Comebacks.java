@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which mail was told to come again, and who came back with it.
+ * Records which messages were greylisted and which senders retried.
  *
- * <p>Kept like the contacts of accounts, by owners that are none. There are {@value #OWNERS} of
- * them, whoever sends, so that no crowd of senders takes more room than these; the oldest go first,
- * of the network that has most.
+ * <p>The entries are stored like an account's contacts, under {@value #OWNERS} pseudo-accounts, so
+ * that space is bounded however many senders there are. The oldest entries of the network that has
+ * the most are evicted first.
  */
 public final class Comebacks {
   private static final Logger log = LoggerFactory.getLogger(Comebacks.class);

@@ -25,7 +25,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whom the accounts of this cluster have to do with. */
+/** Records and queries the contacts of all accounts in the cluster. */
 public final class ContactBook {
   static final EntityTypeKey<ContactsCommand> TYPE =
       EntityTypeKey.create(ContactsCommand.class, "Contacts");

@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
- * Whom one account has to do with. Its id is the account's address; {@link Comebacks} have some of
- * their own.
+ * The entity that holds one account's contacts. Its id is the account's address; {@link Comebacks}
+ * has a few entities of its own.
  */
 final class ContactList extends StoredEntity<ContactsCommand, ContactsChange, Contacts, Done> {
   /** A snapshot has up to 70 KB, a change some tens of bytes. */

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.pcollections.OrderedPMap;
 
 /**
- * Whom an account has to do with. Each part is bounded, and the oldest go first; of marks the
- * oldest of whoever has most, so that nobody drives out what others left.
+ * The contacts of an account. Each part is bounded and evicts its oldest entries first. Hashes are
+ * evicted from the owner that has the most, so that no owner displaces the entries of others.
  *
  * @param addresses that its owner wrote to, as {@link Mark}s
  * @param mails that he sent or answered, as marks of their Message-IDs

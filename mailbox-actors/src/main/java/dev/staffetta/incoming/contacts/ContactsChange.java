@@ -3,7 +3,7 @@ package dev.staffetta.incoming.contacts;
 import dev.staffetta.sharding.StateChange;
 import java.util.List;
 
-/** What is written of whom an account has to do with. */
+/** A persisted event of an account's contacts. */
 sealed interface ContactsChange extends StateChange<Contacts> {
   /** These are new, or one more time so. */
   record Met(List<Long> addresses, List<Long> mails, List<String> forwarders)

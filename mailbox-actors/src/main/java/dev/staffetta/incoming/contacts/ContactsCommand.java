@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What an account's contacts may be asked. */
+/** A command or query for an account's contacts. */
 sealed interface ContactsCommand extends EntityMessage {
   /** A command that may change them. */
   sealed interface Change

@@ -4,7 +4,7 @@ import dev.staffetta.incoming.contacts.proto.ContactsProto;
 import dev.staffetta.sharding.VersionedSerializer;
 import org.pcollections.OrderedPMap;
 
-/** Writes whom accounts have to do with as {@code contacts.proto} says. */
+/** Serializes accounts' contacts as defined in {@code contacts.proto}. */
 public final class ContactsSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7305;
 

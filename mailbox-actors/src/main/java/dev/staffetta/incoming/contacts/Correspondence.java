@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What of a message from outside its recipients may know.
+ * The parts of an inbound message that are looked up in its recipients' contacts.
  *
  * @param authors as {@link Mark}s: those for whom their domain vouches, for anybody can write under
  *     any other name

@@ -5,8 +5,8 @@ import dev.staffetta.config.Unicode;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What is remembered of an address or a Message-ID: enough to know it again, and not to read it.
- * Nobody can make another text of the same mark, or he could pass for somebody's friend.
+ * Hashes an address or Message-ID, so that it can be recognized but not read. It must be infeasible
+ * to find another text with the same hash, or an attacker could pass for a user's contact.
  */
 final class Mark {
   private Mark() {}

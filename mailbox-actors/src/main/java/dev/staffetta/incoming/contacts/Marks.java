@@ -9,11 +9,11 @@ import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
 /**
- * {@link Mark}s in the order in which they came, each once. Immutable: one with more shares what it
- * can with the one before.
+ * A set of {@link Mark}s in insertion order. Immutable; an extended set shares what it can with the
+ * previous one.
  *
- * <p>Who is full loses an eighth at once, since for that all have to be looked at: somebody who
- * writes to thousands would else have it done at each mail.
+ * <p>A full set evicts an eighth of its entries at once, because eviction scans all of them and
+ * would otherwise run on every message of a user who writes to thousands.
  */
 final class Marks implements Iterable<Long> {
   static final Marks NONE = new Marks(HashTreePMap.empty(), TreePMap.empty());

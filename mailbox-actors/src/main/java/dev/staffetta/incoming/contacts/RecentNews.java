@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * What owners of accounts did lately. The first of it is told at once, and what follows within a
- * pause together behind that: who sends one mail after the other would else have his contacts
- * written for each. A node that dies forgets what it gathered in one pause. For any thread.
+ * Batches updates to accounts' contacts. The first update is passed on at once and those that
+ * follow within an interval are passed on together, so that sending many messages does not cost a
+ * write each. A node that crashes loses one interval's updates. Thread-safe.
  */
 final class RecentNews {
   /** Marks of one account: more say less than those before them. */

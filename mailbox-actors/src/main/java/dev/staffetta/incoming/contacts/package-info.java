@@ -1,8 +1,9 @@
 /**
- * Whom an account has to do with, one {@link dev.staffetta.incoming.contacts.ContactList} an
- * account: whom its owner writes to, what he answered, and who passes on to him what others wrote.
- * By this his own correspondence is never taken for junk, nor is a mailing list's mail refused.
- * {@link dev.staffetta.incoming.contacts.ContactBook} is where to begin. {@link
- * dev.staffetta.incoming.contacts.Comebacks} know in the same way who came back with a mail.
+ * The contacts of each account, in one {@link dev.staffetta.incoming.contacts.ContactList} per
+ * account: whom the user writes to, which messages they answered, and who forwards mail to them.
+ * This keeps the user's own correspondence from being classified as spam, and mailing list mail
+ * from being rejected. Start at {@link dev.staffetta.incoming.contacts.ContactBook}. {@link
+ * dev.staffetta.incoming.contacts.Comebacks} uses the same mechanism to record which senders
+ * retried.
  */
 package dev.staffetta.incoming.contacts;

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies of the models that live on other nodes and are wanted here all the time, a domain's above
- * all: to ask another node costs more than to judge the mail. Nobody waits for a copy. For any
- * thread.
+ * Caches frequently used spam models that live on other nodes, above all those of domains, because
+ * asking another node costs more than classifying the message. No caller waits for a copy to load.
+ * Thread-safe.
  */
 final class BusyModels {
   private static final Logger log = LoggerFactory.getLogger(BusyModels.class);

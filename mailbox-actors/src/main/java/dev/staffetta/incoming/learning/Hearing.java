@@ -6,8 +6,8 @@ import dev.staffetta.junk.JunkVerdict;
 import java.util.Optional;
 
 /**
- * What a reader's lessons say of a message, and what it teaches in turn though nobody asked: most
- * readers only ever move junk away.
+ * The verdict of a user's spam model on a message, and the automatic training that follows from it.
+ * That is needed because most users only ever mark spam.
  *
  * @param lesson to the reader: whether it is junk; empty: nothing
  * @param isExample whether it shows the others of his domain what good mail is like

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
-/** Tells in words why a message of an account is taken for junk, or is not. */
+/** Explains in words why a message of an account is or is not classified as spam. */
 public final class JunkReasons {
   /** The latest of each folder that are looked through: who asks has just missed the message. */
   private static final int MOST_LOOKED_AT = 5_000;

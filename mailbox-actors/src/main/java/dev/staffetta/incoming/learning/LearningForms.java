@@ -6,7 +6,7 @@ import dev.staffetta.junk.Lesson;
 import dev.staffetta.sharding.ValueForms;
 import java.nio.ByteBuffer;
 
-/** What is taught and known of junk, between nodes. Made by Pekko. */
+/** Codecs for spam training data sent between nodes. Instantiated by Pekko. */
 public final class LearningForms extends ValueForms {
   private static final long serialVersionUID = 1;
 

@@ -9,7 +9,7 @@ import dev.staffetta.ports.ContentId;
 import dev.staffetta.sharding.VersionedSerializer;
 import java.util.Optional;
 
-/** Writes what readers taught as {@code learning.proto} says. */
+/** Serializes spam training data as defined in {@code learning.proto}. */
 public final class LearningSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7304;
 

@@ -16,7 +16,7 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * All that a reader taught.
+ * All spam training data of one user.
  *
  * @param judged the last messages that he judged, and whether as junk: he may change his mind
  * @param order of these, oldest first

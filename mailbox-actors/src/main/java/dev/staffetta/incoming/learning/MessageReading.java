@@ -23,8 +23,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message that is read for what it tells of itself: when somebody wants to know, and once however
- * many accounts get it. For any thread.
+ * Extracts the features of a message on demand, and only once however many accounts receive it.
+ * Thread-safe.
  */
 public final class MessageReading {
   private final Supplier<Text> text;

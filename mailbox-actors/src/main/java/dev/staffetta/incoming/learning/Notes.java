@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What readers say of junk, on its way to their memories. A command is carried out once that is
- * written, so that nothing is lost whenever the node dies; but nobody waits long for it, nor again
- * and again, and no command fails with it. For any thread.
+ * Passes users' spam feedback to their training entities. A client's command proceeds once the
+ * feedback is persisted, so that a node crash loses nothing; but it never waits long or repeatedly,
+ * and never fails because of the feedback. Thread-safe.
  */
 final class Notes {
   private static final Logger log = LoggerFactory.getLogger(Notes.class);

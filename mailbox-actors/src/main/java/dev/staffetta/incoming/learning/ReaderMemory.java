@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the reader of one account taught. Its id is the account's address, or a domain for what all
- * there taught together.
+ * The entity that holds one account's spam training data. Its id is the account's address, or a
+ * domain for the combined training of all its users.
  *
- * <p>That a message was judged is written first, and what it is like when it has been read, one
- * after the other. When the node dies in between, the next one that asks begins it again elsewhere,
- * and it reads on.
+ * <p>A message's label is persisted first, and its features once it has been read, one message at a
+ * time. If the node crashes in between, the next request restarts the entity elsewhere and it
+ * resumes reading.
  */
 final class ReaderMemory
     extends StoredEntity<ReaderMemoryCommand, ReaderMemoryChange, Lessons, Done> {

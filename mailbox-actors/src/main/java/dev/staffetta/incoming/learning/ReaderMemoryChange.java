@@ -5,7 +5,7 @@ import dev.staffetta.ports.ContentId;
 import dev.staffetta.sharding.StateChange;
 import java.util.Optional;
 
-/** What is written of what a reader taught. */
+/** A persisted event of a user's spam training. */
 sealed interface ReaderMemoryChange extends StateChange<Lessons> {
   /**
    * A message was judged, or a judgement taken back.

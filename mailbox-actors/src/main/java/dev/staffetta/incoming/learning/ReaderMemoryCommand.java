@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the memory of a reader may be asked. */
+/** A command or query for a spam training entity. */
 sealed interface ReaderMemoryCommand extends EntityMessage {
   /** A command that may change it. */
   sealed interface Change

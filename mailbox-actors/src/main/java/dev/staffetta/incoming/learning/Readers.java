@@ -39,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What readers taught of junk: by it new mail is judged, and to it comes what they say of their
- * mail. What one of a domain teaches counts a little for all others there, by a memory that the
- * domain has of its own.
+ * The trainable spam filter: classifies new mail with each user's model and trains the models on
+ * users' feedback. One user's training also counts a little for the other users of the domain,
+ * through a model of the domain's own.
  */
 public final class Readers {
   static final EntityTypeKey<ReaderMemoryCommand> TYPE =

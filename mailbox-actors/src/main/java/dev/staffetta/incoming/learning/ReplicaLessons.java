@@ -5,7 +5,7 @@ import dev.staffetta.journal.ReplicaStates.Numbered;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 
-/** What a {@link ReaderMemory} on another node has written, as this node's replica has it. */
+/** Reads what a {@link ReaderMemory} on another node has persisted from this node's replica. */
 final class ReplicaLessons implements BusyModels.Replicas {
   private final ReplicaStates<Lessons> states;
 

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mailboxes whose readers teach what is junk: by moving or copying messages into Junk or out of it,
- * and by the keywords that mail programs have for it.
+ * Wraps the mailboxes to train the spam filter when a user moves or copies messages into or out of
+ * Junk, or sets the keywords that mail clients use for spam.
  */
 public record TaughtMailboxes(Mailboxes mailboxes, Folders folders, Readers readers)
     implements Mailboxes {

@@ -1,7 +1,7 @@
 /**
- * What readers teach of junk, one {@link dev.staffetta.incoming.learning.ReaderMemory} an account,
- * and its use: {@link dev.staffetta.incoming.learning.TaughtMailboxes} notices what a reader does
- * with his mail, {@link dev.staffetta.incoming.learning.Readers} judges new mail by it. Which
- * features count, and how, is in {@code dev.staffetta.junk}.
+ * Per-user spam filter training, stored in one {@link dev.staffetta.incoming.learning.ReaderMemory}
+ * per account. {@link dev.staffetta.incoming.learning.TaughtMailboxes} observes what users do with
+ * their mail, and {@link dev.staffetta.incoming.learning.Readers} classifies new mail with the
+ * result. Features and scoring are in {@code dev.staffetta.junk}.
  */
 package dev.staffetta.incoming.learning;

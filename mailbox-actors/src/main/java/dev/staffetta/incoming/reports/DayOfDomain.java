@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The mail of a day (UTC) in a domain's name.
+ * The counts of mail received in a domain's name on one day (UTC).
  *
  * @param policy that the domain published last
  * @param uris where it wants its reports

@@ -13,7 +13,8 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * What is to be told to domains, and what ours were told.
+ * The state of a DMARC report ledger: the counts still to be reported, and the reports that our
+ * domains have received.
  *
  * @param days what is to be told, oldest first
  * @param claims until when somebody sends a report

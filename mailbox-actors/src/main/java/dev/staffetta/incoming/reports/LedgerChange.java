@@ -4,7 +4,7 @@ import dev.staffetta.sharding.StateChange;
 import java.time.Instant;
 import java.util.List;
 
-/** What is written for reports. */
+/** A persisted event of a DMARC report ledger. */
 sealed interface LedgerChange extends StateChange<Ledger> {
   /** A node counted mails. */
   record Counted(String node, long number, List<DayOfDomain> counts) implements LedgerChange {

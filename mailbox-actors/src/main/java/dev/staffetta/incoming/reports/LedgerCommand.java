@@ -27,7 +27,7 @@ import java.util.function.ToIntFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the ledger of reports may be asked. */
+/** A command or query for a DMARC report ledger. */
 sealed interface LedgerCommand extends EntityMessage {
   /** About what a report of some hundred rows takes. */
   int WEIGHT_OF_ROW = 150;

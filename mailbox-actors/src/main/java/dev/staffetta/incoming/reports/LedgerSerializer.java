@@ -8,7 +8,7 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.OrderedPMap;
 
-/** Writes what is kept for reports as {@code reports.proto} says. */
+/** Serializes the data of DMARC report ledgers as defined in {@code reports.proto}. */
 public final class LedgerSerializer extends VersionedSerializer {
   private static final int IDENTIFIER = 7306;
 

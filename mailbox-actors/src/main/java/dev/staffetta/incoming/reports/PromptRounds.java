@@ -8,8 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * When the ledgers are told: at once where little is counted, so that hardly a node dies over it;
- * where much is, all of a moment together, so that it costs no more than a few writes a second.
+ * Schedules the flushing of counts to the ledgers: immediately under low load, so that a node crash
+ * rarely loses any, and in batches under high load, so that it costs at most a few writes per
+ * second.
  */
 final class PromptRounds {
   /** What a busy node that is killed has counted in vain. */

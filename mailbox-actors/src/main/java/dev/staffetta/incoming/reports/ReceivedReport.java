@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What somebody told a domain of ours, without what its table does not show.
+ * A DMARC report that one of our domains received, reduced to what its table displays.
  *
  * @param sender the domain that vouches for the mail that brought it: anybody may say anything
  * @param organization as it calls itself

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node has counted since it last told the cluster, for domains that want reports. For any
- * thread. Whoever sends mail chooses the domains, so there is an end to what is counted.
+ * The counts that a node has collected since its last flush, for domains that request reports. They
+ * are bounded, because senders choose the domains. Thread-safe.
  */
 public final class ReportCounts {
   /** Kinds of mails between two times that they are told. */

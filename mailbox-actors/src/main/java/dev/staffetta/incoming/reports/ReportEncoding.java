@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Optional;
 
-/** What reports consist of, as {@code reports.proto} says. */
+/** Converts report data to and from the messages of {@code reports.proto}. */
 final class ReportEncoding {
   private ReportEncoding() {}
 

@@ -2,7 +2,7 @@ package dev.staffetta.incoming.reports;
 
 import dev.staffetta.sharding.ValueForms;
 
-/** What is told of reports, between nodes. Made by Pekko. */
+/** Codecs for DMARC report data sent between nodes. Instantiated by Pekko. */
 public final class ReportForms extends ValueForms {
   private static final long serialVersionUID = 1;
 

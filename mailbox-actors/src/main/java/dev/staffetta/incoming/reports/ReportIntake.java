@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds reports among the mail that was delivered, and takes them apart. One that nobody vouches
- * for, or that is about a domain of others, is a mail like any other.
+ * Detects DMARC reports among delivered messages and parses them. A report that is unauthenticated,
+ * or is about a domain that is not ours, is treated as ordinary mail.
  */
 public final class ReportIntake {
   private static final Logger log = LoggerFactory.getLogger(ReportIntake.class);

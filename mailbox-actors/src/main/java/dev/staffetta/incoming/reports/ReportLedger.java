@@ -10,8 +10,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
- * Reports on the mail of many domains. There are a few ledgers in the cluster, each for its share
- * of all domains ({@link Reports}).
+ * The entity that stores DMARC report data for many domains. The cluster has a few ledgers, each
+ * with a share of all domains ({@link Reports}).
  */
 final class ReportLedger extends StoredEntity<LedgerCommand, LedgerChange, Ledger, Done> {
   /** Two minutes of a busy cluster; most changes are a few rows. */

@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the reports of days that are over, to those who want them (RFC 9990 3.5). Any node does so
- * for all: who claims a report sends it, and when he dies another does. A report has the same
- * content id whoever sends it, so that no queue takes it twice.
+ * Sends the reports for completed days to those who request them (RFC 9990 3.5). Any node can send
+ * any report: the node that claims it sends it, and another takes over if that one crashes. A
+ * report has the same content id whichever node sends it, so no queue accepts it twice.
  */
 public final class ReportSender {
   private static final Logger log = LoggerFactory.getLogger(ReportSender.class);

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * DMARC's aggregate reports of this cluster. Each node counts, and tells the ledgers at once, or a
- * moment later ({@link PromptRounds}): a node that is killed loses that moment. What is told twice
- * counts once.
+ * The cluster's DMARC aggregate reporting. Each node counts messages and flushes the counts to the
+ * ledgers immediately or shortly afterwards ({@link PromptRounds}); a node that is killed loses the
+ * unflushed counts. A batch that is flushed twice counts once.
  */
 public final class Reports {
   static final EntityTypeKey<LedgerCommand> TYPE =

@@ -3,8 +3,8 @@ package dev.staffetta.incoming.reports;
 import dev.staffetta.dmarc.report.ReportedMail;
 
 /**
- * About what a row of a report takes, in bytes: whoever sends mail or reports chooses the names in
- * them.
+ * Estimates the size of a report row in bytes, since the names in it are chosen by the senders of
+ * mail or reports.
  */
 final class RowWeight {
   /** Of one that says what it should. */

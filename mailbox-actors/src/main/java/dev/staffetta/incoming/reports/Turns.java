@@ -13,9 +13,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Work that takes much memory while it is done, and so is done one after the other. For any thread.
- */
+/** Runs memory-intensive tasks one at a time. Thread-safe. */
 final class Turns {
   private static final Logger log = LoggerFactory.getLogger(Turns.class);
 

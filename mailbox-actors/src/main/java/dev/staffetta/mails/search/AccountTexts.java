@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is written down of an account's mails on this node. Every call may block. */
+/** One account's search index on this node. Every call may block. */
 record AccountTexts(BlockFiles files, AccountId account) {
   /**
    * So many texts are looked for, each in all mails; a client may ask for ten thousand in one

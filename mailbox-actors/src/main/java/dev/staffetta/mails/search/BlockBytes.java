@@ -1,6 +1,6 @@
 package dev.staffetta.mails.search;
 
-/** Where the bytes of a block are. For any thread. */
+/** Random access to the bytes of an index block. Thread-safe. */
 interface BlockBytes {
   /** How many there are. */
   long size();

@@ -12,8 +12,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * A block in a file of its own, which is open only while it is read: a node has more of them than a
- * process may have open or mapped, and one that somebody cuts while it is mapped kills the process.
+ * An index block in its own file, which is open only during a read. A node has more blocks than a
+ * process may keep open or mapped, and truncating a mapped file would kill the process.
  */
 record BlockFile(Path path, long size) implements BlockBytes {
   /** Java keeps a buffer as large as the largest read for each thread. */

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blocks of all accounts on a disk: a folder a partition, one in it for each account, and a
- * file a block. A file appears whole or not at all, and what cannot be read is taken away: it is
- * made anew. None is open or mapped but while it is read. For any thread; every call may block.
+ * The index blocks of all accounts on a disk: a directory per partition, a subdirectory per
+ * account, and a file per block. Files appear atomically, and an unreadable one is deleted and
+ * rebuilt. A file is open or mapped only during a read. Thread-safe; every call may block.
  */
 final class BlockFiles {
   private static final Logger log = LoggerFactory.getLogger(BlockFiles.class);

@@ -4,9 +4,9 @@ import dev.staffetta.ports.ContentId;
 import java.nio.ByteBuffer;
 
 /**
- * The ids of a block's mails, which ascend. Who looks for mails in any order has them read whole;
- * who goes from the first to the last, in thousands of blocks side by side, a stretch at a time.
- * For any thread: whoever else reads another stretch meanwhile only costs some time.
+ * The ids of the messages in an index block, ascending. They are loaded whole for random access, or
+ * one range at a time for sequential scans over thousands of blocks at once. Thread-safe: a
+ * concurrent read of another range only costs time.
  */
 final class BlockIds {
   static final int BYTES = 2 * Long.BYTES;

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads mails and writes down what texts they have. Of one thread, which may block, and which rests
- * as long as it worked: mail that comes and goes is more urgent.
+ * Reads messages and indexes their text. Used by one thread, which may block, and which pauses as
+ * long as it has worked, because mail traffic has priority.
  */
 final class BlockMaker {
   /** Mails that are read in one go. */

@@ -5,8 +5,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Says in the log what is wrong with the index, and how much more there was since: a bad disk shows
- * in the files of thousands of accounts, and all goes on without them. For any thread.
+ * Logs search index errors at a limited rate, with the number suppressed in between. A bad disk
+ * affects the files of thousands of accounts, and everything keeps working without them.
+ * Thread-safe.
  */
 final class Complaints {
   private static final Duration PAUSE = Duration.ofMinutes(10);

@@ -1,6 +1,6 @@
 package dev.staffetta.mails.search;
 
-/** A file is no {@link MailBlock}, or not as it was written: it is made anew. */
+/** Thrown when a file is not a {@link MailBlock} or is corrupt. The block is then rebuilt. */
 final class DamagedBlockException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

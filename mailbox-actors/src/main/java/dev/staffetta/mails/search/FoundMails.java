@@ -7,7 +7,7 @@ import dev.staffetta.ports.TextIndex.Has;
 import java.util.List;
 
 /**
- * What was found in the blocks of an account.
+ * The result of a search in an account's index blocks.
  *
  * @param matches in each of the blocks
  */

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes from replica to replica of this node and has the mails of those accounts written down in
- * which people search. One thread of its own, which may block. When the disk runs full, its files
- * are the first to go.
+ * Visits this node's replicas in turn and indexes the messages of accounts whose users search. Runs
+ * on one thread of its own, which may block. When the disk fills up, the index files are deleted
+ * first.
  */
 final class IndexRounds implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(IndexRounds.class);

@@ -13,7 +13,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Contents with an index of their texts. */
+/** A content store with a full-text index. */
 public record IndexedContents(Contents contents, TextIndex texts) implements Contents {
   @Override
   public Source<ByteString, NotUsed> read(

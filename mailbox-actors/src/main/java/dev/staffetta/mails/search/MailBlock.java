@@ -12,9 +12,9 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32;
 
 /**
- * What is written down of some thousand mails of an account: their headings, and which words are in
- * which. Never changes. For any thread; all but its head is read whenever it is looked into, and
- * compared with what was written.
+ * An immutable search index block for a few thousand messages of an account: their sort keys, and
+ * which words occur in which message. Thread-safe. Everything but its header is read and verified
+ * on each access.
  */
 final class MailBlock {
   /**

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** Makes a {@link MailBlock}, of one mail after the other. Some 20 MB in memory when it is full. */
+/** Builds a {@link MailBlock}, one message at a time. Takes about 20 MB of memory when full. */
 final class MailBlockWriter {
   /** Mails in a block. */
   static final int MOST_MAILS = 4096;

@@ -4,9 +4,9 @@ import dev.staffetta.ports.ContentId;
 import java.util.List;
 
 /**
- * Finds mails in the blocks of an account, of which there may be a thousand. Who asks in the order
- * of ids mostly gets the next one of the same block, or one behind it. For any thread: whoever else
- * asks meanwhile only costs some time.
+ * Locates messages in an account's index blocks, of which there may be a thousand. Lookups in id
+ * order usually hit the next or a later entry of the same block. Thread-safe: concurrent lookups
+ * only cost time.
  */
 final class MailPlaces {
   private final List<BlockIds> blocks;

@@ -3,8 +3,8 @@ package dev.staffetta.mails.search;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text as its octets in UTF-8, a char each: as small on the disk as in memory, and looked through
- * as quickly as ASCII. What is in a text is in its octets, and nothing else is.
+ * Represents text as its UTF-8 octets, one per char, which is as compact in memory as on disk and
+ * as fast to search as ASCII. A text contains another exactly when its octets contain the other's.
  */
 final class Octets {
   private Octets() {}

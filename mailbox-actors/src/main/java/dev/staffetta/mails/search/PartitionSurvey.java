@@ -26,9 +26,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Compares what is written down of a partition's mails with those that this node's replica has. It
- * looks at what refers to contents: at the latest of it mostly, and at all now and then, when it
- * also finds what is gone. Of one thread, which may block.
+ * Brings a partition's search index up to date with the messages in this node's replica. It scans
+ * the references to contents: usually only the latest, and occasionally all, which also detects
+ * deleted messages. Used by one thread, which may block.
  */
 final class PartitionSurvey {
   /** So many mails wait for a block; until then they are read when somebody searches. */

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link TextIndex} of the replicas on this node; of other partitions it knows nothing. Who
- * asks it of an account for the first time has that noted in the store, and each node with a
- * replica begins to write down what it has.
+ * The {@link TextIndex} of the replicas on this node; it knows nothing of other partitions. The
+ * first search in an account is recorded in the store, and every node with a replica then starts to
+ * index that account.
  */
 public final class ReplicaTexts implements TextIndex, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTexts.class);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What words a mail must have for a text to be in it.
+ * The words that a message must contain to match a search text.
  *
  * @param patterns each is in a word with a line end before and behind it; none: the text says
  *     nothing of words

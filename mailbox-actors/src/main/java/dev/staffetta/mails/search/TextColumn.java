@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
 
-/** One text of each mail of a block, such as its subject: all are looked through as if one. */
+/**
+ * One text field, such as the subject, of every message in an index block. All values are searched
+ * as a single string.
+ */
 final class TextColumn {
   /** Where the text of each mail ends. */
   private final int[] ends;

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which mails of a block have which words. All words stand in one text, a line each, which is
- * looked through for a part of a word; behind it, in the same order, the mails of each.
+ * Maps the words of an index block to the messages that contain them. The words form one text, a
+ * line each, which is searched for substrings; their posting lists follow in the same order.
  */
 final class WordList {
   /** Of so many words the place is noted; to those between one counts. */

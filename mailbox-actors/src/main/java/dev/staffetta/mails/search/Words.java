@@ -3,9 +3,9 @@ package dev.staffetta.mails.search;
 import java.util.function.Consumer;
 
 /**
- * Cuts folded text into words, so that what has no gap lies in one of them: letters and digits of
- * any script, and a dot, hyphen, underscore or at sign between two of these. Each word is told as
- * its {@link Octets}; a long one in pieces that overlap.
+ * Splits folded text into words, so that any unbroken run lies within one word. A word consists of
+ * letters and digits of any script, and of a dot, hyphen, underscore or at sign between two of
+ * them. Each word is emitted as its {@link Octets}, a long one in overlapping pieces.
  */
 final class Words {
   /** What is no longer, in octets, lies whole in one piece of a long word. */

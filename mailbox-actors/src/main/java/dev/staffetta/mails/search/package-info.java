@@ -1,7 +1,7 @@
 /**
- * An index of the texts in mails, beside each replica: files with which words are in which mails
- * ({@link dev.staffetta.mails.search.MailBlock}), made for accounts in which somebody searches. All
- * of it is derived: contents never change, so a file that is there is right, and what no file knows
- * is read as before. Nothing here waits for a mail that comes, and none waits for what is here.
+ * A full-text search index beside each replica: files that record which words occur in which
+ * messages ({@link dev.staffetta.mails.search.MailBlock}), built for accounts whose users search.
+ * All of it is derived data. Contents never change, so an existing file is always correct, and
+ * messages that no file covers are read directly. Indexing and delivery never wait for each other.
  */
 package dev.staffetta.mails.search;

@@ -6,9 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Values by their keys, as long as there is room: in number, and in bytes, since whoever sends mail
- * chooses the domains, and their owners what these say. What nobody asked for longest goes first.
- * For any thread.
+ * An LRU cache bounded both in entries and in bytes, since senders choose the domains and domain
+ * owners choose what these publish. Thread-safe.
  */
 final class BoundedCache<K, V> {
   private final int most;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The routes that an operator has written down. */
+/** The static routes that an operator has configured. */
 final class ConfiguredRoutes {
   private final DomainTable<Configured> byDomain;
 

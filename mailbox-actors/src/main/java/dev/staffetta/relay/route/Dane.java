@@ -17,7 +17,7 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TLSARecord;
 import org.xbill.DNS.Type;
 
-/** What the TLSA records of a host ask for (RFC 7672), where DNSSEC vouches for them. */
+/** Determines what a host's TLSA records require (RFC 7672), if DNSSEC validates them. */
 final class Dane {
   private final Dns dns;
   private final int port;

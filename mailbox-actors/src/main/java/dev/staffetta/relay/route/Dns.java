@@ -26,8 +26,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * DNS with a cache. Follows CNAME records; equal questions that are under way are asked once. Safe
- * for all threads, and blocks none.
+ * A caching DNS client. Follows CNAME records and coalesces identical queries in flight.
+ * Thread-safe and non-blocking.
  */
 final class Dns {
   /** Names that may lead to one another. */

@@ -4,7 +4,7 @@ import java.util.List;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 
-/** What DNS says of a name and a type of records. */
+/** The result of a DNS query for a name and a record type. */
 sealed interface DnsAnswer {
   /** What an answer takes besides its records. */
   int BYTES_OF_OBJECTS = 200;

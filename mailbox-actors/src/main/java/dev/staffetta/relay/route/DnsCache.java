@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.xbill.DNS.Name;
 
-/** Answers for as long as they hold; the one that nobody asked for longest goes first. */
+/** Caches DNS answers until they expire; the least recently used is evicted first. */
 final class DnsCache {
   /** Of one answer, so that no domain takes the room of many; a longer one is asked for again. */
   static final int MOST_BYTES = 6 * 1024;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
-/** Domains as they stand in addresses, and names as they stand in DNS. */
+/** Converts between domains as written in addresses and DNS names. */
 final class DnsNames {
   private DnsNames() {}
 

@@ -20,7 +20,7 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/** {@link Names} by our own DNS, with its cache. */
+/** Implements {@link Names} with our own caching DNS client. */
 final class DnsRecords implements Names {
   private final Dns dns;
 

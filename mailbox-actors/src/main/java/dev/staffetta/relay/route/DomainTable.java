@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What is configured for domains.
+ * A lookup table of settings by domain.
  *
  * @param entries by a domain, lower-case; {@code .example.net}: all below it; {@code *}: all others
  */

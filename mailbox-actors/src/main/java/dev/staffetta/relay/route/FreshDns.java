@@ -15,8 +15,9 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
 /**
- * What DNS says now, for those who change records and want to see it: the name servers of {@code
- * relay.dns} are asked as for mail, but each {@link Look} remembers only what it has seen itself.
+ * Looks up the current DNS data, for operators who change records and want to see the result. The
+ * name servers of {@code relay.dns} are queried as for mail, but each {@link Look} caches only its
+ * own answers.
  */
 public final class FreshDns {
   private static final int HTTPS_PORT = 443;

@@ -24,9 +24,9 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The MTA-STS policies of domains (RFC 8461). They are kept in memory for as long as they say they
- * hold, even where DNS or the web server is silent meanwhile: an attacker must not get rid of one
- * by that. After a restart the first contact is what it was at the very first.
+ * Looks up and caches the MTA-STS policies of domains (RFC 8461). A policy stays in memory for its
+ * stated lifetime even if DNS or the web server stops responding, so that an attacker cannot remove
+ * it that way. After a restart, the next contact with a domain is like the very first.
  */
 final class MtaSts {
   private static final Logger LOG = LoggerFactory.getLogger(MtaSts.class);

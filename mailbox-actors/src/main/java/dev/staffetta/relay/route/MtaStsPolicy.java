@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.xbill.DNS.Name;
 
 /**
- * What a domain wants of those who send to it (RFC 8461 3.2).
+ * A domain's MTA-STS policy: what it requires of sending servers (RFC 8461 3.2).
  *
  * @param patterns of MX hosts, lower-case; {@code *.example.net}: one label and the rest
  */

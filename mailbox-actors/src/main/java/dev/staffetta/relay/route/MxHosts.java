@@ -10,7 +10,7 @@ import org.xbill.DNS.MXRecord;
 import org.xbill.DNS.Name;
 
 /**
- * The hosts that take mail for a domain, the preferred first.
+ * The hosts that accept mail for a domain, most preferred first.
  *
  * @param domain whose they are
  * @param hosts at least one

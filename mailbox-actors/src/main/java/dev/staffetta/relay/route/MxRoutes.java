@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
-/** {@link Routes} as configured, or else as DNS says. */
+/** Implements {@link Routes} from the configured routes, or else from DNS. */
 public final class MxRoutes implements Routes {
   private static final Logger LOG = LoggerFactory.getLogger(MxRoutes.class);
 

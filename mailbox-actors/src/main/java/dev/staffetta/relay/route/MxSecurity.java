@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
 
 /**
- * How connections to MX hosts are secured: as configured, else as the host's TLSA records say, else
- * as the domain's MTA-STS policy does, else with TLS where it is offered.
+ * Decides how connections to MX hosts are secured: by the configuration, else by the host's TLSA
+ * records, else by the domain's MTA-STS policy, else with opportunistic TLS.
  */
 final class MxSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(MxSecurity.class);

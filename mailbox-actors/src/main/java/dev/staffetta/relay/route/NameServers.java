@@ -32,8 +32,8 @@ import org.xbill.DNS.Type;
 import org.xbill.DNS.dnssec.ValidatingResolver;
 
 /**
- * The recursive name servers: one after the other is asked until one knows. Validates what they say
- * where that is wanted; an answer that is bogus is none. Blocks nowhere.
+ * Queries the recursive name servers in turn until one answers. Validates the answers (DNSSEC) if
+ * configured; a bogus answer counts as no answer. Non-blocking.
  */
 final class NameServers {
   /** Fits in one packet on every way (RFC 9715 3.1). */

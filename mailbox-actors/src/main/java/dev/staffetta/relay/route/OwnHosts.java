@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which hosts are this cluster: mail must not go to itself (RFC 5321 5.1).
+ * The hosts that belong to this cluster, used to prevent mail loops (RFC 5321 5.1).
  *
  * @param names lower-case
  */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where DNS may lead to: whoever sends mail chooses the name that is looked up, and must not reach
- * by it what only this machine can.
+ * The addresses from DNS that may be connected to. Senders choose the name that is looked up, and
+ * must not be able to use it to reach what only this machine can reach.
  *
  * @param allowed although special
  */

@@ -17,7 +17,7 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** {@link ReportWays} by our own DNS. */
+/** Implements {@link ReportWays} with our own DNS client. */
 final class ReportLookups implements ReportWays {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int HTTPS_PORT = 443;

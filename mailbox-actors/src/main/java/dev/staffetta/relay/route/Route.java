@@ -4,7 +4,7 @@ import dev.staffetta.smtp.client.Hop;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.util.List;
 
-/** The way to a domain. */
+/** The route to a domain. */
 public sealed interface Route {
   /**
    * Hops to try one after the other.

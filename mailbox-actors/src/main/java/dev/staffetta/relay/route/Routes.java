@@ -2,7 +2,7 @@ package dev.staffetta.relay.route;
 
 import java.util.concurrent.CompletionStage;
 
-/** Finds the way to a domain. */
+/** Resolves the route to a domain. */
 public interface Routes {
   /**
    * The hops of a domain now; answers from a cache while the records' time to live lasts.

@@ -1,6 +1,6 @@
 package dev.staffetta.relay.route;
 
-/** What a message says about TLS on its way; the later, the stricter. */
+/** The TLS that a message requires in transit, in order of increasing strictness. */
 public enum TlsDemand {
   /** It is a report that has to arrive, whatever anybody asks for (RFC 8460 3). */
   NONE,

@@ -11,8 +11,8 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
 /**
- * Of the records in an answer those that are made use of. An answer may have 64 KB, and a domain's
- * owner chooses what is in it: some hosts, and some addresses of each, are all that anybody tries.
+ * Reduces a DNS answer to the records that will be used. An answer can be 64 KB and the domain's
+ * owner chooses its content, but only a few hosts, and a few addresses of each, are ever tried.
  */
 final class UsedRecords {
   /** Of one name and type. */

@@ -26,9 +26,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.xbill.DNS.Name;
 
 /**
- * Web servers that other domains name: asked over HTTPS at the address that our own DNS has, where
- * that may be reached, with a certificate that is good for the name, and without following anybody
- * elsewhere.
+ * An HTTPS client for web servers named by other domains. Connects to the address that our own DNS
+ * client resolves, if that address is allowed, requires a certificate valid for the name, and
+ * follows no redirects.
  */
 final class WebHosts {
   private static final int MAX_ADDRESSES = 3;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Opens connections as another transport does, and counts how their TLS went. */
+/** Opens connections through another transport and counts their TLS results. */
 public final class CountedTransport implements MailTransport {
   private final MailTransport transport;
   private final TlsResults results;

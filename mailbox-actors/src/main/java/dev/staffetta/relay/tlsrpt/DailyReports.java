@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reports of days that are over, to those who want them (RFC 8460 3, 5). A domain's results are
- * forgotten when it has its report, wants none, or could not be told for a day.
+ * Sends the reports of completed days to the domains that request them (RFC 8460 3, 5). A domain's
+ * results are discarded once its report is sent, if it requests none, or after delivery has failed
+ * for a day.
  */
 final class DailyReports {
   private static final ByteString NONE = ByteString.emptyByteString();

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends a report straight to the servers of a domain, in plain text if need be: it may be their TLS
- * that is broken, and what the domain asks of mail must not stand in its way (RFC 8460 3). Not by
- * the queue: who reports tries again himself, and no longer than a day.
+ * Sends a report directly to a domain's servers, in plaintext if necessary: their TLS may be what
+ * is broken, and the domain's policy must not block the report (RFC 8460 3). Bypasses the queue:
+ * the caller retries, for at most a day.
  */
 final class DirectMail {
   private final ReportWays ways;

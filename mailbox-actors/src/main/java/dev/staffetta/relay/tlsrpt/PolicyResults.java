@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How sessions went that one policy applied to.
+ * The results of the sessions that one policy applied to.
  *
  * @param failures by their kind; those of kinds too many to keep are only in {@code failed}
  */

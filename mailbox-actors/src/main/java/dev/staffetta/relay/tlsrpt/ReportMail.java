@@ -16,7 +16,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** A report as a message, whole in memory: it is small. */
+/** A report as a mail message. It is small, so it is held in memory. */
 public record ReportMail(ContentId content, MessageSummary summary, ByteString all)
     implements SpooledMessage {
   private static final DateTimeFormatter DATE =

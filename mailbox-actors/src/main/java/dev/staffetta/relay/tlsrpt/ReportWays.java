@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
-/** What a report needs of the world outside. */
+/** The network operations needed to deliver a TLS report. */
 public interface ReportWays {
   /** The TXT records of a name; none: it has none. Fails where nobody can say now. */
   CompletionStage<List<String>> texts(String name);

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Results in a file, so that a restart does not lose them. Blocks; one thread at a time. */
+/**
+ * Saves TLS results in a file so that they survive a restart. Blocking; for one thread at a time.
+ */
 final class ResultsFile {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -1,7 +1,7 @@
 package dev.staffetta.relay.tlsrpt;
 
 /**
- * How sessions failed (RFC 8460 4.3): those that are alike are counted together.
+ * The details of a session failure (RFC 8460 4.3); equal failures are counted together.
  *
  * @param mxHost that was to be spoken with; empty: it did not come so far
  * @param receivingIp its address; empty: it did not come so far

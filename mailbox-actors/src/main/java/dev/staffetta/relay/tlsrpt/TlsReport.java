@@ -17,7 +17,7 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What is told to a domain of one day (RFC 8460 4).
+ * The TLS report for one domain and one day (RFC 8460 4).
  *
  * @param organization that sends the mail
  * @param contact for questions

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's results in a file, and sends the reports of the day before. The file is written
- * every few minutes and when the node stops in order; a node that is killed loses the minutes
- * since.
+ * Saves a node's TLS results to a file and sends the previous day's reports. The file is written
+ * every few minutes and at a clean shutdown; a node that is killed loses the results since the last
+ * write.
  */
 public final class TlsReporter {
   private static final Logger LOG = LoggerFactory.getLogger(TlsReporter.class);

@@ -14,8 +14,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * How sessions of this node went, by day (UTC), and by policy. For any thread. Whoever sends mail
- * chooses the domains, so there is an end to what is kept.
+ * Collects the TLS results of this node's sessions by day (UTC) and policy. Thread-safe. Senders
+ * choose the domains, so the amount kept is bounded.
  */
 public final class TlsResults {
   /** Policies of a day; what comes after is not counted. */

@@ -1,5 +1,5 @@
 /**
- * Reports to other domains on the TLS that mail for them had (RFC 8460): counts by day, domain and
- * policy, and their way to those who asked for them in DNS. It decides nothing about connections.
+ * SMTP TLS reporting (RFC 8460): counts outbound sessions by day, domain and policy, and sends
+ * reports to the domains that request them in DNS. Makes no decisions about connections.
  */
 package dev.staffetta.relay.tlsrpt;

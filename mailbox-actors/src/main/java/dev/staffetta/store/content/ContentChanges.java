@@ -14,8 +14,8 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a batch does to contents and references. The batch refuses to refer to a content that is not
- * there; a content nothing refers to any more is marked to be looked at later.
+ * Adds changes of contents and references to a write batch. The batch fails if it refers to a
+ * content that does not exist; a content that is no longer referenced is marked for a later sweep.
  */
 public final class ContentChanges {
   /** Size of a chunk: what a reader holds, and a small part of a log entry. */

@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes contents that nothing refers to, some time after the last reference ended or the upload
- * began. It looks only at those that were marked for it, so its cost follows what became garbage,
- * not what is stored; and it deletes only where the store, in the same step, still finds no
+ * Deletes unreferenced contents some time after the last reference ended or the upload began. It
+ * examines only contents marked for sweeping, so its cost depends on the amount of garbage, not on
+ * the amount stored; and it deletes only if the store, in the same atomic step, still finds no
  * reference.
  *
- * <p>One thread of its own, which may block; each node sweeps the partitions that it leads.
+ * <p>Runs on its own thread, which may block; each node sweeps the partitions that it leads.
  */
 public final class ContentSweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ContentSweeper.class);

@@ -17,9 +17,9 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Writes one large content in several batches, at whichever node leads the partition, a few on
- * their way at a time. The first marks it to be swept, so that what a crash leaves behind goes
- * away; the last makes it visible when all others are durable, unless it was swept in between.
+ * Writes one large content to the partition's leader in several batches, a few in flight at a time.
+ * The first marks it for sweeping, so that the remains of a crash are removed; the last makes it
+ * visible once all others are durable, unless it was swept in between.
  */
 final class ContentUpload {
   /** Chunks of one batch: a quarter of a log entry, so that others find room in it. */

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Values of contents' keys from wherever they are. They never change, so this node's own replica is
- * as good as any; what it lacks (it may be behind, or there is none) the partition's leader is
- * asked for, who has all that was acknowledged.
+ * Reads the values of content keys from the local replica or the leader. They are immutable, so the
+ * local replica is as good as any; what it lacks (it may lag, or not exist) is requested from the
+ * partition's leader, which has everything that was acknowledged.
  */
 final class ContentValues {
   /** Heads in one question to the leader: some KB each. */

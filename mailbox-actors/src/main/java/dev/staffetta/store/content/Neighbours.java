@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What is kept by the same kind of key for many contents of a mailbox. Contents that came one after
- * the other lie beside each other, and a step of a scan costs a fraction of a search by key.
+ * Reads the same kind of key for many contents of a mailbox. Contents that arrived consecutively
+ * are adjacent, and a step of a scan costs a fraction of a lookup by key.
  */
 final class Neighbours {
   /** So many others more than wanted ones may be met before the scan is given up. */

@@ -10,7 +10,10 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
-/** Pieces of any size in, pieces of exactly {@code size} bytes out, the last one shorter. */
+/**
+ * Regroups byte strings of any size into chunks of exactly {@code size} bytes; the last may be
+ * shorter.
+ */
 final class Rechunk extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final int size;
   private final Inlet<ByteString> in = Inlet.create("Rechunk.in");

@@ -3,7 +3,7 @@ package dev.staffetta.store.content;
 import dev.staffetta.ports.ContentId;
 
 /**
- * That something of an entity refers to a content: while it does, the content is kept.
+ * A reference from an entity to a content; the content is kept while the reference exists.
  *
  * @param number what of the entity: a mailbox's message by its UID, a queue's item by its number
  */

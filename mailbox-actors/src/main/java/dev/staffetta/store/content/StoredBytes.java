@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The bytes of contents, from a replica or from what was collected: stretches of the chunks that
- * they are stored in, and of the headers that are kept apart.
+ * Reads byte ranges of contents, from a replica or from collected values: ranges of their chunks,
+ * and of the headers that are stored separately.
  */
 final class StoredBytes {
   private StoredBytes() {}

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What stands beside the bytes of a content: its size and its summary. */
+/** Reads the metadata stored beside a content's bytes: its size and its summary. */
 final class StoredHeads {
   private StoredHeads() {}
 

@@ -1,11 +1,11 @@
 /**
- * The bytes of messages in the store: in chunks, with their summary beside them, kept while a
- * reference leads to them and swept some time after the last is gone.
+ * Message bytes in the store: stored in chunks with a summary, kept while referenced, and
+ * garbage-collected some time after the last reference is gone.
  *
- * <p>A content and all references to it are in one partition, that of the account. Small contents
- * are written in the batch of the event that refers to them ({@link
+ * <p>A content and all references to it are in one partition, the account's. Small contents are
+ * written in the batch of the event that refers to them ({@link
  * dev.staffetta.store.content.ContentChanges}), large ones before it ({@link
- * dev.staffetta.store.content.StoredContents}), from any node. They never change: whichever replica
- * has one may serve it ({@code ContentValues}).
+ * dev.staffetta.store.content.StoredContents}), from any node. Contents are immutable, so any
+ * replica that has one may serve it ({@code ContentValueReader}).
  */
 package dev.staffetta.store.content;

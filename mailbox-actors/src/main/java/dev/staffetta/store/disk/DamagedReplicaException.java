@@ -7,8 +7,8 @@ import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * What a replica has on the disk is not what was written there: a checksum does not fit, or
- * something is missing. Another replica has it.
+ * A replica's data on disk is not what was written: a checksum does not match, or something is
+ * missing. Another replica has the data.
  */
 public final class DamagedReplicaException extends StoreException {
   private static final long serialVersionUID = 1L;

@@ -8,10 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares free space with the marks. Looked at by one thread; its state is read by any.
+ * Compares free disk space with the thresholds. One thread runs the check; any thread may read the
+ * state.
  *
- * <p>Once below a mark, a tenth more than the mark must be free before it counts as above: else
- * each deleted message would open the door to one new one.
+ * <p>Once below a threshold, free space must exceed it by 10% to count as above again; otherwise
+ * each deleted message would admit one new message.
  */
 public final class DiskWatch {
   private static final Logger log = LoggerFactory.getLogger(DiskWatch.class);

@@ -9,7 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Small files that a crash or a power cut leaves as they were or as they are to be, never between.
+ * Writes small files atomically: a crash or power failure leaves either the old or the new content.
  */
 public final class DurableFile {
   private DurableFile() {}

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where Ratis keeps a group, looked at before Ratis does: what a crash or a full disk can leave
- * there would keep the group from starting.
+ * The directory in which Ratis stores a Raft group. It is inspected before Ratis opens it, because
+ * what a crash or a full disk leaves there could prevent the group from starting.
  */
 public record GroupDirectory(Path root, String partition) {
   private static final Logger log = LoggerFactory.getLogger(GroupDirectory.class);

@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of Raft's log, looked at before Ratis does. A crash leaves there what was being written:
- * half an entry, or, since the disk takes pages in any order, later ones without earlier ones.
- * Ratis forgives half an entry only where the file ends with it, and the file is longer: it would
- * not open the group.
+ * Checks and repairs the tail of a Raft log before Ratis opens it. A crash leaves a torn write
+ * there: half an entry or, since the disk writes pages in any order, later entries without earlier
+ * ones. Ratis tolerates half an entry only at the very end of the file, but the file is longer, so
+ * it would not open the group.
  *
- * <p>An entry counts for anybody only when the file was forced to the disk with it, and with all
- * before it. So from the first one that is not whole nothing was ever confirmed, be it whole or
- * not: it is cut off, as a log has no gaps. That does not hold for one that was on the disk and is
- * not any more. It is known by what came later: LevelDB has applied it, or there are more whole
- * ones behind it than Ratis ever writes between two forces. That is damage, and it is not cut.
+ * <p>An entry counts only once it and all before it have been fsynced. So nothing from the first
+ * incomplete entry on was ever acknowledged, complete or not, and it is truncated, since a log has
+ * no gaps. That does not apply to an entry that was on disk and has been lost. This is recognized
+ * by what came later: LevelDB has applied it, or more complete entries follow it than Ratis ever
+ * writes between two fsyncs. That is corruption, and it is not truncated.
  */
 public final class LogEnd {
   private static final Logger log = LoggerFactory.getLogger(LogEnd.class);

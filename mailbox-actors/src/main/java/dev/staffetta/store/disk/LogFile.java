@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A file of Raft's log, of a group that is not open.
+ * A segment file of the Raft log of a group that is not open.
  *
  * @param first index of its first entry
  * @param last that of its last one; empty: it is the one that was still written

@@ -10,8 +10,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * How far a file of Raft's log can be read. Ratis writes a header, then entries without a gap, then
- * zeros up to the size that it reserved; an entry is its length as a varint, its bytes, and the
+ * How much of a Raft log segment is readable. Ratis writes a header, then entries without gaps,
+ * then zeros up to the preallocated size; an entry is its length as a varint, its bytes, and the
  * CRC-32C of both.
  *
  * @param next the index of the entry that would follow the last whole one

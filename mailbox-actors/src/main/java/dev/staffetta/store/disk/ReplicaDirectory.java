@@ -9,17 +9,17 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Where a replica's LevelDB lies, and where another comes to lie that takes its place.
+ * The directories of a replica's LevelDB and of a received copy that will replace it.
  *
  * <pre>
- * level            what is read and written
- * level.new        on its way here: worth nothing when the process ends
- * level.received   came whole and is on the disk: takes the place of level at the next chance
- * level.old        had its place taken: on its way out
+ * level           the live database
+ * level.new       being received; worthless once the process ends
+ * level.received  complete and synced; replaces level at the next opportunity
+ * level.old       replaced; being deleted
  * </pre>
  *
- * <p>A directory gets its name by a rename, which happens or does not: whatever the process dies
- * in, the next start finds one of these states and goes on from it.
+ * <p>A directory gets its name by an atomic rename, so wherever the process crashes, the next start
+ * finds one of these states and continues from it.
  */
 public record ReplicaDirectory(Path root) {
   public Path level() {

@@ -1,6 +1,6 @@
 /**
- * What lies in a node's directory beside LevelDB: which replicas there are, the files of their Raft
- * logs, which a crash may have left torn, and small files that are whole or not there. {@code
- * DiskWatch} tells when there is little room left.
+ * The files in a node's directory other than LevelDB: replica directories, their Raft log files,
+ * which a crash may have left torn, and small files that are written atomically. {@code
+ * DiskSpaceMonitor} reports low disk space.
  */
 package dev.staffetta.store.disk;

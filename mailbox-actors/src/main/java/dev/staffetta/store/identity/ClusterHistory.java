@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whose data a node has: that of a cluster, which keeps its name for ever, since its founding or
- * since one node that was left of it went on alone. Two histories of one name were the same once
- * and never will be again: what was written in one is not in the other.
+ * Identifies the history that a node's data belongs to: a cluster, whose name never changes, since
+ * its bootstrap or since a recovery from a single surviving node. Two histories with the same name
+ * were once identical and have diverged permanently: what is written in one is not in the other.
  *
  * @param name of the cluster
  * @param recovery when one node went on alone, in digits that sort by time; empty: never

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Whether a directory's groups were made with this node as their only peer, which happens once at
- * most: a group made a second time, when its replica here had been taken away, would be another
- * truth beside the one that the rest of the cluster knows.
+ * Records whether a directory's Raft groups were bootstrapped with this node as their only peer.
+ * This happens at most once: a group bootstrapped again after its local replica had been removed
+ * would diverge from the one that the rest of the cluster knows.
  */
 public record Founding(Path file) {
   private static final String BEGUN = "begun";

@@ -13,7 +13,8 @@ import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
- * Whose data a directory holds; written when it is made, changed only when its node goes on alone.
+ * Whose data a directory holds. Written when the directory is created, and changed only by
+ * single-node recovery.
  *
  * @param cluster names the cluster, and its {@link ClusterHistory}
  * @param node names this node in it

@@ -2,7 +2,7 @@ package dev.staffetta.store.keys;
 
 import java.nio.charset.StandardCharsets;
 
-/** Which partition a name belongs to. Data depends on it: it may never change. */
+/** Maps a name to its partition. Stored data depends on this function, so it must never change. */
 public final class PartitionHash {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;

@@ -2,7 +2,9 @@ package dev.staffetta.store.keys;
 
 import java.util.Iterator;
 
-/** Pairs of keys and values, ascending by key. Of one thread at a time; must be closed. */
+/**
+ * Iterates over key-value pairs in ascending key order. For one thread at a time; must be closed.
+ */
 public interface Scan extends Iterator<Scan.Pair>, AutoCloseable {
   /** A key and its value. A carrier only: pairs are not compared. */
   @SuppressWarnings("ArrayRecordComponent")

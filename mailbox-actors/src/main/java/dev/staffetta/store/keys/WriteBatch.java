@@ -10,11 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Changes to one partition that happen wholly or not at all, and what must hold for them to happen.
+ * An atomic set of changes to one partition, with the preconditions (requirements) for applying
+ * them.
  *
- * <p>Requirements are checked by the state machine at the batch's place in the log: between the
- * check and the change nothing else happens. That is how a writer that no longer owns a key is
- * fenced.
+ * <p>The state machine checks the requirements at the batch's position in the log, so nothing
+ * happens between the check and the change. This fences a writer that no longer owns a key.
  */
 public final class WriteBatch {
   /** Size of the largest there can be. */

@@ -1,6 +1,6 @@
 /**
- * What the store's users speak in: {@link dev.staffetta.store.keys.Keys} says what is under which
- * key, {@link dev.staffetta.store.keys.WriteBatch} changes some of them at once, {@link
- * dev.staffetta.store.keys.Reader} reads. Plain data: knows no Raft and no disk.
+ * The types that users of the store work with: {@link dev.staffetta.store.keys.Keys} defines the
+ * key layout, {@link dev.staffetta.store.keys.WriteBatch} changes keys atomically, and {@link
+ * dev.staffetta.store.keys.Reader} reads them. Plain data, independent of Raft and the disk.
  */
 package dev.staffetta.store.keys;

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When each of the other nodes was last heard of, also before this process: a node that is left
- * alone says with it since when. For people only, so what a crash takes of the last minute is no
- * loss.
+ * Tracks when each other node was last heard from, across restarts, so that an isolated node can
+ * report since when it has been alone. Informational only, so losing the last minute in a crash
+ * does no harm.
  */
 public final class LastHeard {
   private static final Logger log = LoggerFactory.getLogger(LastHeard.class);

@@ -16,7 +16,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 
-/** The ways from this node to all others and to itself, for the requests of all partitions. */
+/** Sends the requests of all partitions from this node to any other node or to itself. */
 public final class LeaderRoutes implements AutoCloseable {
   private final RaftServer server;
   private final PeerLinks links;

@@ -6,8 +6,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * A partition's Raft group, and what this node's own replica says of it: nothing where there is
- * none. Its {@code toString} is what people call the partition.
+ * A partition's Raft group as this node's replica sees it; empty if there is no local replica. Its
+ * {@code toString} is the partition's display name.
  */
 public interface PartitionGroup {
   /** The same on every node. */

@@ -25,12 +25,13 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Hands entries and queries of one partition to Raft, by a {@link Way}.
+ * Submits the entries and queries of one partition to Raft, through a {@link Way}.
  *
- * <p>Where the outcome is not known and another try may tell, the same call id is sent again: the
- * leader's retry cache, and that of its successor, makes it one entry. The cache does not outlive a
- * restart, so whoever must have exactly one effect puts a requirement into the batch. What was
- * answered is told with the next request, so that the cache does not keep a minute of writes.
+ * <p>If the outcome is unknown and a retry may reveal it, the same call id is sent again: the retry
+ * cache of the leader, and of its successor, deduplicates it into one entry. The cache does not
+ * survive a restart, so a caller that needs exactly one effect adds a requirement to the batch.
+ * Answered calls are reported with the next request, so that the cache does not hold a minute of
+ * writes.
  */
 public final class Submitter {
   private final PartitionGroup group;

@@ -18,8 +18,8 @@ import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 
 /**
- * To whichever node leads the partition, which is found out by asking one after the other. For any
- * thread.
+ * Sends requests to the partition's leader, which it finds by trying the nodes in turn.
+ * Thread-safe.
  */
 final class WayToLeader implements Submitter.Way {
   /** How long one node may take to answer; then it may hang, and another may lead. */

@@ -19,8 +19,8 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * To this node's own Raft server, without a socket between. A write that is not for it is refused
- * at once; for a read it asks its leader.
+ * Sends requests to this node's own Raft server, without a socket. If that server is not the
+ * leader, a write is refused immediately; for a read it asks its leader.
  */
 final class WayToOwnServer implements Submitter.Way {
   private static final Duration PAUSE = Duration.ofMillis(20);

@@ -1,5 +1,6 @@
 /**
- * Who leads a partition, and the way there: {@code Submitter} sends a request until it is answered,
- * to this node's own Raft server or to whichever node leads. Knows nothing of what is in a request.
+ * Routing of requests to a partition's leader: {@code RaftRequestSubmitter} retries a request until
+ * it is answered, against this node's own Raft server or whichever node leads. Requests are opaque
+ * here.
  */
 package dev.staffetta.store.leader;

@@ -3,8 +3,8 @@ package dev.staffetta.store.level;
 import java.util.Optional;
 
 /**
- * Counts who is inside, so that what they use is closed only behind the last. The native LevelDB
- * kills the process when it is used after it was closed.
+ * Counts the users of a resource, so that it is closed only after the last has left. Native LevelDB
+ * crashes the process if it is used after being closed.
  */
 final class Gate {
   private int inside;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.iq80.leveldb.WriteBatch;
 
-/** The changes of one entry on their way into LevelDB. */
+/** The changes of one log entry, to be written to LevelDB. */
 public final class LevelChanges {
   private final WriteBatch batch;
   private final ImmutableIntArray.Builder sizes = ImmutableIntArray.builder();

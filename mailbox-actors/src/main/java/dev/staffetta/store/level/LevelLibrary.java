@@ -9,9 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which LevelDB: the native one, or the Java port of it where there is no native library for the
- * processor or the operating system. The port goes on with the native library's files; the native
- * library does not with the port's.
+ * The LevelDB implementation: native, or the Java port where there is no native library for the CPU
+ * or operating system. The port can take over the native library's files, but not the reverse.
  */
 public enum LevelLibrary {
   NATIVE,

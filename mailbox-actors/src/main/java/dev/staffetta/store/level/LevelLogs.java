@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * LevelDB's own logs, looked at before LevelDB does. In them are the changes that are not in a
- * table yet, which the Raft log has too: so they are cut at the first record that is not whole, as
- * a crash leaves one, and Raft's log gives again what came behind. LevelDB itself would either
- * refuse to open or, worse, leave out what it cannot read and go on behind it.
+ * Checks and repairs LevelDB's write-ahead logs before LevelDB opens them. They hold the changes
+ * that are not yet in a table, which the Raft log has too; so they are truncated at the first
+ * incomplete record, as a crash leaves one, and the rest is replayed from the Raft log. LevelDB
+ * itself would either refuse to open or, worse, skip what it cannot read and continue after it.
  *
- * <p>Its manifest, which says what tables there are, is written in the same form, and nothing can
- * give it again.
+ * <p>The manifest, which lists the tables, has the same format but cannot be restored from
+ * anything.
  */
 final class LevelLogs {
   private static final Logger log = LoggerFactory.getLogger(LevelLogs.class);

@@ -3,9 +3,9 @@ package dev.staffetta.store.level;
 import com.google.common.primitives.ImmutableIntArray;
 
 /**
- * How much memory LevelDB takes for pairs that are in no table yet. Reckoned as its arena does it,
- * and never less but by chance: a pair's node has room for 1.33 links on average, and counts as
- * more. Of a store's writing thread.
+ * Estimates the memory that LevelDB uses for pairs not yet in a table. Mirrors LevelDB's arena and
+ * underestimates only by chance: a pair's node has 1.33 links on average and is counted as more.
+ * Used only on a store's writer thread.
  */
 final class LevelMemory {
   /** Beside a pair's own bytes: its sequence number, and the lengths of both. */

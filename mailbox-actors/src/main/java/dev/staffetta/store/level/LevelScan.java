@@ -11,7 +11,9 @@ import org.iq80.leveldb.DBIterator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A scan of a LevelDB that the caller has entered the gate of: left when it is closed. */
+/**
+ * A scan of a LevelDB whose close guard the caller has entered; closing the scan leaves the guard.
+ */
 final class LevelScan implements Scan {
   private static final Logger log = LoggerFactory.getLogger(LevelScan.class);
 

@@ -39,10 +39,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A partition's LevelDB. Reads from any thread, writes from one; a close waits for whoever is
- * inside.
+ * A partition's LevelDB. Any thread may read, one thread writes; closing waits for current users.
  *
- * <p>Writes are not synced: the Raft log has them. Before the log is cut, {@link #sync} is called.
+ * <p>Writes are not synced, since the Raft log has them. {@link #sync} is called before the log is
+ * truncated.
  */
 public final class LevelStore implements Reader, AutoCloseable {
   /**

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The LevelDBs that a store has open. Who reads one holds up its close, and a process can open each
- * only once: a store is closed when all of them are.
+ * Tracks the LevelDB instances that a store has open. A reader delays an instance's close, and a
+ * process can open each only once, so a store is closed only when all of them are.
  */
 public final class OpenLevels {
   private final Set<LevelStore> open = ConcurrentHashMap.newKeySet();

@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The values of some small pairs that are read again and again, as LevelDB has them. Read by any
- * thread, written by one.
+ * Caches the LevelDB values of a few small, frequently read keys. Any thread may read, one thread
+ * writes.
  *
- * <p>LevelDB merges a table into the level below when a hundred reads have passed it in vain. Each
- * new table spans all keys, so reads of one old pair would have ten times its size written anew.
+ * <p>LevelDB compacts a table into the next level after a hundred reads have missed in it. Each new
+ * table spans all keys, so reads of one old key would cause ten times the table's size to be
+ * rewritten.
  */
 final class RecentCounters {
   /** Of a partition: some 400 KB. */

@@ -1,5 +1,5 @@
 /**
- * One replica's keys and values on the disk: LevelDB, the native library or the one in Java, behind
- * {@code LevelStore}. Knows no Raft: who writes says which entry of the log it was.
+ * One replica's keys and values on disk: LevelDB, native or the Java port, behind {@code
+ * LevelDbStore}. Independent of Raft: the writer says which log entry it is applying.
  */
 package dev.staffetta.store.level;

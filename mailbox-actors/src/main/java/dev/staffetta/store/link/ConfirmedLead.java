@@ -15,12 +15,12 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * Whether this node still leads a partition, by the word of a majority. All who ask while a
- * heartbeat is on its way are answered by the next.
+ * Confirms with a quorum that this node still leads a partition. Callers that ask while a heartbeat
+ * is in flight are answered by the next one.
  *
- * <p>Ratis' own answer rests on a clock, and the clock of a machine that was paused with its memory
- * stood still with it; and where nothing was written since, Ratis takes an old answer of the others
- * for a new one. So only what was sent to them after the question counts here.
+ * <p>Ratis' own check relies on a clock, which stands still while a machine is suspended; and if
+ * nothing has been written since, Ratis takes an old reply of the followers for a new one. So only
+ * messages sent to them after the request count here.
  */
 final class ConfirmedLead {
   /** Whoever asks tries again; by then somebody else may lead. */

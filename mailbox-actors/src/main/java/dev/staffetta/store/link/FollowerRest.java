@@ -7,8 +7,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * What a follower is spared: pieces while the other one makes the majority ({@link Pace}), and word
- * of each commit. Changed by the thread that sends to it and by the answers, which take turns.
+ * Reduces the traffic to a follower: delays appends while the other follower forms the quorum
+ * ({@link Pace}), and omits the notification of each commit. Modified by the thread that sends to
+ * the follower and by the replies, which take turns.
  */
 final class FollowerRest {
 

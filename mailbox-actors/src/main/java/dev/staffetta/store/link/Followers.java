@@ -8,7 +8,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Those whom this node sends a partition's log to; none while it does not lead. */
+/**
+ * The log appenders of the followers to which this node replicates a partition; empty while it is
+ * not the leader.
+ */
 final class Followers {
 
   /** Longer than it takes to hand a lead over, or to begin cutting a log. */

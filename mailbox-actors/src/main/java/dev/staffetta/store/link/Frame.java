@@ -11,9 +11,9 @@ import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
 
 /**
- * What goes over a link: {@code length (4 bytes, of what follows) · code (1) · call (8) · payload},
- * integers big-endian. The code is a {@link RaftQuestion}'s, or one of the two kinds of answer; the
- * call is the asker's own number, which the answer repeats.
+ * A frame on a link: {@code length (4 bytes, of what follows) · code (1) · call (8) · payload},
+ * integers big-endian. The code is that of a {@link RaftQuestion} or of one of the two reply types;
+ * the call is the requester's own id, which the reply repeats.
  */
 record Frame(byte code, long call, ByteString payload) {
   /** An answer, of the type that the question asks for. */

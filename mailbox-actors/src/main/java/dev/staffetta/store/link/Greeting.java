@@ -10,8 +10,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
 
 /**
- * Waits for what a node of this version says first, and lets nobody else through: a connection on
- * which it does not come in time, or something else does, is closed.
+ * Waits for the greeting that a node of this version sends first. Closes the connection if it does
+ * not arrive in time or something else does.
  */
 // What Netty promises of a close is told to the channel's other handlers.
 @SuppressWarnings("FutureReturnValueIgnored")

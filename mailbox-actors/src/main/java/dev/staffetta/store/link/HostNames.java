@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
- * Where hosts are, by the system's resolver. That one blocks, for seconds where a name server is
- * silent, so it has threads of its own: one for each name at most.
+ * Resolves host names with the system resolver. That blocks, for seconds if a name server is
+ * unresponsive, so lookups run on their own threads, at most one per name.
  */
 final class HostNames implements AutoCloseable {
   /** The system's resolver. */

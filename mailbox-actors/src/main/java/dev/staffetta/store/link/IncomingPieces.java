@@ -20,12 +20,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Has each partition's log written one piece at a time.
+ * Ensures that each partition's log is written one batch of entries at a time.
  *
- * <p>Ratis takes a piece for the one that it is writing already when both begin with the same
- * entry, and says of the whole of it that it is on the disk once the other is, though it be longer,
- * or of a leader elected meanwhile. So whoever comes with another piece is refused until that one
- * is written, and comes again.
+ * <p>Ratis mistakes a batch for the one that it is already writing if both begin with the same
+ * entry, and reports all of it as durable once the other is, even if it is longer or comes from a
+ * newly elected leader. So a different batch is refused until the current one is written, and the
+ * sender retries.
  *
  * <p>Ratis also checks an append's term under the replica's lock, but writes the entries later, on
  * another thread. In between the replica may vote for a candidate that lacks them, so the term is

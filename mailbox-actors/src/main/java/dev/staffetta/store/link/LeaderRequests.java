@@ -16,9 +16,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Hands a Raft server what is meant for a partition's leader. Ratis' followers would answer reads
- * too, but only once they have applied all that the leader had, and of that they hear with the next
- * heartbeat: a third of a second during which somebody waits.
+ * Passes requests meant for a partition's leader to a Raft server. Ratis' followers would serve
+ * reads too, but only after applying everything that the leader had, which they learn with the next
+ * heartbeat: a third of a second of added latency.
  */
 public final class LeaderRequests {
   private LeaderRequests() {}

@@ -27,14 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a partition's log from its leader to one follower. One piece is on its way at a time: what
- * comes in meanwhile gathers into the next. Beside it there may be a heartbeat, so that a follower
- * whose disk is slow is not taken for a dead one. Entries gather for longer where the other
- * follower makes the majority ({@link FollowerRest}).
+ * Replicates a partition's log from its leader to one follower. One batch of entries is in flight
+ * at a time; entries that arrive meanwhile go into the next. A heartbeat may be in flight beside
+ * it, so that a follower with a slow disk is not taken for dead. Entries are batched for longer
+ * while the other follower forms the quorum ({@link FollowerRest}).
  *
- * <p>A piece without an answer may be on the follower's way to its disk. It is sent again as it is,
- * until it is answered or this node leads no more: a follower takes a piece for the one that it
- * writes already when both begin with the same entry.
+ * <p>An unanswered batch may still be on its way to the follower's disk. It is resent unchanged
+ * until it is answered or this node loses leadership, because a follower mistakes a batch for the
+ * one that it is already writing if both begin with the same entry.
  *
  * <p>Ratis 3.2.2 does not restart an appender that has thrown (RATIS-2499), so this one logs a
  * failure and tries again.

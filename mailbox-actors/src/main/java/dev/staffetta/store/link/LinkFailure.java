@@ -7,7 +7,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 
-/** Why two nodes' stores do not come together, in an operator's words. */
+/** Explains to an operator why the stores of two nodes cannot connect. */
 final class LinkFailure {
   private LinkFailure() {}
 

@@ -49,11 +49,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where other nodes connect to: hands their questions to the Raft server and sends its answers
- * back.
+ * Accepts connections from other nodes, passes their requests to the Raft server and sends back its
+ * replies.
  *
- * <p>A question may have to wait for a lock or a disk of its partition, so each has a thread of its
- * own; the answer comes when it comes, and no partition waits for another's.
+ * <p>A request may block on its partition's lock or disk, so each has its own thread; replies are
+ * sent as they complete, and no partition waits for another.
  */
 // What Netty's futures tell of a failure, the channel's end tells too.
 @SuppressWarnings("FutureReturnValueIgnored")

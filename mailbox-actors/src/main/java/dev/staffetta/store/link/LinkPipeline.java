@@ -4,7 +4,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelPipeline;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import org.apache.ratis.thirdparty.io.netty.handler.flush.FlushConsolidationHandler;
 
-/** What both ends of a link have in common. */
+/** The channel pipeline setup shared by both ends of a link. */
 final class LinkPipeline {
   /**
    * The largest that is ever sent is an answer of 32 MB to a read of many keys; a piece of a log

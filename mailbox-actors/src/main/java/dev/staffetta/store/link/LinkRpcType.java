@@ -13,8 +13,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * What Ratis knows of the links: it makes this by its class' name, and finds in it how servers of
- * ours talk. Clients of Ratis' own are not served; {@link PeerLinks#send} is ours.
+ * Plugs the links into Ratis, which instantiates this class by name and learns from it how our
+ * servers communicate. Ratis' own clients are not served; {@link PeerLinks#send} is our client.
  */
 public final class LinkRpcType implements RpcType {
   private static final String LINKS = "staffetta.links";

@@ -40,8 +40,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
 /**
- * A Raft server's way to the others, and theirs to it: {@link RaftServerRpc} over {@link PeerLinks}
- * and a {@link LinkListener}.
+ * A Raft server's transport to and from its peers: {@link RaftServerRpc} over {@link PeerLinks} and
+ * a {@link LinkListener}.
  */
 public final class LinkServer implements RaftServerRpc, RaftServerAsynchronousProtocol {
   private static final Duration GREETING_PATIENCE = Duration.ofSeconds(10);

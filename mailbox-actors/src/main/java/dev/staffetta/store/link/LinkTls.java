@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mutual TLS: both sides show a certificate of one authority, the asked one for its address.
+ * Mutual TLS for links: both sides present a certificate from the same CA, and the server's must
+ * match its address.
  *
- * <p>Safe for threads.
+ * <p>Thread-safe.
  */
 public final class LinkTls {
   private static final Logger log = LoggerFactory.getLogger(LinkTls.class);

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a follower takes its leader's log, and by that whether entries may gather for it.
+ * How quickly a follower acknowledges its leader's log, which decides whether appends to it may be
+ * delayed and batched.
  *
- * <p>Of three replicas the leader and one follower are a majority, and nobody waits for the third.
- * So while the quicker follower keeps up, the other is sent what came in one piece: one frame and
- * one force for many entries. No promise rests on this: an entry counts when a majority has it.
- * Times are by {@link System#nanoTime}.
+ * <p>With three replicas, the leader and one follower are a quorum, and nobody waits for the third.
+ * So while the faster follower keeps up, the other gets the accumulated entries in one batch: one
+ * frame and one fsync for many entries. No guarantee depends on this: an entry is committed when a
+ * quorum has it. Times are from {@link System#nanoTime}.
  *
  * @param sentNanos when it was sent its last piece
  * @param isAwaited whether that has no answer yet

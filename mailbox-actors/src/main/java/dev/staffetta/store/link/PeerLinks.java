@@ -28,8 +28,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
- * A node's connections to all others, for all partitions: one for Raft itself, and one for what
- * clients ask, so that a megabyte of mail does not stand before a vote.
+ * A node's connections to all other nodes, shared by all partitions: one for Raft itself and one
+ * for client requests, so that a megabyte of mail does not delay a vote.
  */
 public final class PeerLinks implements AutoCloseable {
   private static final int THREADS = 2;

@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 
-/** Whether a node's process has ended, asked of its machine. */
+/** Probes a node's machine to find out whether the node's process has exited. */
 public final class ProcessEnd {
   /** For a machine to answer, and for it to close all that an ended process had open. */
   private static final Duration PATIENCE = Duration.ofMillis(500);

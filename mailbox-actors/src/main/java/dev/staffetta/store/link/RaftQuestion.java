@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What one Raft server may ask another, and the byte that stands for it in a frame. */
+/**
+ * The requests that one Raft server may send another, with the byte that identifies each in a
+ * frame.
+ */
 enum RaftQuestion {
   APPEND_ENTRIES(1),
   REQUEST_VOTE(2),

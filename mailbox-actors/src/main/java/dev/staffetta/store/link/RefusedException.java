@@ -3,7 +3,7 @@ package dev.staffetta.store.link;
 import java.io.IOException;
 import java.io.Serial;
 
-/** The other side was reached, and says why it does not answer. */
+/** The peer was reached but refused the request, giving a reason. */
 public final class RefusedException extends IOException {
   @Serial private static final long serialVersionUID = 1;
 

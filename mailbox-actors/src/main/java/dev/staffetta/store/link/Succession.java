@@ -27,13 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a follower stand for election as soon as its leader's process has ended, and not after an
- * election timeout. When a process ends, its machine closes its connections and refuses new ones:
- * only both together count, so a network that breaks connections causes no election.
+ * Makes a follower stand for election as soon as its leader's process has exited, without waiting
+ * for an election timeout. When a process exits, its machine closes its connections and refuses new
+ * ones. Both must be observed, so a network that breaks connections causes no election.
  *
- * <p>An election harms nothing but the time it takes, whatever made it begin. Of the followers that
- * are left the one with the longest log stands, since the others would not vote for another; should
- * it not, the next does a little later, and in the end the election timeout decides as ever.
+ * <p>An election costs only time, whatever triggered it. The remaining follower with the longest
+ * log stands, since the others would not vote for another; if it does not, the next does a little
+ * later, and finally the election timeout applies as usual.
  */
 final class Succession {
   private static final Logger log = LoggerFactory.getLogger(Succession.class);

@@ -27,12 +27,12 @@ import java.util.TreeMap;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Applies one entry of the log: batch after batch, each if its requirements hold, all in one write
- * to LevelDB. What comes out depends on the entry and on what was applied before it, on nothing
- * else: every replica does the same.
+ * Applies one log entry: each batch in order if its requirements hold, all in one LevelDB write.
+ * The result depends only on the entry and on what was applied before, so every replica does the
+ * same.
  *
- * <p>An entry that cannot be understood is thrown upon: a replica that skipped it would be another
- * one than the rest.
+ * <p>An entry that cannot be parsed causes an exception: a replica that skipped it would diverge
+ * from the others.
  */
 final class EntryApplier {
   /** The format of {@link LogEntry} that this code writes; it reads all up to this one. */

@@ -12,13 +12,13 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * When a node's partitions send their next entries: at once, or in rounds while many write and the
- * processors are busy anyway. Left alone, Raft's threads take each write as it comes, and with it
- * the processors from those that would have added the next.
+ * Decides when a node's partitions submit their next log entries: immediately, or in rounds while
+ * there are many writers and the CPUs are busy anyway. Otherwise Raft's threads process each write
+ * as it arrives, taking CPU time from the writers that would have added the next.
  *
- * <p>A round goes when half of those who wrote at a time lately have come: the other half keeps the
- * processors busy meanwhile, and who writes alone never waits. It goes after {@link #LONGEST} in
- * any case, so that no partition waits for another. For any thread.
+ * <p>A round starts when half of the recent concurrent writers have arrived: the other half keeps
+ * the CPUs busy meanwhile, and a single writer never waits. It starts after {@link #LONGEST} in any
+ * case, so that no partition waits for another. Thread-safe.
  */
 public final class Gathering implements Executor {
 

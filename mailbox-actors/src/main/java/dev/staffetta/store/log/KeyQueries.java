@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.ratis.protocol.Message;
 
-/** What the leader is asked for the values of some keys, and what it answers. */
+/** The requests and replies for reading the values of keys at the leader. */
 public final class KeyQueries {
   /** What fits a frame between nodes with room to spare. */
   private static final int MAX_ANSWER_BYTES = WriteBatch.MAX_BYTES;

@@ -47,14 +47,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica of a partition: applies the log's entries to LevelDB, one after the other on Ratis'
- * updater thread of the group.
+ * The state machine of one replica: applies log entries to LevelDB in order, on Ratis' updater
+ * thread for the group.
  *
- * <p>LevelDB lies beside the log (not in Ratis' directory for state machines, which a received
- * snapshot replaces as a whole). Each of its batches says which entry it was, so a restart goes on
- * from exactly there: that is what is reported as the latest snapshot at the start, since Ratis
- * replays from the snapshot. Later it is what LevelDB was last synced at: with anything newer Ratis
- * would find nothing to do when the log is to be cut.
+ * <p>LevelDB is stored beside the log, not in Ratis' state machine directory, which a received
+ * snapshot replaces as a whole. Each LevelDB batch records its log entry, so a restart resumes
+ * exactly there: that entry is reported as the latest snapshot at startup, since Ratis replays from
+ * the snapshot. Later the entry at LevelDB's last sync is reported: with anything newer, Ratis
+ * would find nothing to do when the log is to be truncated.
  */
 public final class PartitionStateMachine extends BaseStateMachine {
   /** What the replica tells; called on Ratis' threads, must not block. */

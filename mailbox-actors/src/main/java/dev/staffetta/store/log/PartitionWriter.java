@@ -18,12 +18,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * Gathers a partition's writes. While one entry is on its way, the batches that come wait and then
- * go together in the next: Raft's price is per entry, not per byte. They keep their order. When an
- * entry goes, {@link Gathering} says.
+ * Combines a partition's writes into log entries. While one entry is in flight, arriving batches
+ * wait and go together in the next, because Raft's cost is per entry, not per byte. Their order is
+ * preserved. {@link Gathering} decides when an entry is sent.
  *
- * <p>Callers' threads only queue; entries are made and answers given out on its one thread, a task
- * at a time.
+ * <p>Callers' threads only enqueue; entries are built and results delivered on the writer's single
+ * thread, one task at a time.
  */
 public final class PartitionWriter {
   /** What carries an entry to the log and its answers back. */

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A batch that is too large for one log entry: its bytes are written in pieces, under keys that
- * nobody reads, and then one small batch has the state machine put them together and apply them as
- * one. What a crash leaves of the pieces is deleted by the next leader.
+ * A batch that is too large for one log entry. Its bytes are written in parts under keys that
+ * nobody reads; then one small batch makes the state machine reassemble them and apply them
+ * atomically. The next leader deletes any parts left by a crash.
  */
 record StagedWrite(ByteString id, ByteString data, boolean makesRoom) {
   /** Half an entry, so that others find room in it. */

@@ -1,6 +1,6 @@
 /**
- * A partition's log from both ends: {@code PartitionWriter} gathers batches into entries, {@code
- * PartitionStateMachine} applies them to {@code level}, on every replica the same. How an entry
- * gets from the one to the other is the business of {@code leader} and of Ratis.
+ * Both ends of a partition's Raft log: {@code PartitionWriter} combines batches into entries, and
+ * {@code PartitionStateMachine} applies them to {@code level}, identically on every replica. {@code
+ * leader} and Ratis carry an entry from one to the other.
  */
 package dev.staffetta.store.log;

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has notes looked at whose time has come, in the partitions that this node leads. That a note is
- * due is in the store until it was looked at: if the node dies before, the next leader does it.
+ * Runs the handlers of account notes that are due, in the partitions that this node leads. A note
+ * stays due in the store until it has been handled, so if the node crashes first, the next leader
+ * handles it.
  */
 final class DueNotes {
   private static final Logger log = LoggerFactory.getLogger(DueNotes.class);

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has something run for each account that has a note of some name, on the node that leads its
- * partition: begun when the note or the lead is there, ended when either is gone.
+ * Runs a task for each account that has a note of a given name, on the node that leads its
+ * partition. The task starts once both the note and the leadership are there, and stops when either
+ * is gone.
  */
 final class StandingNotes {
   private static final Logger log = LoggerFactory.getLogger(StandingNotes.class);

@@ -21,7 +21,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 
-/** What {@link Notes} are in the store, in the partition of their account. */
+/** Implements {@link Notes} in the store, in the partition of each account. */
 public final class StoredNotes {
   /** Of those who change the same note at the same moment, all but one try again. */
   private static final int ATTEMPTS = 20;

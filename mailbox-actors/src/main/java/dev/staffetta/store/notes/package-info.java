@@ -1,6 +1,5 @@
 /**
- * Small things that are remembered for accounts ({@link dev.staffetta.ports.Notes}): plain values
- * of the store, changed by comparing what was read. They need no entity, since nothing else hangs
- * on them.
+ * Small values stored per account ({@link dev.staffetta.ports.Notes}): plain store values, updated
+ * by compare-and-set. They need no entity, since nothing else depends on them.
  */
 package dev.staffetta.store.notes;

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread by which Ratis forgets entries that its log has on the disk. It takes the log's lock;
- * and Ratis 3.2.2 closes the log under this lock and waits for the thread there, for ever where an
- * entry came just before. So it is ended first.
+ * Stops the thread by which Ratis evicts cached log entries that are on disk. That thread takes the
+ * log's lock, and Ratis 3.2.2 closes the log under this lock while waiting for the thread, which
+ * deadlocks if an entry arrived just before. So the thread is stopped first.
  */
 final class CacheEviction {
   private static final Logger log = LoggerFactory.getLogger(CacheEviction.class);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the replicas of a node while it runs: opens again what has died, hands leaderships
- * away when the disk fills, measures what is on the disk. Of the timer's thread.
+ * Monitors a running node's replicas: reopens those that have died, transfers leadership away when
+ * the disk fills, and measures disk usage. Runs on the timer's thread.
  */
 final class Caretaker {
   private static final Logger log = LoggerFactory.getLogger(Caretaker.class);

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread by which Ratis writes a log. It looks once a second whether the log is closed (3.2.2),
- * and who closes the log waits for it: so it is told.
+ * Stops the thread by which Ratis writes a log. That thread checks only once a second whether the
+ * log is closed (3.2.2), and closing the log waits for it, so it is signalled.
  */
 final class LogWriting {
   private static final Logger log = LoggerFactory.getLogger(LogWriting.class);

@@ -35,11 +35,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, makes and removes the groups of this node, and changes who is a peer in them.
+ * Opens, creates and removes this node's Raft groups, and changes their membership.
  *
- * <p>Who has replicas is what the group's own configuration says, which is in its log. A newcomer's
- * group begins empty and without peers: it elects nobody and votes for nobody until the leader,
- * told to take it in, has sent it all there is.
+ * <p>The group's own configuration, in its log, says which nodes have replicas. A new member's
+ * group starts empty and without peers: it neither starts elections nor votes until the leader,
+ * told to add it, has sent it all the data.
  */
 final class Membership {
   private static final Logger log = LoggerFactory.getLogger(Membership.class);

@@ -47,8 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft server of a node with a group for every partition that has a replica here, and the
- * threads that serve them: what a directory on the disk becomes when it is opened.
+ * An opened store directory: the node's Raft server, with a group for every partition that has a
+ * local replica, and the threads that serve them.
  */
 record OpenGroups(
     List<Partition> partitions,

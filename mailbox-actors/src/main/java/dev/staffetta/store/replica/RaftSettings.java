@@ -12,8 +12,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Our settings in Ratis' words, and those of Ratis' that are not for an operator to choose. A write
- * is answered only after its entry was forced to the disk: that is Ratis' default (no {@code
+ * Translates our settings into Ratis properties, and sets those that operators may not choose. A
+ * write is acknowledged only after its entry has been fsynced: that is Ratis' default (no {@code
  * unsafe-flush}, no {@code async-flush}) and must stay so.
  */
 final class RaftSettings {

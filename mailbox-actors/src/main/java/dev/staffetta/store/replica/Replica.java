@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A partition's replica on this node, from when its group is opened to when it is closed or
- * removed: its state machine, whether it leads, and when its log is cut.
+ * A partition's replica on this node, from the opening of its group until it is closed or removed:
+ * its state machine, whether it is the leader, and when its log is truncated.
  */
 final class Replica implements PartitionStateMachine.Listener {
   /** Whom it passes on to what Raft tells it; called on Ratis' threads. */

@@ -26,16 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Throws a replica away that is damaged, or was wiped, and fetches it anew.
+ * Discards a replica that is corrupt or was wiped, and fetches it again.
  *
- * <p>What such a replica voted and confirmed may be lost with it, so an empty one may not go on in
- * its name: it could confirm to two leaders, or elect one that lacks what it had confirmed. It
- * first leaves the group, which takes a leader and a majority without it, and then comes as a
- * newcomer that counts only when it has caught up. In a group of two that needs both; there a
- * replica whose log is well keeps it, and its vote, and fetches only the rest.
+ * <p>Such a replica may have lost its votes and acknowledgements, so an empty one must not continue
+ * under its identity: it could acknowledge two leaders, or elect one that lacks entries it had
+ * acknowledged. It first leaves the group, which needs a leader and a quorum without it, and then
+ * joins as a new member that counts only once it has caught up. In a group of two that needs both
+ * members; there, a replica whose log is intact keeps the log and its vote, and fetches only the
+ * rest.
  *
- * <p>Looks every few seconds, on a thread of its own, and each look goes on from what it finds:
- * whatever it dies in, the next does the rest.
+ * <p>Checks every few seconds on its own thread. Each check continues from the state it finds, so
+ * after a crash at any point the next one completes the work.
  */
 final class ReplicaRenewal implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ReplicaRenewal.class);

@@ -12,12 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a Raft server so that nothing of it is open afterwards, and the same process may open its
- * groups again.
+ * Closes a Raft server completely, so that the same process can reopen its groups.
  *
- * <p>Ratis (3.2.2) does not see to it: its server passes over a group that a thread of the group's
- * own is closing just then, which may take a while and holds the lock on its files; and one that
- * has not started yet, or could not, closes none of its groups.
+ * <p>Ratis (3.2.2) does not ensure this: its server skips a group that one of the group's own
+ * threads is closing, which may take a while and holds the lock on its files; and a server that has
+ * not started, or failed to start, closes none of its groups.
  */
 final class ServerEnd {
   private static final Logger log = LoggerFactory.getLogger(ServerEnd.class);

@@ -16,9 +16,9 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' own metrics, thrown away: each of its timers keeps a sample of a thousand values, and one
- * entry of the log goes through a dozen of them. What an operator needs is in {@link StoreTraffic}
- * and {@link PartitionStatus}. Ratis finds this class by its name in {@code META-INF/services}.
+ * Discards Ratis' own metrics: each of its timers keeps a sample of a thousand values, and one log
+ * entry passes through a dozen of them. What operators need is in {@link StoreTraffic} and {@link
+ * PartitionStatus}. Ratis finds this class by its name in {@code META-INF/services}.
  */
 public final class SilentMetrics extends MetricRegistries {
   private record Silent(MetricRegistryInfo info) implements RatisMetricRegistry {

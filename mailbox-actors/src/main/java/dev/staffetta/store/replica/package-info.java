@@ -1,7 +1,7 @@
 /**
- * The replicas that a node has: how they are opened ({@code OpenGroups}), come and go ({@code
- * Membership}), are thrown away and fetched anew ({@code ReplicaRenewal}) and looked after ({@code
- * Caretaker}). {@code Partition} stays while its {@code Replica} comes and goes. From outside only
- * {@link dev.staffetta.store.replica.Replicas} and what it hands out are needed.
+ * A node's replicas: how they are opened ({@code LocalRaftGroups}), added and removed ({@code
+ * RaftMembershipManager}), discarded and fetched again ({@code ReplicaRebuilder}) and monitored
+ * ({@code ReplicaMonitor}). A {@code Partition} stays while its {@code Replica} comes and goes.
+ * Other packages need only {@link dev.staffetta.store.replica.Replicas} and what it returns.
  */
 package dev.staffetta.store.replica;

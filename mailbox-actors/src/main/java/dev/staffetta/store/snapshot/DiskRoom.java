@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Whether whole partitions that are to come to this node fit on its disk, beside those that are
- * already on their way. Safe for threads.
+ * Decides whether incoming partitions fit on this node's disk, in addition to those already being
+ * transferred. Thread-safe.
  */
 public final class DiskRoom {
   private static final Duration PAUSE = Duration.ofSeconds(10);

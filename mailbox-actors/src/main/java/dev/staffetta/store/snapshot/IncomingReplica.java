@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica that is being received: a LevelDB of its own that nobody reads, and how far it is. Of
- * one thread at a time.
+ * A replica that is being received: a separate LevelDB that nobody reads, and the transfer's
+ * progress. For one thread at a time.
  */
 final class IncomingReplica {
   /** What came is not what was sent. */

@@ -19,8 +19,8 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 
 /**
- * Asks one replica of a partition for what is rare, and waits for the answer: to fetch a replica,
- * to change who has one. Each asks once, and waits no longer than {@link #ANSWER_PATIENCE_SECONDS}.
+ * Sends infrequent, blocking requests to one replica of a partition: to fetch a replica or to
+ * change the membership. Each is sent once and waits at most {@link #ANSWER_PATIENCE_SECONDS}.
  */
 public final class RaftClients {
   static final long ANSWER_PATIENCE_SECONDS = 10;

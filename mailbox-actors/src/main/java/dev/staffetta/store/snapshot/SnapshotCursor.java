@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * One walk over all pairs of a replica as they stood when it began, piece by piece. The last piece
- * is kept, since the answer that had it may have been lost. Of one thread at a time.
+ * Iterates, chunk by chunk, over all pairs of a replica as they were when it started. The last
+ * chunk is kept, since the reply that carried it may have been lost. For one thread at a time.
  */
 final class SnapshotCursor implements AutoCloseable {
   private static final KeyRange ALL = new KeyRange(new byte[0], new byte[] {(byte) 0xFF});

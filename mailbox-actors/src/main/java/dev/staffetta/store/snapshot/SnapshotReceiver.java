@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches all that another replica has, for one that is too far behind for the log or has nothing.
+ * Fetches all data of another replica, for a replica that is empty or too far behind for the log.
  *
- * <p>A connection that breaks is tried again for a while, and the transfer goes on where it was, at
- * the same replica, as long as that one keeps it open: also after the leader has changed, since the
- * one that led goes on as a follower. Otherwise it begins anew. What is half received is never read
- * from: it gets its place only when it is whole, checked and on the disk.
+ * <p>A broken connection is retried for a while, and the transfer resumes from the same source as
+ * long as that keeps it open, even after a leader change, since the former leader continues as a
+ * follower. Otherwise it restarts. Partial data is never read: it is installed only when it is
+ * complete, verified and on disk.
  */
 public final class SnapshotReceiver implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);

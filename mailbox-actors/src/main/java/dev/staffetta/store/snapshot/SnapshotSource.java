@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a replica gives to others that ask for all it has. The leader does, and whoever led when a
- * transfer began: what was applied is the same everywhere.
+ * Serves a replica's complete data to other replicas. The leader does this, as does the node that
+ * led when a transfer began: applied data is the same everywhere.
  *
- * <p>Runs on the threads for transfers, so that neither Ratis' threads nor the writers wait.
+ * <p>Runs on the transfer threads, so that neither Ratis' threads nor writers are blocked.
  */
 public final class SnapshotSource {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSource.class);

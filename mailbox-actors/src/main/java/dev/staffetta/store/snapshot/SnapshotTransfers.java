@@ -20,8 +20,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * What all transfers of whole partitions on a node share: their threads, how many there may be at a
- * time and how fast, and the way to the other nodes.
+ * What all snapshot transfers on a node share: their threads, the concurrency and bandwidth limits,
+ * and the connections to other nodes.
  */
 public final class SnapshotTransfers implements AutoCloseable {
   /** Asks one replica of a partition for chunks. Of one thread. */

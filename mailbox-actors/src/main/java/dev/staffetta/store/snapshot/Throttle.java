@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Spreads bytes over time: whoever has some is told how long to wait with them. What was not used
- * is not saved up, so that a pause is not followed by a burst.
+ * Limits a byte rate by telling each caller how long to wait. Unused capacity does not accumulate,
+ * so an idle period is not followed by a burst.
  */
 final class Throttle {
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);

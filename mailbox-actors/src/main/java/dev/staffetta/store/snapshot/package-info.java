@@ -1,6 +1,6 @@
 /**
- * A whole replica on its way from one node to another, for one that is new or too far behind for
- * the log: {@code SnapshotSource} gives it out, {@code SnapshotReceiver} takes it, {@code
- * SnapshotTransfers} says how many may run at once and how fast.
+ * Transfer of a whole replica to a node that is new or too far behind for the log: {@code
+ * SnapshotSource} serves it, {@code SnapshotReceiver} fetches it, and {@code
+ * SnapshotTransferManager} limits concurrency and bandwidth.
  */
 package dev.staffetta.store.snapshot;

@@ -12,8 +12,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * A profile for iPhones and Macs, at {@code /apple.mobileconfig?address=…}: who opens it in the
- * device's browser has the account, but for the password, which the device asks for.
+ * Serves a configuration profile for iPhones and Macs at {@code /apple.mobileconfig?address=…}.
+ * Opening it in the device's browser sets up the account; the device asks for the password.
  */
 public final class AppleProfile extends WebPath {
   private final MailServers servers;

@@ -10,8 +10,8 @@ import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * Shows an authority that a name is this cluster's (RFC 8555 8.3): whichever node it asks, the
- * answer is the one that the node which asked for the certificate has laid out.
+ * Answers ACME HTTP challenges, which prove to a CA that a name belongs to this cluster (RFC 8555
+ * 8.3). Every node serves the response published by the node that ordered the certificate.
  */
 public final class ChallengeAnswer extends WebPath {
   /** RFC 8555 8.1: at least 128 bits in Base64. */

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Where mail programs connect to.
+ * The servers that mail clients connect to.
  *
  * @param incoming the best first
  * @param outgoing the best first

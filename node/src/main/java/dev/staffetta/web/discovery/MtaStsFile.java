@@ -10,7 +10,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The policy by which others send mail here over TLS only (RFC 8461 3.3). */
+/**
+ * Serves the MTA-STS policy, which tells other servers to send mail here only over TLS (RFC 8461
+ * 3.3).
+ */
 public final class MtaStsFile extends WebPath {
   /** Strangers ask, and each look takes a word with every node. */
   private static final Duration GOOD_FOR = Duration.ofMinutes(1);

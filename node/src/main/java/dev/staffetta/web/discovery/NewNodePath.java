@@ -10,9 +10,9 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /**
- * Where a machine that was invited asks for what a node needs: {@link
- * dev.staffetta.setup.Joining#PATH} and the invitation's id. Question and answer are sealed, so
- * that whoever else comes learns nothing, not even whether there is such an invitation.
+ * The route at which an invited machine fetches its node configuration: {@link
+ * dev.staffetta.setup.Joining#PATH} followed by the invitation's id. Request and response are
+ * encrypted, so nobody else learns anything, not even whether the invitation exists.
  */
 public final class NewNodePath extends WebPath {
   private static final long LONGEST_QUESTION = 1024;

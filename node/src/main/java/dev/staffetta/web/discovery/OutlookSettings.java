@@ -13,8 +13,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /**
- * Autodiscover as Outlook asks for it: an address in XML is posted to {@code autodiscover.DOMAIN},
- * and the settings come back for that address.
+ * Serves Outlook's autodiscover: the client posts an address in XML to {@code autodiscover.DOMAIN}
+ * and gets the settings for that address.
  */
 public final class OutlookSettings extends WebPath {
   private static final String RESPONSE =

@@ -10,8 +10,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * The settings that Thunderbird and others look for at {@code autoconfig.DOMAIN}, also without TLS,
- * or below {@code /.well-known} of the domain itself.
+ * Serves the autoconfig document that Thunderbird and other clients fetch from {@code
+ * autoconfig.DOMAIN}, also without TLS, or from {@code /.well-known} on the domain itself.
  */
 public final class ThunderbirdSettings extends WebPath {
   private static final String FILE = "config-v1.1.xml";

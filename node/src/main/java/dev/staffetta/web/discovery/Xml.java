@@ -6,7 +6,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 
-/** Text as XML has it. */
+/** Escapes text for XML and builds XML responses. */
 final class Xml {
   static final ContentType.WithCharset TYPE = ContentTypes.TEXT_XML_UTF8;
 

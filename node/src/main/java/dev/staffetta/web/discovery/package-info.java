@@ -1,7 +1,7 @@
 /**
- * How mail programs find their settings by themselves, each in its own way: Thunderbird's
- * autoconfig, Outlook's autodiscover, Apple's profiles. All say the same, which is {@link
- * dev.staffetta.web.discovery.MailServers}. Whoever asks is a stranger: the answers follow from the
- * settings and the question alone, and say nothing of who has an account.
+ * Mail client autoconfiguration: Thunderbird's autoconfig, Outlook's autodiscover and Apple's
+ * profiles. All publish the same {@link dev.staffetta.web.discovery.MailServers}. Requests are
+ * unauthenticated: responses depend only on the settings and the request, and never reveal whether
+ * an account exists.
  */
 package dev.staffetta.web.discovery;

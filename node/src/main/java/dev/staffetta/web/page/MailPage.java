@@ -10,7 +10,10 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** {@code /}: mail in a browser. It speaks JMAP with the node that it is from, or with the next. */
+/**
+ * {@code /}: serves webmail, which speaks JMAP to the node that it came from or fails over to the
+ * next one.
+ */
 public final class MailPage extends WebPath {
   public MailPage(WebContext context) {
     super(context);

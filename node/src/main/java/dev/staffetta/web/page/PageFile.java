@@ -18,7 +18,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A file of a page, as it is sent.
+ * A static file of webmail or the admin console, ready to be sent.
  *
  * @param headers that go with it wherever it is asked for
  */

@@ -31,11 +31,12 @@ import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * The pages' files and the libraries that they use, read once and compressed.
+ * The static files of webmail and the admin console, and the libraries they use, read and
+ * compressed once.
  *
- * <p>All stand below a path with a hash of them all, so that a browser keeps them for ever, and
- * asks for none that has changed under its name. Modules name each other by relative paths, which
- * hold below any hash.
+ * <p>All are served below a path that contains a hash of them all, so browsers can cache them
+ * forever and no URL ever changes its content. Modules refer to each other by relative paths, which
+ * work below any hash.
  */
 public final class PageFiles extends AllDirectives {
   private static final String FOLDER = "page";

@@ -1,9 +1,9 @@
 /**
- * The pages that a node serves: mail for readers, the cluster for who runs it.
+ * The web interfaces that a node serves: webmail for users and the admin console for operators.
  *
- * <p>A page is files in the resources' folder {@code page}: modules as browsers load them, nothing
- * is built. {@link dev.staffetta.web.page.PageFiles} serves them, and {@link
- * dev.staffetta.web.page.PagePolicy} says what each may do. The pages have no server of their own:
- * the one speaks JMAP, the other the admin API.
+ * <p>Each consists of files in the resource folder {@code page}: modules that browsers load
+ * directly, with no build step. {@link dev.staffetta.web.page.PageFiles} serves them, and {@link
+ * dev.staffetta.web.page.PagePolicy} defines what each may do. They have no backend of their own:
+ * webmail uses JMAP, and the console uses the admin API.
  */
 package dev.staffetta.web.page;

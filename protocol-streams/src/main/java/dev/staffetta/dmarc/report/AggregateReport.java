@@ -3,7 +3,7 @@ package dev.staffetta.dmarc.report;
 import java.util.List;
 
 /**
- * A report that came in.
+ * A received DMARC aggregate report.
  *
  * @param omitted messages of rows that were too many to keep
  */

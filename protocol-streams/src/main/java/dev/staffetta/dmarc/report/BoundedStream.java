@@ -4,7 +4,10 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A stream that fails where it is longer than allowed: little that is packed can be much. */
+/**
+ * A stream that fails when it exceeds a size limit, since a small compressed input can expand to a
+ * large one.
+ */
 final class BoundedStream extends FilterInputStream {
   private long left;
 

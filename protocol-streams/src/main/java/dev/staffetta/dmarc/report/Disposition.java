@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What was done with a message for its author's policy (RFC 9990 3.1.1.9). */
+/** The action taken on a message under its author domain's policy (RFC 9990 3.1.1.9). */
 public enum Disposition {
   NONE,
   /** The author's domain vouches for it. */

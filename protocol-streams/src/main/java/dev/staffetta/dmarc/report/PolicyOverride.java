@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Why something else was done than the domain wants (RFC 9990 3.1.6). */
+/** The reason why the action taken differs from the domain's policy (RFC 9990 3.1.6). */
 public enum PolicyOverride {
   LOCAL_POLICY,
   MAILING_LIST,

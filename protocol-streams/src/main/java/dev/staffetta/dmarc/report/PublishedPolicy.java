@@ -6,7 +6,7 @@ import dev.staffetta.dmarc.DmarcResult;
 import java.util.Optional;
 
 /**
- * What the domain published (RFC 9990 3.1.1.5).
+ * The DMARC policy that the domain published (RFC 9990 3.1.1.5).
  *
  * @param domain where the record stands
  * @param subdomains the policy for those below that exist

@@ -3,7 +3,7 @@ package dev.staffetta.dmarc.report;
 import java.time.Instant;
 
 /**
- * Who reports what (RFC 9990 3.1.1.3).
+ * The metadata of an aggregate report: who reports, and on what (RFC 9990 3.1.1.3).
  *
  * @param organization its name
  * @param contact an address for questions

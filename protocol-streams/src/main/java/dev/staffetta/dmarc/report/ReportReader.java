@@ -21,9 +21,10 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * Reads reports that come in: those of RFC 9990 and of RFC 7489 before it, plain, in gzip or in
- * zip. Anybody may send one, so its size, rows, texts and depth have limits, and it can name no
- * entity and no other file (RFC 9990 8.1). Blocks as its stream does. Used once.
+ * Parses received aggregate reports in the formats of RFC 9990 and the earlier RFC 7489, plain or
+ * compressed with gzip or zip. Anyone can send a report, so its size, rows, text lengths and
+ * nesting depth are limited, and it cannot refer to entities or other files (RFC 9990 8.1). Blocks
+ * when its stream blocks. Used once.
  */
 public final class ReportReader {
   private static final long MOST_BYTES = 16L << 20;

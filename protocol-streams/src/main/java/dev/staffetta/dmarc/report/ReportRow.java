@@ -1,7 +1,7 @@
 package dev.staffetta.dmarc.report;
 
 /**
- * Messages that are alike.
+ * A row of an aggregate report: a group of messages with the same reported properties.
  *
  * @param count how many
  */

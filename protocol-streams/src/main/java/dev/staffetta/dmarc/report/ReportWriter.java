@@ -11,8 +11,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /**
- * Writes a report row by row, compressed (RFC 9990 3.1); holds none of them. Closing it ends the
- * report, and leaves the stream beneath open. Used by one thread.
+ * Writes a compressed aggregate report row by row (RFC 9990 3.1) without holding the rows in
+ * memory. Closing it ends the report and leaves the underlying stream open. Used by one thread.
  */
 public final class ReportWriter implements AutoCloseable {
   private static final String NAMESPACE = "urn:ietf:params:xml:ns:dmarc-2.0";

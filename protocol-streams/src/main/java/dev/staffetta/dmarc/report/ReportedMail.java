@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a report tells of a message. Messages of which it tells the same are one row (RFC 9990
+ * What an aggregate report says about a message. Messages with equal values share one row (RFC 9990
  * 3.1.1.7).
  *
  * @param client the address that it came from

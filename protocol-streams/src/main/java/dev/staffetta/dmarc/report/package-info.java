@@ -1,6 +1,5 @@
 /**
- * What domains are told a day of the mail in their name, and what they tell us (RFC 9990, aggregate
- * reports): the data, its writer and a reader that survives whatever comes. Who counts, sends and
- * stores, others decide.
+ * Daily DMARC aggregate reports, sent and received (RFC 9990): the data model, a writer, and a
+ * parser that tolerates any input. Counting, sending and storing are left to callers.
  */
 package dev.staffetta.dmarc.report;

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the structure of a message (RFC 3501 9, body): BODYSTRUCTURE with its extension data, BODY
- * without. Types, encodings and names of parameters are the same in any case, and are written in
- * upper case as in the RFC's examples.
+ * Writes the structure of a message (RFC 3501 9, body): BODYSTRUCTURE with extension data, BODY
+ * without. Types, encodings and parameter names are case-insensitive and are written in upper case,
+ * as in the RFC's examples.
  */
 final class BodyStructureWriter {
   private final ResponseWriter out;

@@ -2,7 +2,7 @@ package dev.staffetta.imap.fetch;
 
 import org.apache.pekko.util.ByteString;
 
-/** Lets a stretch of a stream pass. */
+/** Passes on only a given byte range of a stream. */
 final class ByteCut implements ByteTransform {
   private final Stretch stretch;
   private long at;

@@ -23,9 +23,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The responses to a request that needs more than the mailbox's table. Neighbouring messages form a
- * group: what is small of their contents is read in one go, and their responses are written in one
- * go, on the thread that read it.
+ * Produces the responses to a FETCH that needs more than the mailbox's message table. Adjacent
+ * messages form a batch: their small contents are read together, and their responses are written
+ * together on the thread that read them.
  */
 final class ContentResponses {
   /** Groups under way at once: two are read while the one before them is sent. */

@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes of a part's body the header of the message that is encoded there, or the text behind it: so
- * that it is what the envelope in BODYSTRUCTURE was read from (RFC 6532 3.7). Used by one thread,
- * for one part.
+ * Extracts the header or the text of a message that is transfer-encoded in a part's body, so that
+ * the result matches what the envelope in BODYSTRUCTURE was read from (RFC 6532 3.7). Used by one
+ * thread, for one part.
  */
 final class EncodedMessage implements ByteTransform {
   private final TransferDecoder decoder;

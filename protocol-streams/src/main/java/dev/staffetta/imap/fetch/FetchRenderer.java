@@ -15,9 +15,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes the untagged FETCH responses (RFC 9051 7.5.2) of a command, as fast as the client takes
- * them: summaries and contents are read only when needed, and a large content is never whole in
- * memory.
+ * Produces the untagged FETCH responses (RFC 9051 7.5.2) of a command as fast as the client
+ * consumes them. Summaries and contents are read only when needed, and large content is never held
+ * in memory in full.
  */
 public final class FetchRenderer {
   /** Responses that need no content go out in chunks of about this size, in bytes. */

@@ -6,7 +6,8 @@ import dev.staffetta.ports.MessageTable;
 import java.util.List;
 
 /**
- * What one FETCH command asks for, with all of the session's view that the answer shows.
+ * What one FETCH command asks for, together with the parts of the session's view that the response
+ * needs.
  *
  * @param account whose contents
  * @param table what the client knows of the mailbox; sequence numbers are this table's

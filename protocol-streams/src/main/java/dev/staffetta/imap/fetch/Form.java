@@ -6,7 +6,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** How the bytes that an item shows are written (RFC 9051 9, msg-att-static). */
+/** The format in which the bytes of a FETCH item are written (RFC 9051 9, msg-att-static). */
 enum Form {
   /** As a literal. */
   TEXT("NIL") {

@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Lets some fields of a header pass (RFC 9051 6.4.5.1, HEADER.FIELDS and HEADER.FIELDS.NOT), byte
- * for byte and chunk by chunk; the empty line at its end always passes. Used by one thread, for one
- * header.
+ * Passes on selected fields of a header (RFC 9051 6.4.5.1, HEADER.FIELDS and HEADER.FIELDS.NOT)
+ * unchanged, chunk by chunk; the empty line that ends the header is always passed on. Used by one
+ * thread, for one header.
  */
 final class HeaderFilter implements ByteTransform, HeaderReader.Listener {
   private final HeaderReader reader = new HeaderReader(this);

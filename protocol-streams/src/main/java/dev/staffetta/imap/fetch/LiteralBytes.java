@@ -4,7 +4,7 @@ import dev.staffetta.wire.TextOctets;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes sure that a literal is as long as announced, and without NUL, which no literal may hold
+ * Ensures that a literal has the announced length and contains no NUL, which literals do not allow
  * (RFC 3501 9, CHAR8).
  */
 final class LiteralBytes implements ByteTransform {

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part that part numbers name (RFC 9051 6.4.5.1), or the one on the way to it in whose body a
- * message lies encoded: what is in that has no place of its own among the stored bytes.
+ * The body part that a list of part numbers selects (RFC 9051 6.4.5.1), or the enclosing part whose
+ * body holds a transfer-encoded message: the parts of such a message have no offsets of their own
+ * in the stored bytes.
  *
  * @param within the numbers that are left, which lead on in that message; empty: it is the part
  */

@@ -3,7 +3,7 @@ package dev.staffetta.imap.fetch;
 import dev.staffetta.mime.TransferDecoder;
 import org.apache.pekko.util.ByteString;
 
-/** Undoes a part's transfer encoding (RFC 2045 6), chunk by chunk. */
+/** Decodes a part's transfer encoding (RFC 2045 6), chunk by chunk. */
 final class PartDecoder implements ByteTransform {
   private final TransferDecoder decoder;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An item of a request, made ready once to be written for each of its messages.
+ * A FETCH item, prepared once and then written for each message of the request.
  *
  * @param label what stands before its value in a response, with the space that divides it from the
  *     item before

@@ -12,9 +12,9 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The response for one message, in two steps: first what of its content is small and is to be read
- * ahead, together with that of its neighbours; then all of it is written. What is large is left to
- * be streamed. Used by one thread at a time, once.
+ * The FETCH response for one message, built in two steps: first its small content ranges are
+ * collected, to be read ahead with those of adjacent messages; then the whole response is written.
+ * Large content is left to be streamed. Used once, by one thread at a time.
  */
 final class ResponseLine {
   /** A stretch up to this size is read ahead, as long as the whole line stays below the next. */

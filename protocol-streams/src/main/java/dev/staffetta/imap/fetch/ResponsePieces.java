@@ -7,8 +7,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Responses as they grow: bytes that are written, and between them contents that are too large to
- * be read ahead. Used by one thread at a time.
+ * Accumulates responses as written bytes, interleaved with streams for content that is too large to
+ * read ahead. Used by one thread at a time.
  */
 final class ResponsePieces {
   private final ResponseWriter out;

@@ -6,9 +6,10 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A growing buffer of response bytes, with the strings of RFC 9051 4.3. Used by one thread.
+ * A growing buffer of response bytes that can write the string types of RFC 9051 4.3. Used by one
+ * thread.
  *
- * <p>A {@code String} given to it is text of a message: one char an octet (ISO 8859-1), as it was
+ * <p>A {@code String} passed to it is raw message text: one char per octet (ISO 8859-1), as it was
  * sent.
  */
 final class ResponseWriter {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Which bytes of a message BODY[section] names (RFC 9051 6.4.5.1).
+ * The bytes of a message that BODY[section] selects (RFC 9051 6.4.5.1).
  *
  * @param part part numbers, each from 1; empty: the message itself
  * @param text what of that part

@@ -4,7 +4,10 @@ import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.ports.Message;
 import java.util.Optional;
 
-/** Which bytes of a message an item shows: the same question for each message of a request. */
+/**
+ * Selects the bytes of a message that a FETCH item returns. One selector serves all messages of a
+ * request.
+ */
 interface Shown {
   /** How they are written. */
   Form form();

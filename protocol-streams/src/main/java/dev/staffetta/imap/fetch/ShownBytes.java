@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What an item shows of one message's content: where it lies, what is done to it before the client
- * sees it, and how it is written.
+ * The content that a FETCH item returns for one message: its location, the transformation applied
+ * before it is sent, and its format.
  *
  * @param stretch of the content; what a partial leaves of it already, unless it is transformed
  * @param transform made anew for each reading; empty: it is shown as it is

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** The first words of a message (RFC 8970 3). */
+/** Selects the preview of a message, its first words (RFC 8970 3). */
 record ShownPreview() implements Shown {
   /** RFC 8970 3.3. */
   private static final int MAX_CHARACTERS = 200;

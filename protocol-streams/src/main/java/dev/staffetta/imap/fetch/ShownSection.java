@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A section of a message, or a stretch of it (RFC 9051 6.4.5.1).
+ * Selects a section of a message, or a byte range of that section (RFC 9051 6.4.5.1).
  *
  * @param filter lets the fields of a header pass that the section names; empty: it names none
  */

@@ -11,7 +11,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** What of an account's contents is too large to be read ahead: chunk by chunk, as it is pulled. */
+/** Streams, chunk by chunk and on demand, an account's content that is too large to read ahead. */
 record StreamedContent(Contents contents, AccountId account) {
   /** A stretch; fails if it is shorter than it should be. */
   Source<ByteString, NotUsed> bytes(ContentId content, Stretch stretch) {

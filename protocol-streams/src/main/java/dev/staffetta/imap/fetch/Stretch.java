@@ -6,7 +6,7 @@ import dev.staffetta.mime.MessageSummary;
 import java.util.Optional;
 
 /**
- * Where in a message the bytes lie that a section names.
+ * The byte range that a section occupies in a message.
  *
  * @param offset in the message
  * @param length in bytes

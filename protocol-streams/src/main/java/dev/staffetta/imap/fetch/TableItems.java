@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes the items of a FETCH response that the mailbox's table knows. Made for one request, whose
- * flags look alike: it remembers how each combination of them is written. May be used by many
- * threads.
+ * Writes the FETCH items that come from the mailbox's message table. Created for one request, in
+ * which flags tend to repeat, so it caches the written form of each combination of flags.
+ * Thread-safe.
  */
 final class TableItems {
   private static final String[] MONTHS = {

@@ -5,8 +5,8 @@ import dev.staffetta.wire.TextOctets;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes of a part's body, in which a message lies encoded, a section of that message. Used by one
- * thread, for one part.
+ * Extracts a section of a message that is transfer-encoded in a part's body. Used by one thread,
+ * for one part.
  */
 final class WithinEncoded implements ByteTransform {
   private final ByteTransform decoder;

@@ -3,7 +3,7 @@ package dev.staffetta.imap.framing;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** A piece of what an IMAP client sent. */
+/** A unit of input from an IMAP client. */
 public sealed interface ImapFrame {
   /**
    * The rest of a line, which ends a command.

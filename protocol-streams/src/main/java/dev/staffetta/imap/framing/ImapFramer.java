@@ -5,11 +5,11 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts what an IMAP client sends into {@link ImapFrame}s.
+ * Splits the input from an IMAP client into {@link ImapFrame}s.
  *
- * <p>A line ends with CRLF; a lone LF is taken for one too, as people type it. Of a line over the
- * limit only the start and the end are kept, so the buffer holds at most a line or a chunk, and the
- * last segment.
+ * <p>A line ends with CRLF; a bare LF is also accepted, because people type it. Of a line over the
+ * limit only the start and the end are kept, so the buffer holds at most one line or chunk, plus
+ * the last segment.
  *
  * <p>Mutable; changed by its callers, one thread at a time.
  */

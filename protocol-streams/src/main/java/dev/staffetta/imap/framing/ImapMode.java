@@ -2,7 +2,7 @@ package dev.staffetta.imap.framing;
 
 import dev.staffetta.wire.Framer;
 
-/** How the next bytes of an IMAP client are to be cut. */
+/** How the next bytes from an IMAP client are split into frames. */
 public sealed interface ImapMode extends Framer.Mode {
   /**
    * Lines from here on, each no longer than this.

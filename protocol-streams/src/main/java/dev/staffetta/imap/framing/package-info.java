@@ -1,6 +1,6 @@
 /**
- * IMAP's bytes to frames (RFC 3501 2.2, RFC 7888): lines, literals and stretches of literals, each
- * within a limit. It knows no command; what the bytes say is the matter of {@link
- * dev.staffetta.imap.grammar}.
+ * Splits IMAP input into frames (RFC 3501 2.2, RFC 7888): lines, literals and chunks of literals,
+ * each within a size limit. The package knows no commands; {@link dev.staffetta.imap.grammar}
+ * parses them.
  */
 package dev.staffetta.imap.framing;

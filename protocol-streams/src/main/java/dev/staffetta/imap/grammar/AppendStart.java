@@ -7,8 +7,8 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * An APPEND up to a message (RFC 3501 6.3.11), which may be one of several (RFC 3502 6.3.11); or a
- * REPLACE (RFC 8508 3).
+ * An APPEND command up to a message literal (RFC 3501 6.3.11), which may be one of several (RFC
+ * 3502 6.3.11); or the same part of a REPLACE command (RFC 8508 3).
  *
  * @param replaced the message that goes when this one is there (RFC 8508 3.2)
  * @param flags names

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A command of an IMAP client, by the state of the session in which it may come (RFC 3501 3).
- * Mailbox names are Unicode, and INBOX is in upper case. APPEND, whose message streams, is not
- * among them: it is an {@link AppendStart}.
+ * A command from an IMAP client, grouped by the session state in which it is valid (RFC 3501 3).
+ * Mailbox names are Unicode, and INBOX is in upper case. APPEND is not included because its message
+ * is streamed; see {@link AppendStart}.
  */
 public sealed interface Command {
   /** Calls the method of the visitor that is this command's. */

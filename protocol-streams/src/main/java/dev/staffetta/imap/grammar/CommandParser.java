@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
-/** The bytes of a whole command to a {@link Command} (RFC 3501 9). Total: bytes in, value out. */
+/**
+ * Parses the bytes of a complete command into a {@link Command} (RFC 3501 9). A total function:
+ * every input yields a value.
+ */
 public final class CommandParser {
   /** RFC 2971 3.3: no more than so many field-value pairs. */
   private static final int MAX_ID_FIELDS = 30;

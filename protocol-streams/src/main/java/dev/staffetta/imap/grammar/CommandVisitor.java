@@ -1,6 +1,6 @@
 package dev.staffetta.imap.grammar;
 
-/** Something to do for each kind of command. */
+/** A visitor with one method for each kind of command. */
 public interface CommandVisitor {
   void capability(Command.Capability command);
 

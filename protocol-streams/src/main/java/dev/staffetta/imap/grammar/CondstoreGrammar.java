@@ -4,7 +4,7 @@ import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.search.SearchKey;
 import java.util.Optional;
 
-/** What CONDSTORE and QRESYNC add to SELECT, STORE and SEARCH (RFC 7162 7). */
+/** Parses what CONDSTORE and QRESYNC add to SELECT, STORE and SEARCH (RFC 7162 7). */
 final class CondstoreGrammar {
   private CondstoreGrammar() {}
 

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a FETCH names: {@code ALL}, {@code (FLAGS BODY.PEEK[1.2]<0.100>)} (RFC 3501 6.4.5, 9). */
+/**
+ * Parses the data items of a FETCH: {@code ALL}, {@code (FLAGS BODY.PEEK[1.2]<0.100>)} (RFC 3501
+ * 6.4.5, 9).
+ */
 final class FetchGrammar {
   private static final List<FetchItem> FAST =
       List.of(Attribute.FLAGS, Attribute.INTERNALDATE, Attribute.RFC822_SIZE);

@@ -3,7 +3,7 @@ package dev.staffetta.imap.grammar;
 import java.util.Optional;
 
 /**
- * What limits a FETCH to some of the messages that it names (RFC 4466 2.4).
+ * The modifiers that limit a FETCH to some of the messages it names (RFC 4466 2.4).
  *
  * @param partial applies before {@code changedSince} (RFC 9394 3.4)
  */

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** The names of mailboxes and flags in a command. */
+/** Parses mailbox names and flags in a command. */
 final class ImapNames {
   private ImapNames() {}
 

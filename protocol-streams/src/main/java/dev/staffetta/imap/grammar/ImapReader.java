@@ -13,7 +13,7 @@ import java.util.Locale;
  * Reads the terminals of RFC 3501 9 from the bytes of one command, in which each literal follows
  * its announcement: {@code a1 LOGIN {3}CRLFmrc secret}.
  *
- * <p>Mutable: it stands at a place and each method moves it. Used by one thread.
+ * <p>Mutable: it has a current position, which each method advances. Used by one thread.
  */
 final class ImapReader {
   private static final int LARGEST_NUMBER_DIGITS = 19;

@@ -7,7 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 
-/** Dates as IMAP writes them (RFC 3501 9: date, date-time). */
+/** Parses dates in IMAP's formats (RFC 3501 9: date, date-time). */
 final class InternalDate {
   private static final List<String> MONTHS =
       List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");

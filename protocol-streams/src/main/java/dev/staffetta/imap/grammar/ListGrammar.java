@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** What LIST and STATUS say (RFC 3501 9, RFC 5258 6, RFC 5819 4). */
+/** Parses the arguments of LIST and STATUS (RFC 3501 9, RFC 5258 6, RFC 5819 4). */
 final class ListGrammar {
   /** Patterns in one LIST; each costs a walk over the names. */
   private static final int MAX_PATTERNS = 100;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** GETMETADATA and SETMETADATA (RFC 5464 5). */
+/** Parses GETMETADATA and SETMETADATA (RFC 5464 5). */
 final class MetadataGrammar {
   private MetadataGrammar() {}
 

@@ -5,7 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** How the names of mailboxes are written. */
+/** The encoding of mailbox names on the wire. */
 public enum NameEncoding {
   /** IMAP4rev1's (RFC 3501 5.1.3). */
   MODIFIED_UTF7("modified UTF-7") {

@@ -7,11 +7,10 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Reads search keys that may stand in one another, however deep (RFC 9051 9, search-key). What
- * waits for keys to come is kept here and not on the thread's stack: libraries write a list as
- * {@code OR a OR b OR c …}.
+ * Parses search keys nested to any depth (RFC 9051 9, search-key). Incomplete keys are kept here
+ * and not on the thread's stack, because client libraries write a list as {@code OR a OR b OR c …}.
  *
- * <p>Mutable; lives within the reading of one command.
+ * <p>Mutable; lives only while one command is parsed.
  */
 final class OpenKeys {
   /** What waits for keys. */

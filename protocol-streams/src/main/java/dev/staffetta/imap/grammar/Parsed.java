@@ -2,7 +2,7 @@ package dev.staffetta.imap.grammar;
 
 import java.util.Optional;
 
-/** What the bytes of a command turned out to be. */
+/** The result of parsing the bytes of a command. */
 public sealed interface Parsed {
   /** A command with its tag. */
   record Understood(String tag, Command command) implements Parsed {}

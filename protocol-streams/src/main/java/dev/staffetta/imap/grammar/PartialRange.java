@@ -1,8 +1,8 @@
 package dev.staffetta.imap.grammar;
 
 /**
- * Which of the messages found a client wants to hear of: {@code 1:500}, or {@code -1:-100} for the
- * newest hundred (RFC 9394 4, partial-range).
+ * The range of search results that a client wants: {@code 1:500}, or {@code -1:-100} for the newest
+ * hundred (RFC 9394 4, partial-range).
  *
  * @param isFromLast whether it counts from the last one found
  * @param near from 1

@@ -8,7 +8,10 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a SEARCH says: {@code CHARSET UTF-8 OR SEEN (FROM mrc SINCE 1-Feb-1994)} (RFC 3501 9). */
+/**
+ * Parses the arguments of a SEARCH: {@code CHARSET UTF-8 OR SEEN (FROM mrc SINCE 1-Feb-1994)} (RFC
+ * 3501 9).
+ */
 final class SearchGrammar {
   /** How many keys there may be: each is asked of every message. */
   private static final int MAX_KEYS = 10_000;

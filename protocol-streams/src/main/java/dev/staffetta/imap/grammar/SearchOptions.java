@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How the result of a SEARCH is to be told.
+ * How the result of a SEARCH is to be returned.
  *
  * @param isExtended by an ESEARCH response (RFC 4731)
  * @param isSaved whether {@code $} is to name it from now on (RFC 5182 2.1)

@@ -4,7 +4,7 @@ import dev.staffetta.imap.SequenceSet;
 import java.util.Optional;
 
 /**
- * What a SELECT or EXAMINE asks for beside the mailbox (RFC 7162 3.1.8, 3.2.5).
+ * The parameters of a SELECT or EXAMINE other than the mailbox (RFC 7162 3.1.8, 3.2.5).
  *
  * @param condstore whether modseqs are to be told from now on
  * @param known what the client knows of the mailbox and wants to be brought up to date (QRESYNC)

@@ -5,7 +5,10 @@ import dev.staffetta.imap.sort.ThreadAlgorithm;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a SORT and a THREAD say: {@code (REVERSE DATE) UTF-8 SINCE 1-Feb-1994} (RFC 5256 5). */
+/**
+ * Parses the arguments of SORT and THREAD: {@code (REVERSE DATE) UTF-8 SINCE 1-Feb-1994} (RFC 5256
+ * 5).
+ */
 final class SortGrammar {
   private SortGrammar() {}
 

@@ -2,7 +2,10 @@ package dev.staffetta.imap.grammar;
 
 import org.apache.pekko.util.ByteString;
 
-/** The spaces of a command, of which some clients send more than the grammar has. */
+/**
+ * Removes the extra spaces that some clients put into a command although the grammar does not allow
+ * them.
+ */
 final class Spaces {
   private Spaces() {}
 

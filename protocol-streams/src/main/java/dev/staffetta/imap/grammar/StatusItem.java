@@ -1,6 +1,6 @@
 package dev.staffetta.imap.grammar;
 
-/** What STATUS can tell of a mailbox; its text is the command's. */
+/** A data item that STATUS can report about a mailbox; its text is the one used in the command. */
 public enum StatusItem {
   MESSAGES,
   /** RFC 3501 6.3.10. */

@@ -1,6 +1,9 @@
 package dev.staffetta.imap.grammar;
 
-/** What was read is not IMAP; the message says what would be. Carries no stack trace. */
+/**
+ * Thrown when the input is not valid IMAP; the message says what was expected. Carries no stack
+ * trace.
+ */
 final class SyntaxException extends Exception {
   private static final long serialVersionUID = 1L;
 

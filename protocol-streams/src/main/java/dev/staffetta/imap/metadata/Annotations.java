@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * All annotations of an account, as they are noted. They follow a mailbox to another name, since
- * they are kept by its number.
+ * All annotations of an account, as stored in an account note. They are keyed by mailbox number, so
+ * they survive a rename.
  *
  * @param byMailbox values by the names of their entries, by the numbers of mailboxes
  */

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Names of entries: paths below {@code /private} or {@code /shared} (RFC 5464 3.2). */
+/** Names of metadata entries: paths below {@code /private} or {@code /shared} (RFC 5464 3.2). */
 public final class EntryNames {
   /** What a mailbox is for, as LIST tells it too (RFC 6154 4). */
   public static final String SPECIAL_USE = "/private/specialuse";

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
-/** What a client wants of annotations (RFC 5464 4.2, 4.3). */
+/** A client's request to read or change annotations (RFC 5464 4.2, 4.3). */
 public sealed interface MetadataRequest {
   /** A mailbox's name; empty: they are the server's. */
   String mailbox();

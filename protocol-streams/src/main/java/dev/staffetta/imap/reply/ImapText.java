@@ -5,7 +5,7 @@ import dev.staffetta.ports.Flags;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How names and sets are written in responses. */
+/** Formats names and sets for responses. */
 public final class ImapText {
   private ImapText() {}
 

@@ -5,7 +5,7 @@ import dev.staffetta.imap.framing.ImapMode;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.util.ByteString;
 
-/** What an IMAP session hands to its connection. */
+/** Output that an IMAP session passes to its connection. */
 public sealed interface Reply {
   /** Bytes for the client: whole lines. */
   record Text(ByteString bytes) implements Reply {

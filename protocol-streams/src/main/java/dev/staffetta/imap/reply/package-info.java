@@ -1,5 +1,5 @@
 /**
- * What an IMAP session says: its replies as values, and how codes, names and numbers are written
- * (RFC 3501 7). What is said, and when, is decided in {@link dev.staffetta.imap.session}.
+ * The replies of an IMAP session as values, and the formatting of response codes, names and numbers
+ * (RFC 3501 7). {@link dev.staffetta.imap.session} decides what is sent and when.
  */
 package dev.staffetta.imap.reply;

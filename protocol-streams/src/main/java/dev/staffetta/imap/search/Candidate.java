@@ -5,7 +5,7 @@ import dev.staffetta.ports.Message;
 import java.util.Optional;
 
 /**
- * A message that may match, and what is known of it so far. Changed by the search alone, by one
+ * A message that may match, and what is known about it so far. Changed only by the search, by one
  * thread at a time.
  */
 final class Candidate {

@@ -4,8 +4,8 @@ import java.text.Normalizer;
 import java.util.Locale;
 
 /**
- * Text with differences of case and of composition taken out, near i;unicode-casemap (RFC 5051):
- * each character by itself, so that a text can be folded piece by piece.
+ * Removes differences of case and Unicode composition from text, approximating i;unicode-casemap
+ * (RFC 5051). Each character is folded on its own, so text can be folded chunk by chunk.
  */
 public final class CaseFold {
   /** Folded characters of the basic plane, filled as they are met; a race fills in the same. */

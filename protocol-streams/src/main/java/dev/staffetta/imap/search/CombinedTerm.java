@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Keys that combine others, as one row of steps: a list of thousands that a client wrote as {@code
- * OR a OR b OR c …}, each in the one before, takes no more stack than a single key.
+ * Search keys that combine other keys, flattened into one sequence of steps. A list of thousands
+ * that a client nested as {@code OR a OR b OR c …} therefore needs no more stack than a single key.
  *
- * <p>Either of two is said as not neither, so that there is only one way to combine.
+ * <p>OR is expressed as NOT (NOT a AND NOT b), so there is only one way to combine keys.
  */
 final class CombinedTerm implements Term {
   private enum Kind {

@@ -1,7 +1,7 @@
 package dev.staffetta.imap.search;
 
 /**
- * A text that is looked for in a message's bytes.
+ * A string to search for in a message's bytes.
  *
  * @param index among those of one search, from 0
  * @param field the name, lower-case, if it is looked for in one field; else empty

@@ -24,9 +24,9 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the messages that a SEARCH asks for (RFC 9051 6.4.4): first by the table and what an index
- * knows of texts, then what is left by the summaries, then what is still left by reading contents.
- * One object a connection.
+ * Finds the messages that match a SEARCH (RFC 9051 6.4.4): first using the message table and the
+ * text index, then the summaries of the undecided messages, and finally the contents of those still
+ * undecided. One instance per connection.
  */
 public final class MessageSearch {
   /** Rows of the table that are looked at in one go for a few keys; then others get their turn. */

@@ -1,6 +1,6 @@
 package dev.staffetta.imap.search;
 
-/** A text to be found in others, in any case. Found in linear time (Knuth, Morris, Pratt). */
+/** Finds a string in other text, ignoring case, in linear time (Knuth, Morris, Pratt). */
 final class Needle {
   private final String text;
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A stretch of a message that may hold a text: a header or the body of a text part.
+ * A byte range of a message that may contain a search string: a header, or the body of a text part.
  *
  * @param kind what it is
  * @param part whose header or body

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Looks for texts in one region of a message, chunk by chunk. Used by one thread. */
+/** Searches for strings in one region of a message, chunk by chunk. Used by one thread. */
 final class RegionSearch {
   private final Region region;
   private final Candidate candidate;

@@ -1,6 +1,6 @@
 package dev.staffetta.imap.search;
 
-/** Whether a message matches, as far as it is known. */
+/** Whether a message matches, as far as is known yet. */
 public enum SearchAnswer {
   YES,
   NO,

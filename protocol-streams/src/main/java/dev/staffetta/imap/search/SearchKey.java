@@ -9,9 +9,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What SEARCH looks for (RFC 9051 6.4.4, RFC 3501 6.4.4). Keys that are the negation or the
- * combination of others are made of those: UNSEEN is {@code NOT SEEN}, NEW is {@code (RECENT
- * UNSEEN)}.
+ * A search key of SEARCH (RFC 9051 6.4.4, RFC 3501 6.4.4). Keys that negate or combine others are
+ * built from those: UNSEEN is {@code NOT SEEN}, NEW is {@code (RECENT UNSEEN)}.
  */
 public sealed interface SearchKey {
   SearchKey ALL = new All();

@@ -31,8 +31,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A SEARCH made ready: its keys as one {@link Term}, and the texts that must be looked for in
- * contents. Each key asks for no more than it needs: the table, the summary, or the content.
+ * A compiled SEARCH: its keys as one {@link Term}, and the strings that must be searched for in
+ * message contents. Each key reads no more than it needs: the message table, the summary, or the
+ * content.
  */
 final class SearchPlan {
   private static final int FEW_KEYS = 16;

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one SEARCH command asks, with all of the session's view that the answer depends on.
+ * What one SEARCH command asks for, together with the parts of the session's view that the result
+ * depends on.
  *
  * @param account whose contents
  * @param table what the client knows of the mailbox

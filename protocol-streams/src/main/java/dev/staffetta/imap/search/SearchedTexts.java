@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All texts of one message in which a search looks, folded as it folds them: for who writes down
- * beforehand what is where.
+ * Extracts all text of one message that a search examines, folded in the same way, for building an
+ * index in advance.
  */
 public final class SearchedTexts {
   private static final List<ContentText> ANY_TEXT =

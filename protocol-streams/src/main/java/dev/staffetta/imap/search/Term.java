@@ -1,6 +1,6 @@
 package dev.staffetta.imap.search;
 
-/** A search key made ready for many messages: sets resolved, texts folded. */
+/** A search key compiled for use on many messages: sets are resolved and strings are folded. */
 interface Term {
   /** Whether a message matches, by what is known of it. */
   SearchAnswer of(Candidate candidate);

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
-/** GETMETADATA and SETMETADATA (RFC 5464 4.2, 4.3). */
+/** Handles GETMETADATA and SETMETADATA (RFC 5464 4.2, 4.3). */
 final class Annotating {
   /** A longer value is told as a literal. */
   private static final int LONGEST_QUOTED = 200;

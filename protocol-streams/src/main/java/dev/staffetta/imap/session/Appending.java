@@ -18,12 +18,12 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * APPEND (RFC 3501 6.3.11): the message comes in chunk by chunk, each taken before the next is
- * read. Whatever is wrong is said before the client is asked for a synchronizing literal; another
- * one is skipped.
+ * Handles APPEND (RFC 3501 6.3.11). The message arrives chunk by chunk, and each chunk is consumed
+ * before the next is read. Errors are reported before the client is asked for a synchronizing
+ * literal; a non-synchronizing literal is skipped.
  *
- * <p>Of several messages (RFC 3502) each is kept as it ends, and the mailbox gets all with the last
- * one: whatever goes wrong before, it has none of them.
+ * <p>With several messages (RFC 3502), each is stored as it ends and all are added to the mailbox
+ * with the last one: after any earlier failure the mailbox has none of them.
  *
  * @param append what it said of the message that comes in
  * @param place where to

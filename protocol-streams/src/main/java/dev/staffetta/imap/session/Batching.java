@@ -5,7 +5,10 @@ import dev.staffetta.imap.reply.ImapText;
 import dev.staffetta.imap.reply.ResponseCode;
 import dev.staffetta.ports.MessageTable;
 
-/** UIDBATCHES: the UIDs between which so many messages lie, from the newest on (RFC 10022 3). */
+/**
+ * Handles UIDBATCHES: returns UID ranges that each hold a given number of messages, newest first
+ * (RFC 10022 3).
+ */
 final class Batching {
   /** What a server may refuse to go below; a client would ask for each message alone otherwise. */
   private static final long LEAST_SIZE = 500;

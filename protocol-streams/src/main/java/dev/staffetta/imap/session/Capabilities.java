@@ -3,7 +3,10 @@ package dev.staffetta.imap.session;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the server can do, by the names of the RFCs (RFC 3501 7.2.1): all that works, no more. */
+/**
+ * The capabilities that the server advertises (RFC 3501 7.2.1): everything that works, and nothing
+ * else.
+ */
 final class Capabilities {
   /**
    * Told by the greeting, what clients do otherwise for lack of it: some (isync, fetchmail) read no

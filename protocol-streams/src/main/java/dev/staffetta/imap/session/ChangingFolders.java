@@ -10,7 +10,7 @@ import dev.staffetta.ports.SpecialUse;
 import java.util.List;
 import java.util.Optional;
 
-/** CREATE, DELETE, RENAME and SUBSCRIBE (RFC 3501 6.3.3 to 6.3.6). */
+/** Handles CREATE, DELETE, RENAME and SUBSCRIBE (RFC 3501 6.3.3 to 6.3.6). */
 final class ChangingFolders {
   /** In UTF-16 code units; names stand in every LIST, and in keys of the store. */
   private static final int MAX_NAME_LENGTH = 1000;

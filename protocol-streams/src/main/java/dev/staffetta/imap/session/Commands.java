@@ -10,7 +10,10 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.UidSet;
 import java.util.Optional;
 
-/** Where each command's way begins: here when it is a few lines, in its own class otherwise. */
+/**
+ * Dispatches each command: those that take a few lines are handled here, the others in their own
+ * classes.
+ */
 final class Commands implements CommandVisitor {
   private final Turn turn;
 

@@ -10,7 +10,7 @@ import dev.staffetta.ports.UidSet;
 import dev.staffetta.wire.Asked.Then;
 import java.util.Optional;
 
-/** COPY and MOVE, and both by UID (RFC 3501 6.4.7, RFC 6851, RFC 4315 3). */
+/** Handles COPY and MOVE and their UID forms (RFC 3501 6.4.7, RFC 6851, RFC 4315 3). */
 final class Copying {
   private Copying() {}
 

@@ -35,7 +35,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a session asks of the ports, or of its own connection.
+ * An operation that a session requests from the ports or from its own connection.
  *
  * @param <T> the answer
  */

@@ -4,7 +4,7 @@ import dev.staffetta.imap.reply.ResponseCode;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Refusal;
 
-/** EXPUNGE, UID EXPUNGE and CLOSE (RFC 3501 6.4.2, 6.4.3; RFC 4315 2.1). */
+/** Handles EXPUNGE, UID EXPUNGE and CLOSE (RFC 3501 6.4.2, 6.4.3; RFC 4315 2.1). */
 final class Expunging {
   private Expunging() {}
 

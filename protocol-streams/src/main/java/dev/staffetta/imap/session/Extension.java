@@ -3,7 +3,10 @@ package dev.staffetta.imap.session;
 import java.util.List;
 import java.util.Locale;
 
-/** What a client has to enable before the server speaks so (RFC 5161 1), by its capability. */
+/**
+ * An extension that a client must enable before the server uses it (RFC 5161 1), identified by its
+ * capability.
+ */
 enum Extension {
   /** FETCH responses that nobody asked for tell the modseq too (RFC 7162 3.1). */
   CONDSTORE("CONDSTORE"),

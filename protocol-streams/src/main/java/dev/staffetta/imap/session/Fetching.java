@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** FETCH and UID FETCH (RFC 3501 6.4.5). */
+/** Handles FETCH and UID FETCH (RFC 3501 6.4.5). */
 final class Fetching {
   private Fetching() {}
 

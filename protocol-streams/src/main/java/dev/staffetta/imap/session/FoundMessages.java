@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
-/** What a SEARCH or a SORT found, to be told in the way that it asked for. */
+/** Reports the result of a SEARCH or SORT in the form that the command asked for. */
 final class FoundMessages {
   private final MessageTable table;
 

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages of one APPEND that came before the one that comes in (RFC 3502). Their contents are
- * kept, and no mailbox has them yet.
+ * The messages of one APPEND that precede the one being received (RFC 3502). Their contents are
+ * stored, but they are not yet in any mailbox.
  *
  * @param rows in their order; without UID and modseq
  * @param octets of all of them

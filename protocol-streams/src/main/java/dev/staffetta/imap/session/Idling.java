@@ -5,7 +5,9 @@ import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.reply.ResponseCode;
 import java.util.Optional;
 
-/** IDLE (RFC 2177): what happens in the selected mailbox is told at once, until DONE. */
+/**
+ * Handles IDLE (RFC 2177): changes in the selected mailbox are reported immediately, until DONE.
+ */
 record Idling() implements Reading {
   static void begin(Turn turn) {
     turn.say("+ idling");

@@ -10,11 +10,11 @@ import dev.staffetta.wire.TurnMachine;
 import java.time.Instant;
 
 /**
- * The IMAP session (RFC 3501 3): where inputs come in.
+ * The IMAP session (RFC 3501 3): the entry point for all inputs.
  *
- * <p>A frame goes to what the session is {@link Reading}; a whole command from there to {@link
- * Commands}; the answer of an effect to the command that asked; what happens in the selected
- * mailbox is an {@link Input}.
+ * <p>A frame goes to the session's current {@link Reading}, and a complete command from there to
+ * {@link Commands}. The result of an effect goes to the command that requested it. A change in the
+ * selected mailbox is an {@link Input}.
  */
 public final class ImapSession implements TurnMachine<Turn, ImapState, Reply, Surroundings> {
   private final ImapSettings settings;

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * All that a session knows (RFC 3501 3).
+ * The complete state of a session (RFC 3501 3).
  *
  * @param since when the client connected, or logged out
  * @param isTls whether what is said now is secret

@@ -6,8 +6,9 @@ import dev.staffetta.ports.UidSet;
 import dev.staffetta.wire.SessionInput;
 
 /**
- * What a session hears of its selected mailbox. It is only noted, unless the client idles: it is
- * told at the end of the next command. What comes of an earlier subscription is no matter any more.
+ * An event from the session's selected mailbox. Unless the client is idling, it is only recorded
+ * and then reported at the end of the next command. Events from an earlier subscription are
+ * ignored.
  */
 public sealed interface Input extends SessionInput<Turn> {
   /** The number of the {@link Effect.Open} that this comes of. */

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A pattern for names of mailboxes: {@code *} stands for anything, {@code %} for anything within a
- * level (RFC 3501 6.3.8). INBOX is the same in any case.
+ * A pattern for mailbox names: {@code *} matches anything, {@code %} anything within one hierarchy
+ * level (RFC 3501 6.3.8). INBOX is case-insensitive.
  *
  * @param shortest how long a name must be at least
  */

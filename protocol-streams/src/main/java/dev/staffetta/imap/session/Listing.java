@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** LIST (RFC 3501 6.3.8), with RFC 5258's selections and returns, and RFC 5819's STATUS. */
+/**
+ * Handles LIST (RFC 3501 6.3.8), with the selection and return options of RFC 5258 and the STATUS
+ * option of RFC 5819.
+ */
 final class Listing {
   static final String TOO_LONG = "There are too many names for so long a pattern";
 

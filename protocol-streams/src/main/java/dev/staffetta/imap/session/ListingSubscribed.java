@@ -11,7 +11,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** LSUB (RFC 3501 6.3.9). */
+/** Handles LSUB (RFC 3501 6.3.9). */
 final class ListingSubscribed {
   private ListingSubscribed() {}
 

@@ -9,7 +9,7 @@ import dev.staffetta.wire.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** LOGIN and AUTHENTICATE PLAIN (RFC 3501 6.2.2, 6.2.3; RFC 4616; RFC 4959). */
+/** Handles LOGIN and AUTHENTICATE PLAIN (RFC 3501 6.2.2, 6.2.3; RFC 4616; RFC 4959). */
 final class LoggingIn {
   private LoggingIn() {}
 

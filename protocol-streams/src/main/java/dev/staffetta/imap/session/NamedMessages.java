@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Which messages a command names. What the client meant is counted in the mailbox as it knew it
- * when it wrote the command: an EXPUNGE that it has yet to be told of would renumber the rest, so
- * it is told only when the numbers have become UIDs.
+ * Resolves the messages that a command refers to. Numbers are interpreted against the mailbox as
+ * the client knew it when it sent the command: a pending EXPUNGE would renumber the remaining
+ * messages, so it is reported only after the numbers have been converted to UIDs.
  */
 final class NamedMessages {
   private NamedMessages() {}

@@ -3,7 +3,7 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.framing.ImapFrame;
 import org.apache.pekko.util.ByteString;
 
-/** What the client's next frame is, and what is done with it. */
+/** Determines how the client's next frame is interpreted, and handles it. */
 sealed interface Reading
     permits ReadingCommand, SkippingCommand, LoggingIn.ReadingResponse, Idling, Appending {
   /** The start of a command. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A command comes in: lines, and literals but for APPEND's message.
+ * Collects the lines and literals of an incoming command, except the message of an APPEND.
  *
  * @param soFar all of it that came
  * @param literals how many of them it has

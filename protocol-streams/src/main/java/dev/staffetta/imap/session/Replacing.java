@@ -14,9 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * What REPLACE and UID REPLACE do beside {@link Appending} (RFC 8508 3). Within a mailbox both
- * happen at once. Between two the old message goes when the new one is there: whatever happens in
- * between, nobody is left without both.
+ * The parts of REPLACE and UID REPLACE that go beyond {@link Appending} (RFC 8508 3). Within one
+ * mailbox, append and expunge are atomic. Between two mailboxes the old message is removed only
+ * after the new one is stored, so whatever fails in between, at least one of them exists.
  */
 final class Replacing {
   private Replacing() {}

@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells a client that knows a mailbox from before what has happened since (RFC 7162 3.2.5, 3.2.6).
+ * Reports to a client that has cached a mailbox what has changed since (RFC 7162 3.2.5, 3.2.6).
  *
- * <p>A mailbox does not remember when its messages were expunged. So all are told that are not
- * there: more than the client has to hear, and never less.
+ * <p>A mailbox does not record when its messages were expunged, so all UIDs that are absent are
+ * reported: more than the client needs, but never less.
  */
 final class Resynchronizing {
   private static final List<Attribute> ITEMS =

@@ -9,7 +9,7 @@ import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.UidSet;
 import java.util.function.BiConsumer;
 
-/** SEARCH and UID SEARCH (RFC 3501 6.4.4, RFC 4731). */
+/** Handles SEARCH and UID SEARCH (RFC 3501 6.4.4, RFC 4731). */
 final class Searching {
   private Searching() {}
 

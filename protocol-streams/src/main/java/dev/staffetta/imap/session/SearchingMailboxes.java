@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * ESEARCH (RFC 7377 2): searches mailboxes one after the other, none of which is selected for it.
- * Those in which something is found are told, with UIDs.
+ * Handles ESEARCH (RFC 7377 2): searches mailboxes one after another without selecting them.
+ * Mailboxes with matches are reported, with UIDs.
  */
 final class SearchingMailboxes {
   private SearchingMailboxes() {}

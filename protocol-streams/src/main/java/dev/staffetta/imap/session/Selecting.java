@@ -12,7 +12,7 @@ import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.MessageTable;
 import java.util.Optional;
 
-/** SELECT and EXAMINE (RFC 3501 6.3.1, 6.3.2; RFC 9051 6.3.2, 6.3.3). */
+/** Handles SELECT and EXAMINE (RFC 3501 6.3.1, 6.3.2; RFC 9051 6.3.2, 6.3.3). */
 final class Selecting {
   private Selecting() {}
 

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The selected mailbox: as the client knows it, and as it stands. What the client has yet to be
- * told is the difference of the two ({@link TableChanges}), so however much happens while it does
- * not listen, a session holds two tables, which share what they can.
+ * The selected mailbox, both as the client knows it and as it currently is. The updates still to be
+ * sent are the difference between the two ({@link TableChanges}), so however much changes while the
+ * client is not reading, a session holds only two tables, which share structure.
  *
  * @param subscription the number of its {@link Effect.Open}
  * @param open to be closed

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * The sequence numbers of messages, ascending: a list that holds ranges and makes its numbers when
- * they are asked for, so that {@code 1:*} costs the same in every mailbox. Immutable.
+ * An ascending list of message sequence numbers that stores ranges and computes its elements on
+ * demand, so that {@code 1:*} costs the same in every mailbox. Immutable.
  */
 final class SequenceNumbers extends AbstractList<Integer> implements RandomAccess {
   /** The first number of each range. */

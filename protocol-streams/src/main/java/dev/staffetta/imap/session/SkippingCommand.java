@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The rest of a command that was refused before it was whole: what the client sends of it without
- * waiting is dropped, and then the refusal is said.
+ * Skips the rest of a command that was rejected before it was complete: whatever the client sends
+ * of it without waiting is discarded, and then the rejection is sent.
  *
  * @param refusal says it
  */

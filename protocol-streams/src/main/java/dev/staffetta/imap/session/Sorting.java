@@ -3,7 +3,7 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.grammar.Command;
 import dev.staffetta.ports.MessageTable;
 
-/** SORT and THREAD, and both with UID (RFC 5256 3). */
+/** Handles SORT and THREAD and their UID forms (RFC 5256 3). */
 final class Sorting {
   private Sorting() {}
 

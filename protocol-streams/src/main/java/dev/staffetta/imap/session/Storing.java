@@ -7,7 +7,7 @@ import dev.staffetta.ports.UidSet;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** STORE and UID STORE (RFC 3501 6.4.6). */
+/** Handles STORE and UID STORE (RFC 3501 6.4.6). */
 final class Storing {
   private Storing() {}
 

@@ -18,7 +18,9 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What an {@link Effect} is carried out with: the ports, and the session's connection. */
+/**
+ * The environment in which an {@link Effect} is executed: the ports and the session's connection.
+ */
 public interface Surroundings {
   /** Is this the password? Then the login is the session's. */
   CompletionStage<Login> logIn(String user, String password, InetAddress client);

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * How a mailbox's table differs from the one that a client knows. Segments that both tables share
- * are not looked into, so that it costs what changed and not what is there.
+ * The difference between a mailbox's message table and the one that a client knows. Segments shared
+ * by both tables are skipped, so the cost depends on the amount of change and not on the size of
+ * the mailbox.
  */
 final class TableChanges {
   private final int[] expunged;

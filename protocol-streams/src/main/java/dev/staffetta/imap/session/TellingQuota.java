@@ -5,8 +5,9 @@ import dev.staffetta.imap.reply.ResponseCode;
 import dev.staffetta.ports.Quotas.Quota;
 
 /**
- * GETQUOTA and GETQUOTAROOT (RFC 9208 4.1). An account with a quota has one root, which all its
- * mailboxes are under; one without has none, since a root has at least one limit.
+ * Handles GETQUOTA and GETQUOTAROOT (RFC 9208 4.1). An account with a quota has one quota root,
+ * which covers all its mailboxes; an account without a quota has none, since a root has at least
+ * one limit.
  */
 final class TellingQuota {
   private static final String ROOT = "account";

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** STATUS (RFC 3501 6.3.10). */
+/** Handles STATUS (RFC 3501 6.3.10). */
 final class TellingStatus {
   private TellingStatus() {}
 

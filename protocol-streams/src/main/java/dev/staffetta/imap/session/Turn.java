@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
-/** What an IMAP session does on one input, while it is being decided. */
+/** Builds the step that an IMAP session takes in response to one input. */
 public final class Turn extends SessionTurn<Turn, ImapState, Reply, Surroundings> {
   /** Up to so many update lines are made at once, more only as the client takes them. */
   private static final int FEW_LINES = 64;

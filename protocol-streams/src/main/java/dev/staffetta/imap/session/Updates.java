@@ -18,8 +18,8 @@ import java.util.stream.LongStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a client is to be told of its mailbox: EXPUNGE, EXISTS, RECENT, FETCH with FLAGS, and FLAGS
- * when there are new keywords (RFC 3501 5.2, 7.2.6, 7.3, 7.4).
+ * The untagged responses that update a client about its mailbox: EXPUNGE, EXISTS, RECENT, FETCH
+ * with FLAGS, and FLAGS when there are new keywords (RFC 3501 5.2, 7.2.6, 7.3, 7.4).
  *
  * @param after the selection once the client was told
  * @param lines made one by one as they are taken

@@ -5,7 +5,7 @@ import dev.staffetta.ports.SpooledMessage;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** What becomes of a message that has come in. */
+/** Finishes a fully received message, passes it on to be stored, and releases it from the spool. */
 final class WholeMessage {
   private WholeMessage() {}
 

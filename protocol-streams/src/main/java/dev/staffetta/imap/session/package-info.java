@@ -1,9 +1,10 @@
 /**
- * An IMAP session as a value (RFC 3501 3): its state, what each command does, and what the client
- * is told of other sessions' changes. {@link dev.staffetta.imap.session.ImapSession} is where
- * inputs come in, {@link dev.staffetta.imap.session.Commands} where each command's way begins.
+ * The IMAP session as a value (RFC 3501 3): its state, the command handlers, and the updates that
+ * tell the client about other sessions' changes. Inputs enter at {@link
+ * dev.staffetta.imap.session.ImapSession}, and {@link dev.staffetta.imap.session.Commands}
+ * dispatches each command.
  *
- * <p>Pure: no socket, clock, thread or port. What must be asked of a port is an {@link
- * dev.staffetta.imap.session.Effect}, carried out by {@link dev.staffetta.imap.ImapProtocol}.
+ * <p>Pure: no socket, clock, thread or port. A call to a port is an {@link
+ * dev.staffetta.imap.session.Effect}, executed by {@link dev.staffetta.imap.ImapProtocol}.
  */
 package dev.staffetta.imap.session;

@@ -3,8 +3,9 @@ package dev.staffetta.imap.sort;
 import dev.staffetta.mime.EncodedWords;
 
 /**
- * A subject without what replying and forwarding put around it, the same for all messages of a
- * conversation (RFC 5256 2.1). Reads any subject in linear time. Used by one thread.
+ * A subject without the prefixes and suffixes added by replying and forwarding, which is the same
+ * for all messages of a thread (RFC 5256 2.1). Parses any subject in linear time. Used by one
+ * thread.
  */
 public final class BaseSubject {
   private static final String FORWARDED_AFTER = "(fwd)";

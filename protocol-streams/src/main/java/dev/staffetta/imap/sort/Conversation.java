@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.IntToLongFunction;
 
 /**
- * A message of a conversation with the replies to it, or, at the top, a place that holds replies to
- * a message that is not there. Mutable while {@link MessageThreads} makes it. As deep as a mailbox
- * is long: nothing here calls itself.
+ * A node of a thread tree: a message with its replies or, at the root, a placeholder that holds the
+ * replies to a missing message. Mutable while {@link MessageThreads} builds it. A tree can be as
+ * deep as the mailbox is large, so nothing here is recursive.
  */
 public final class Conversation {
   /** By when the message was sent, then by its place in the mailbox (RFC 5256 2.2). */

@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 
-/** Finds messages as SEARCH does, and puts them in the order of a SORT. One object a connection. */
+/** Finds messages as SEARCH does and orders them for a SORT. One instance per connection. */
 public final class MessageSort {
   /** What the mailbox's table knows. */
   private static final Set<By> IN_TABLE = EnumSet.of(By.ARRIVAL, By.SIZE);

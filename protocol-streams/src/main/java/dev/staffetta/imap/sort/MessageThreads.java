@@ -24,7 +24,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Finds messages as SEARCH does, and makes conversations of them. One object a connection. */
+/** Finds messages as SEARCH does and groups them into threads. One instance per connection. */
 public final class MessageThreads {
   /** How many headers are read at the same time. */
   private static final int READS = 4;

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes conversations by what messages refer to: the algorithm REFERENCES (RFC 5256 3). Used by one
- * thread at a time, for one THREAD.
+ * Builds threads from the references between messages: the REFERENCES algorithm (RFC 5256 3). Used
+ * by one thread at a time, for one THREAD command.
  */
 public final class References {
   /** Quotes in it make no difference. */

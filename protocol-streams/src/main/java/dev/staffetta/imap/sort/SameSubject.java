@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Puts conversations together whose subjects are the same (RFC 5256 3, REFERENCES, step 5). */
+/** Merges threads that have the same subject (RFC 5256 3, REFERENCES, step 5). */
 final class SameSubject {
   private SameSubject() {}
 

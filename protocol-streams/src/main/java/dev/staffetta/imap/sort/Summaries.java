@@ -18,7 +18,7 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Reads the summaries of many messages, some at a time. */
+/** Reads the summaries of many messages in batches. */
 final class Summaries {
   private final Contents contents;
   private final SharedKillSwitch end = KillSwitches.shared("summaries");

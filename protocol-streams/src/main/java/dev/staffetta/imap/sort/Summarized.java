@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A message of a mailbox with what the order of messages depends on.
+ * A message of a mailbox together with the data that sorting depends on.
  *
  * @param summary empty when the content is gone, or nobody asks
  */

@@ -1,6 +1,6 @@
 package dev.staffetta.imap.sort;
 
-/** How THREAD makes conversations (RFC 5256 3). */
+/** A threading algorithm of the THREAD command (RFC 5256 3). */
 public enum ThreadAlgorithm {
   /** By the subject alone: the first message, and the others as replies to it. */
   ORDEREDSUBJECT,

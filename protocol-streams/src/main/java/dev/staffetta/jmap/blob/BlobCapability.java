@@ -6,7 +6,7 @@ import dev.staffetta.jmap.Capability;
 import dev.staffetta.jmap.Json;
 import java.util.List;
 
-/** Blob management (RFC 9404 3). */
+/** The blob management capability (RFC 9404 3). */
 public enum BlobCapability implements Capability {
   BLOB;
 

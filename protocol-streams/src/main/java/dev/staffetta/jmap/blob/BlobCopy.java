@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code Blob/copy} (RFC 8620 6.3). A login has one account: what is there already stays where it
- * is, by the same id.
+ * {@code Blob/copy} (RFC 8620 6.3). A login has only one account, so an existing blob stays where
+ * it is and keeps its id.
  */
 final class BlobCopy implements Method {
   @Override

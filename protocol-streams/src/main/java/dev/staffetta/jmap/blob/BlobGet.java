@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code Blob/get} (RFC 9404 4.2): bytes of blobs within a response. */
+/** {@code Blob/get} (RFC 9404 4.2): returns the bytes of blobs in the response. */
 final class BlobGet implements Method {
   private static final String DIGEST = "digest:";
   private static final Set<String> DATA = Set.of("data", "data:asText", "data:asBase64");

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** {@code Blob/lookup} (RFC 9404 4.3): what the bytes of a blob are in. */
+/** {@code Blob/lookup} (RFC 9404 4.3): finds the objects that contain a blob. */
 final class BlobLookup implements Method {
   @Override
   public String name() {

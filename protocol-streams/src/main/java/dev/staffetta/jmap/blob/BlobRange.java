@@ -12,8 +12,8 @@ import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
 /**
- * A stretch of a blob, read as a stream: of a large blob a client may want a few bytes, its size or
- * a digest (RFC 9404 4.2), and no more than that is ever in memory.
+ * A byte range of a blob, read as a stream. A client may want only a few bytes, the size or a
+ * digest of a large blob (RFC 9404 4.2), and no more than that is ever held in memory.
  *
  * @param bytes none, where only digests or the size are wanted
  * @param isTruncated whether the blob ends before the stretch does

@@ -8,7 +8,7 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Stretches of blobs. */
+/** Opens blobs and streams byte ranges of them. */
 final class BlobStretches {
   private BlobStretches() {}
 

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** {@code Blob/upload} (RFC 9404 4.1): makes blobs of texts, and of pieces of others. */
+/** {@code Blob/upload} (RFC 9404 4.1): creates blobs from text and from ranges of other blobs. */
 final class BlobUpload implements Method {
   private static final String TEXT = "data:asText";
   private static final String BASE64 = "data:asBase64";

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** All blobs of an account, whatever they are of (RFC 8620 6.2). */
+/** Opens any blob of an account, whatever its kind (RFC 8620 6.2). */
 public final class Blobs {
   private Blobs() {}
 

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Digests of blobs, by the names of RFC 3230's register (RFC 9404 4.2). Made by one thread after
- * the other, for one stretch of bytes.
+ * Computes digests of a blob, named as in the registry of RFC 3230 (RFC 9404 4.2). Used by one
+ * thread at a time, for one byte range.
  */
 final class Digests {
   static final List<String> NAMES = List.of("sha", "sha-256", "sha-512");

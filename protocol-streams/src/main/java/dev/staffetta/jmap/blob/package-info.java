@@ -1,2 +1,2 @@
-/** Blobs as data of their own: made, read and looked for by method calls (RFC 9404). */
+/** JMAP blob management: creating, reading and looking up blobs through method calls (RFC 9404). */
 package dev.staffetta.jmap.blob;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message's parts as a reader has them: what to show one after the other, as text or as HTML, and
- * what to offer beside (RFC 8621 4.1.4).
+ * The parts of a message as presented to the user: those to display in sequence, as text or as
+ * HTML, and the attachments (RFC 8621 4.1.4).
  */
 public record BodyLists(
     List<BodyPart> textBody, List<BodyPart> htmlBody, List<BodyPart> attachments) {

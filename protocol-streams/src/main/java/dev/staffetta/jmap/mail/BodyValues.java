@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The text of a part (RFC 8621 4.1.4, EmailBodyValue). It is read piece by piece, so that one that
- * is too long for the response is known to be before all of it is in memory.
+ * Reads the text of a part (RFC 8621 4.1.4, EmailBodyValue). It reads in chunks, so that text too
+ * long for the response is detected before all of it is in memory.
  *
  * @param most bytes of UTF-8 that a client wants
  * @param room what all texts of the response share

@@ -17,8 +17,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message in the making: text, and blobs that stand in it encoded. What blobs hold is never whole
- * in memory.
+ * A message being composed: text, and blobs that are embedded in encoded form. Blob contents are
+ * never held in memory in full.
  */
 record Composed(List<Piece> pieces) {
   /** Octets that make whole lines of base64 (RFC 2045 6.8). */

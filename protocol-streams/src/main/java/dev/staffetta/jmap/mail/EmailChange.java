@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a client wants to be otherwise with a mail: its keywords and its mailboxes, as a whole or
- * one by one (RFC 8621 4.6, RFC 8620 5.3). Mails with the same change are changed together.
+ * A client's update to an email: its keywords and mailboxes, replaced as a whole or changed one by
+ * one (RFC 8621 4.6, RFC 8620 5.3). Emails with the same update are changed together.
  *
  * @param keywords all that it is to have; empty: as they are but for the next two
  * @param mailboxes likewise

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes a message of an Email object that a client wants to be created (RFC 8621 4.6). Used once.
+ * Builds a message from an Email object that a client wants to create (RFC 8621 4.6). Used once.
  */
 final class EmailComposer {
   private static final Set<String> METADATA = Set.of("mailboxIds", "keywords", "receivedAt");

@@ -9,8 +9,8 @@ import dev.staffetta.jmap.MethodError;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code Email/copy} (RFC 8621 4.7): from another account. Nobody has a second one here, and within
- * one a mail is put into more mailboxes instead.
+ * {@code Email/copy} (RFC 8621 4.7): copies from another account. No user has a second account
+ * here; within one account, an email is added to more mailboxes instead.
  */
 final class EmailCopy implements Method {
   @Override

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads which mails a query is for, and in which order (RFC 8621 4.4). */
+/** Parses the filter and sort order of an email query (RFC 8621 4.4). */
 final class EmailFilter {
   /** By what mails can be sorted, as clients call it. */
   static final Map<String, By> ORDERS =

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
-/** {@code Email/parse} (RFC 8621 4.9): messages that are blobs, such as those within others. */
+/**
+ * {@code Email/parse} (RFC 8621 4.9): parses blobs as messages, such as messages attached to
+ * others.
+ */
 final class EmailParse implements Method {
   /** Held in memory, one at a time. */
   private static final long LARGEST = 16L * 1024 * 1024;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a client wants to know of mails (RFC 8621 4.2).
+ * The email properties that a client asks for (RFC 8621 4.2).
  *
  * @param fields those of the properties that stand for header fields
  * @param mostBytes of each text; how long all are together is for {@link ResponseRoom} to say

@@ -18,7 +18,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Writes mails as one call wants them (RFC 8621 4.1). For one call. */
+/**
+ * Writes emails as JSON with the properties that a call asks for (RFC 8621 4.1). Used for one call.
+ */
 final class EmailWriter {
   /** RFC 8621 4.1.4. */
   private static final int PREVIEW_CHARACTERS = 256;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** All that an account has, for who names no ids (RFC 8620 5.1): no more than a call may have. */
+/**
+ * Lists all emails of an account for a call that names no ids (RFC 8620 5.1), up to the limit for
+ * one call.
+ */
 final class EveryMail {
   private EveryMail() {}
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Folders as JMAP has them (RFC 8621 2): each with its own name, below its parent. A name that
- * holds others and no mail is a mailbox in which nothing can be put.
+ * Writes folders as JMAP Mailbox objects (RFC 8621 2): each with its own name, below its parent. A
+ * name that holds only other folders and no mail becomes a mailbox to which nothing can be added.
  */
 final class FolderWriter {
   static final Set<String> PROPERTIES =

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Writes header fields of what a client gives them as (RFC 8621 4.6). */
+/** Writes header fields from the values that a client supplies (RFC 8621 4.6). */
 final class HeaderComposer {
   /** RFC 5322 3.3. */
   static final DateTimeFormatter DATE =

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** In which form a client wants a header field's value (RFC 8621 4.1.2). */
+/** The form in which a client wants the value of a header field (RFC 8621 4.1.2). */
 enum HeaderForm {
   RAW("asRaw", ImmutableSet.of()),
   TEXT("asText", ImmutableSet.of("subject", "comments", "keywords", "list-id")),

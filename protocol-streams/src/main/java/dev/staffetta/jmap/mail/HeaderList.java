@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The fields of a header in their order, each as it stands there (RFC 8621 4.1.3).
+ * The fields of a header in their original order and raw form (RFC 8621 4.1.3).
  *
  * @param isWhole whether the header was not too long to be read to its end
  */

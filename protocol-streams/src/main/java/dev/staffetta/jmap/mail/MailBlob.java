@@ -17,8 +17,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The bytes of a mail, or of one of its parts without its transfer encoding, as a blob (RFC 8620
- * 6.2, RFC 8621 4.1.4). They are never stored for themselves: the id says where they lie.
+ * A blob that is an email, or one of its parts with the transfer encoding removed (RFC 8620 6.2,
+ * RFC 8621 4.1.4). Such blobs are never stored separately: the id encodes their location.
  *
  * @param partId empty: the whole mail
  */

@@ -8,7 +8,7 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
-/** The blobs that a client may name: mails and their parts. */
+/** Opens and reads the email blobs that a client may refer to: emails and their parts. */
 final class MailBlobs {
   private MailBlobs() {}
 

@@ -6,7 +6,7 @@ import dev.staffetta.config.JmapSettings;
 import dev.staffetta.jmap.Capability;
 import dev.staffetta.jmap.Json;
 
-/** Mail (RFC 8621 1.3.1). */
+/** The mail capability (RFC 8621 1.3.1). */
 public enum MailCapability implements Capability {
   MAIL;
 

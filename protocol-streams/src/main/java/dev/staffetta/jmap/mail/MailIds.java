@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Ids of mails, threads and mailboxes as clients have them, the same as IMAP's (RFC 8474). */
+/** The ids of emails, threads and mailboxes as clients see them, the same as in IMAP (RFC 8474). */
 public final class MailIds {
   private static final Pattern MAIL = Pattern.compile("M([0-9a-f]{16})([0-9a-f]{16})");
   private static final Pattern THREAD = Pattern.compile("T([0-9a-f]{16})");

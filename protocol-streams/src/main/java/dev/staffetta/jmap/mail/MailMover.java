@@ -23,8 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes mails where they lie. A mail comes to its new mailboxes before it leaves the old ones: a
- * crash may leave it in both, and never in none.
+ * Changes the keywords and mailboxes of stored emails, and destroys emails. An email is added to
+ * its new mailboxes before it is removed from the old ones: a crash may leave it in both, but never
+ * in none.
  */
 record MailMover(CallContext context) {
   private Mailboxes mailboxes() {

@@ -18,7 +18,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Saves messages as new mails. */
+/** Saves messages as new emails. */
 record MailSaver(CallContext context) {
   /** A new mail. */
   record Saved(ContentId id, long size) {}

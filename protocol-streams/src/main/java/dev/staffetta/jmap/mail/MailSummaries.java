@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the summaries of many mails, as many at a time as are given together, and keeps nothing but
- * what is made of them: a stranger's mail may have one of a megabyte.
+ * Reads the summaries of many emails, in the batches in which they are delivered, and keeps only
+ * the values derived from them, since the summary of an inbound message can take a megabyte.
  */
 public record MailSummaries(Contents contents, AccountId account) {
   /** Makes something of mails whose summaries came together; empty: the content is gone. */

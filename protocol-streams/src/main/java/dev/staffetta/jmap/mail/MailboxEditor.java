@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Makes, changes and destroys one mailbox at a time (RFC 8621 2.5). What cannot be is refused with
- * {@link SetRefused} before anything is done.
+ * Creates, updates and destroys one mailbox at a time (RFC 8621 2.5). An invalid change is rejected
+ * with {@link SetRefused} before anything is done.
  *
  * @param call that all these changes are part of
  */

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * {@code Mailbox/set} (RFC 8621 2.5). Each step sees what the one before it did. Clients need not
- * care for the order: what is refused is tried again after the others, so that only what they come
- * to together has to be possible (RFC 8620 5.3).
+ * {@code Mailbox/set} (RFC 8621 2.5). Each step sees the result of the previous one. Clients need
+ * not order their changes: a rejected change is retried after the others, so only the combined
+ * result has to be valid (RFC 8620 5.3).
  */
 final class MailboxSet implements Method {
   /**

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The mailboxes that an account has as a call begins: a mail is put into all that it is to be in,
- * or refused before it is in any.
+ * The mailboxes that an account has when a call begins, so that an email is either added to all its
+ * target mailboxes or rejected before it is added to any.
  */
 record MailboxesThere(Set<Long> numbers) {
   /** Those for a call, which may name none. */

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
-/** The bytes of one message, wherever they are. */
+/** Access to the bytes of one message, wherever they are stored. */
 interface MessageBytes {
   /**
    * A stretch, whole in memory.

@@ -15,7 +15,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What the beginning of some bytes says of them as a message.
+ * What the beginning of a byte stream reveals about it as a message: whether it has a header, and
+ * when it was last received.
  *
  * @param hasFields whether there is a header at all, and so a message (RFC 5322 2.1)
  * @param lastReceived when the last server on its way took it: the first Received field says so

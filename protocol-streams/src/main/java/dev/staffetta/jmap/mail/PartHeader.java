@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Writes what a client says of a part into the part's header (RFC 8621 4.1.4, EmailBodyPart). */
+/**
+ * Writes the properties that a client gives for a part into the part's header (RFC 8621 4.1.4,
+ * EmailBodyPart).
+ */
 final class PartHeader {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The parts of a message by their ids, which are numbered as IMAP numbers sections (RFC 9051
- * 6.4.5.1); messages within it are one part each.
+ * Maps the parts of a message to their ids, which are numbered like IMAP sections (RFC 9051
+ * 6.4.5.1); an embedded message counts as one part.
  */
 final class PartIds {
   private final Map<String, BodyPart> parts = new LinkedHashMap<>();

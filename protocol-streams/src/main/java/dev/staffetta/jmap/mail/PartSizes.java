@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * How large parts are without their transfer encoding. Of base64 in lines, as all programs send it,
- * the end tells; anything else is decoded.
+ * Computes the size of parts without their transfer encoding. For base64 in lines, as all mail
+ * clients send it, reading the end is enough; anything else is decoded.
  */
 final class PartSizes {
   /** Enough for the last line end and what fills up the last word. */

@@ -9,8 +9,8 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The type of a part that a client wants to be made: its name alone, or a whole header field (RFC
- * 8621 4.6).
+ * The content type of a part that a client wants to create: either just the type name or a whole
+ * header field (RFC 8621 4.6).
  *
  * @param name such as {@code text/plain}
  */

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Writes parts of a message as a client wants them (RFC 8621 4.1.4, EmailBodyPart). */
+/**
+ * Writes the parts of a message as JSON with the properties that a client asks for (RFC 8621 4.1.4,
+ * EmailBodyPart).
+ */
 final class PartWriter {
   /** Unless a client says otherwise (RFC 8621 4.2). */
   static final List<String> USUAL =

@@ -16,8 +16,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The bytes of a mail of which some were read together with others' of the same call: its
- * beginning, and what tells how large its parts are. All else is read when it is wanted.
+ * The bytes of an email, some of which were prefetched together with those of other emails in the
+ * same call: its beginning, and the ranges needed for the sizes of its parts. The rest is read on
+ * demand.
  *
  * @param size of the message
  * @param rest reads what is not here

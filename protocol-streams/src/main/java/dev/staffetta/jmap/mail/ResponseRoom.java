@@ -6,9 +6,9 @@ import dev.staffetta.jmap.JsonSize;
 import dev.staffetta.jmap.MethodError;
 
 /**
- * How much of what strangers wrote may still go into the response to one call. It is counted piece
- * by piece: hundreds of mails with a megabyte of header each must not be whole in memory before
- * they are found to be too much. Used by one step after the other, each perhaps on another thread.
+ * Limits how much sender-controlled data goes into the response to one call. It is counted
+ * incrementally, so that hundreds of emails with a megabyte of header each are not all in memory
+ * before the limit is detected. Used by one step at a time, possibly on different threads.
  */
 final class ResponseRoom {
   private long left;

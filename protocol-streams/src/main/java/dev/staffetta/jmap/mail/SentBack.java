@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Clients may send back whole mails as they got them, with what they want to be otherwise: what
- * never changes of a mail is no fault in a patch that says it as it is (RFC 8620 5.3).
+ * Removes unchanged immutable properties from email patches. Clients may send back whole emails as
+ * they received them, with their changes applied; an immutable property is not an error in a patch
+ * if its value is unchanged (RFC 8620 5.3).
  */
 final class SentBack {
   private static final Set<String> MUTABLE = Set.of("keywords", "mailboxIds");

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Shows where words are in a text (RFC 8621 5): as HTML, in which nothing of the text is markup.
+ * Highlights search words in a text (RFC 8621 5). The result is HTML in which the text itself is
+ * escaped.
  */
 final class Snippet {
   private static final int MOST_OCTETS = 255;

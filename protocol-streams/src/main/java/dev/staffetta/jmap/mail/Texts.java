@@ -2,7 +2,7 @@ package dev.staffetta.jmap.mail;
 
 import java.nio.charset.StandardCharsets;
 
-/** Text of mails as JSON can have it. */
+/** Converts email text into strings that JSON can carry. */
 final class Texts {
   private Texts() {}
 

@@ -1,8 +1,8 @@
 /**
- * Mail over JMAP (RFC 8621). Each method is a small class, listed in {@link
- * dev.staffetta.jmap.mail.MailMethods}; what an account's mails are it asks {@link
- * dev.staffetta.ports.Mails}, and what it changes it changes where IMAP does, in {@link
+ * JMAP for Mail (RFC 8621). Each method is a small class, listed in {@link
+ * dev.staffetta.jmap.mail.MailMethods}. Methods read an account's emails from {@link
+ * dev.staffetta.ports.Mails} and make changes through the same ports as IMAP, {@link
  * dev.staffetta.ports.Mailboxes} and {@link dev.staffetta.ports.Folders}. {@code jmap.mail.index}
- * is what answers the first.
+ * implements the read side.
  */
 package dev.staffetta.jmap.mail;

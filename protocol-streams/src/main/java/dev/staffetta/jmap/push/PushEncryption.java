@@ -23,8 +23,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Messages that only the device can read that has subscribed (RFC 8291), in the coding {@code
- * aes128gcm} with a single record (RFC 8188).
+ * Encrypts push messages so that only the subscribed device can read them (RFC 8291), using the
+ * {@code aes128gcm} content coding with a single record (RFC 8188).
  */
 public final class PushEncryption {
   private static final String CURVE = "secp256r1";

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** {@code PushSubscription/get} (RFC 8620 7.2.1); of who asks, not of an account. */
+/**
+ * {@code PushSubscription/get} (RFC 8620 7.2.1). Subscriptions belong to the caller, not to an
+ * account.
+ */
 public final class PushSubscriptionGet implements Method {
   private static final List<String> PROPERTIES =
       List.of("id", "deviceClientId", "verificationCode", "expires", "types");

@@ -33,8 +33,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * {@code PushSubscription/set} (RFC 8620 7.2.2). Whoever subscribes an address is sent a code
- * there, and nothing else until he repeats it: so nobody has this server send to others.
+ * {@code PushSubscription/set} (RFC 8620 7.2.2). A newly subscribed URL is sent a verification
+ * code, and nothing else until the client returns that code, so nobody can make this server send to
+ * third parties.
  */
 public final class PushSubscriptionSet implements Method {
   /** A client renews its subscription, or it was lost with the device (RFC 8620 7.2). */

@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.Base64;
 
 /**
- * By what a server names itself to push services, most of which take messages only from the one for
- * whom a browser has subscribed (VAPID, RFC 8292).
+ * The key with which a server identifies itself to push services, most of which accept messages
+ * only from the server for which a browser has subscribed (VAPID, RFC 8292).
  *
  * @param publicKey a point of P-256, not compressed, in base64url: as browsers want it
  */

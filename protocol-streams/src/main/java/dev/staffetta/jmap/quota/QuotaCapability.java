@@ -2,7 +2,7 @@ package dev.staffetta.jmap.quota;
 
 import dev.staffetta.jmap.Capability;
 
-/** Quotas (RFC 9425 2). */
+/** The quota capability (RFC 9425 2). */
 enum QuotaCapability implements Capability {
   QUOTA;
 

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The methods for quotas. An account has one, on the octets of all its messages, or none: then it
- * may keep as much as the disks do.
+ * The quota methods. An account has either one quota, on the total octets of its messages, or none,
+ * in which case only disk space limits it.
  */
 public final class QuotaMethods {
   public static final Capability CAPABILITY = QuotaCapability.QUOTA;

@@ -1,2 +1,2 @@
-/** How much an account may keep, and how much it does (RFC 9425). */
+/** JMAP quotas: an account's storage limit and usage (RFC 9425). */
 package dev.staffetta.jmap.quota;

@@ -12,8 +12,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The text of a script as a blob (RFC 9661 2.1, blobId). Its id is made of the text: another text
- * is another blob.
+ * The text of a Sieve script as a blob (RFC 9661 2.1, blobId). The id is derived from the text, so
+ * a different text is a different blob.
  */
 public final class ScriptBlob {
   private static final String PREFIX = "V";

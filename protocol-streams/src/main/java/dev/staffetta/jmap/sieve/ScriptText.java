@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
-/** The text of a script that a client has uploaded. */
+/** Reads the text of a Sieve script that a client has uploaded. */
 final class ScriptText {
   private ScriptText() {}
 

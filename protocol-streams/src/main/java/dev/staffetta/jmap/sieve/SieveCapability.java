@@ -8,7 +8,7 @@ import dev.staffetta.ports.SieveScripts;
 import dev.staffetta.sieve.Script;
 import dev.staffetta.sieve.SieveLimits;
 
-/** Scripts that sort mail (RFC 9661 1.2.1). */
+/** The Sieve capability (RFC 9661 1.2.1). */
 public enum SieveCapability implements Capability {
   SIEVE;
 

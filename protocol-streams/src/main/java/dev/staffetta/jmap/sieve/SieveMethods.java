@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** All methods for scripts, and those that change none. */
+/** Lists all methods for Sieve scripts and implements the read-only ones. */
 public final class SieveMethods {
   public static final List<Method> ALL =
       List.of(

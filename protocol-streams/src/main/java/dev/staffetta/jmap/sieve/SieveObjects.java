@@ -10,7 +10,7 @@ import dev.staffetta.sieve.ScriptError;
 import java.util.List;
 import java.util.Optional;
 
-/** Scripts as clients see them (RFC 9661 2.1). */
+/** Sieve scripts as JMAP clients see them (RFC 9661 2.1). */
 final class SieveObjects {
   static final List<String> PROPERTIES = List.of("id", "name", "blobId", "isActive");
 

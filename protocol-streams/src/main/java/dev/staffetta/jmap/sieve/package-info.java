@@ -1,2 +1,2 @@
-/** The rules by which an account has its mail sorted (RFC 9661), over the port {@code Scripts}. */
+/** JMAP management of an account's Sieve scripts (RFC 9661), through the port for Sieve scripts. */
 package dev.staffetta.jmap.sieve;

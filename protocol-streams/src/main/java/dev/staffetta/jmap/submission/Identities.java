@@ -19,8 +19,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * As whom an account may write (RFC 8621 6): its own address and the aliases that lead to it are
- * there by themselves; what the client sets of them, and others that it makes, is a note.
+ * The identities that an account may send as (RFC 8621 6). Its own address and its aliases are
+ * present automatically; the client's changes to them, and further identities that it creates, are
+ * stored in an account note.
  */
 record Identities(Map<String, ObjectNode> all) {
   static final List<String> PROPERTIES =

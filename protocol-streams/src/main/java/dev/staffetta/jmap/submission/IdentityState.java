@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What identities were like, in a few bytes each, as clients hold it: so it can be told of any
- * state what has changed since, and nobody has to remember who was told what.
+ * The state of the identities as clients hold it, a few bytes for each. Changes can be computed
+ * from any state, so the server keeps no record of what each client was told.
  *
  * @param hashes of the identities, by their ids
  */

@@ -9,7 +9,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** A mail of the store, as it would come in. */
+/** Presents a stored email as a spooled incoming message. */
 record KeptMail(JmapPorts ports, AccountId account, ContentId content, MessageSummary summary)
     implements SpooledMessage {
   @Override

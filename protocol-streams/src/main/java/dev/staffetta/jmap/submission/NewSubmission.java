@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Whence, whither and when a mail is to be sent, as the client says or as its header does (RFC 8621
- * 7).
+ * The sender, recipients and send time of an email, as given by the client or taken from its header
+ * (RFC 8621 7).
  *
  * @param recipients each once
  */

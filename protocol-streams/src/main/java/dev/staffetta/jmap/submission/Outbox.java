@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends mails, at once or when their time has come. What waits is noted, with the time; whichever
- * node leads the account's partition then sends it. Each has an id of its own, by which it is not
- * delivered again where it was before a crash.
+ * Sends emails, immediately or at their scheduled time. Pending submissions are stored with that
+ * time, and whichever node is then the leader of the account's partition sends them. Each has its
+ * own id, which prevents a second delivery to where it was already delivered before a crash.
  */
 public final class Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);

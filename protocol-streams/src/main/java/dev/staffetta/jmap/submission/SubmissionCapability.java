@@ -6,7 +6,7 @@ import dev.staffetta.jmap.Capability;
 import dev.staffetta.jmap.Json;
 import java.time.Duration;
 
-/** Sending mail (RFC 8621 1.3.2). */
+/** The submission capability (RFC 8621 1.3.2). */
 public enum SubmissionCapability implements Capability {
   SUBMISSION;
 

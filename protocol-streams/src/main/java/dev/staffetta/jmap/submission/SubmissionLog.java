@@ -14,9 +14,9 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What an account has sent lately and what waits, as it is noted: {@code state} is a number that
- * grows with each change, and each entry says at which it came and last changed. Of what is sent
- * the newest are kept. Used within one change of the note.
+ * An account's recent and pending submissions, as stored in an account note. {@code state} is a
+ * number that grows with each change, and each entry records the states at which it was created and
+ * last changed. Only the newest sent submissions are kept. Used within one update of the note.
  */
 final class SubmissionLog {
   /** The name of the note. */

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** {@code EmailSubmission/set} (RFC 8621 7.5): sends mail, and takes back what still waits. */
+/** {@code EmailSubmission/set} (RFC 8621 7.5): sends email and cancels pending submissions. */
 final class SubmissionSet implements Method {
   /** What a client says of a new one, beside the envelope, which the server may choose. */
   private static final List<String> SETTABLE = List.of("identityId", "emailId");

@@ -4,7 +4,10 @@ import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.ports.AccountId;
 import java.util.concurrent.CompletionStage;
 
-/** The states of what is sent, and by whom, for who only wants to know whether it changed. */
+/**
+ * The current states of submissions and identities, for callers that only need to know whether they
+ * changed.
+ */
 public final class SubmissionStates {
   private SubmissionStates() {}
 

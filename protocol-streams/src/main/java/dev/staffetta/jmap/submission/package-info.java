@@ -1,6 +1,6 @@
 /**
- * Sending mail by JMAP (RFC 8621 6 and 7): as whom an account may write, what it has sent, and what
- * waits to be sent, which it may still take back. Begin at {@link
+ * JMAP email submission (RFC 8621 6 and 7): the identities an account may send as, its sent
+ * submissions, and pending ones, which can still be cancelled. Start reading at {@link
  * dev.staffetta.jmap.submission.Outbox}.
  */
 package dev.staffetta.jmap.submission;

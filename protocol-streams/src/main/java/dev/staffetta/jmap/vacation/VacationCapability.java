@@ -2,7 +2,7 @@ package dev.staffetta.jmap.vacation;
 
 import dev.staffetta.jmap.Capability;
 
-/** Answers for who is away (RFC 8621 1.3.3). */
+/** The vacation response capability (RFC 8621 1.3.3). */
 public enum VacationCapability implements Capability {
   VACATION;
 

@@ -6,7 +6,7 @@ import dev.staffetta.ports.AccountId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** All methods for who is away. */
+/** All methods for vacation auto-replies. */
 public final class VacationMethods {
   public static final List<Method> ALL = List.of(new VacationGet(), new VacationSet());
 

@@ -12,7 +12,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 
-/** The one object of its type that an account has (RFC 8621 8). */
+/** The VacationResponse object, of which each account has exactly one (RFC 8621 8). */
 final class VacationResponse {
   static final String ID = "singleton";
 

@@ -1,2 +1,2 @@
-/** What is answered for who is away (RFC 8621 8), over the port {@code Absence}. */
+/** JMAP vacation auto-replies (RFC 8621 8), through the port for vacation settings. */
 package dev.staffetta.jmap.vacation;

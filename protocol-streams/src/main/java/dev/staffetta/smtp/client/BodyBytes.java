@@ -9,8 +9,8 @@ import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
 /**
- * A message's octets as they go over the wire, chunk by chunk: without NUL, which only a server
- * takes that was told of it (RFC 3030 3, BINARYMIME).
+ * Encodes a message for transmission, chunk by chunk, without NUL octets, which a server accepts
+ * only if they were announced (RFC 3030 3, BINARYMIME).
  */
 final class BodyBytes {
   private static final ByteString CRLF = ByteString.fromString("\r\n");

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Whether a certificate is for one of some names (RFC 6125 6, RFC 8461 4.2): by its subject
- * alternative names only.
+ * Verifies that a certificate matches one of the expected names (RFC 6125 6, RFC 8461 4.2), using
+ * only its subject alternative names.
  */
 public final class CertificateNames {
   /** GeneralName (RFC 5280 4.2.1.6). */

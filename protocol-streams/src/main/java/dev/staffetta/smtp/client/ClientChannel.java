@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * A connection as its owner sees it. All methods may be called from any thread; those for the
- * session's side are called on the connection's stage.
+ * The handle through which its owner uses a client connection. Thread-safe; the session calls its
+ * methods on the connection's stage.
  */
 final class ClientChannel implements MailTransport.Channel {
   /** A message that has no outcomes yet. */

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * What the session of a client asks to be done.
+ * An operation that an SMTP client session requests.
  *
  * @param <A> the answer
  */

@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.client;
 
-/** What the session of a client says. */
+/** An output of an SMTP client session to its connection. */
 sealed interface ClientOutput {
   /**
    * One or more commands, or the answer to a challenge, each with its CRLF.

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SMTP or LMTP on one connection, from the side that sends. Its fields are changed on the
- * connection's stage only.
+ * The client side of one SMTP or LMTP connection. Its fields are modified only on the connection's
+ * stage.
  */
 final class ClientProtocol
     implements TurnProtocol<Turn, ClientState, Heard, ClientOutput, ClientSurroundings> {

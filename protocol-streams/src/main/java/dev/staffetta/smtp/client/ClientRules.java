@@ -3,7 +3,7 @@ package dev.staffetta.smtp.client;
 import dev.staffetta.config.RelayClientSettings;
 
 /**
- * What a session of a client goes by.
+ * The fixed parameters of an SMTP client session.
  *
  * @param ownName for EHLO
  */

@@ -8,9 +8,9 @@ import java.time.Instant;
 import java.util.Locale;
 
 /**
- * The session of SMTP and LMTP of the side that sends: where inputs come in. A reply goes to what
- * the session is {@link Reading}. Each message that it is given has outcomes for all its
- * recipients, once, whatever it hears; and it is opened or has failed to, once.
+ * The SMTP and LMTP client state machine, and the entry point for its inputs. A reply goes to the
+ * current {@link Reading}. Whatever the server sends, each message gets outcomes for all its
+ * recipients exactly once, and the session reports exactly once that it opened or failed to open.
  */
 final class ClientSession
     implements TurnMachine<Turn, ClientState, ClientOutput, ClientSurroundings> {

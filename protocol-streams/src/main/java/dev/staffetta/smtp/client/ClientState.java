@@ -1,7 +1,7 @@
 package dev.staffetta.smtp.client;
 
 /**
- * All that a client's session knows.
+ * The complete state of an SMTP client session.
  *
  * @param reading what the server's next reply answers
  * @param offered in the last answer to EHLO

@@ -10,8 +10,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What the effects of one connection are carried out with. Its field that changes does so on the
- * connection's stage only.
+ * The dependencies with which the effects of one client connection are executed. Its mutable field
+ * is modified only on the connection's stage.
  */
 final class ClientSurroundings {
   private final ClientRules rules;

@@ -10,7 +10,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Commands as they are sent, with CRLF. */
+/** Formats SMTP commands, with their CRLF. */
 final class CommandGrammar {
   static final String STARTTLS = "STARTTLS\r\n";
   static final String RSET = "RSET\r\n";

@@ -9,7 +9,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What of a message not every server can take.
+ * The result of scanning a message for content that not every server accepts.
  *
  * @param isHeaderAscii whether its header is of ASCII only (RFC 5322 2.2); else it is
  *     internationalized (RFC 6532)

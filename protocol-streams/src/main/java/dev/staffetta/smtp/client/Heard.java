@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.client;
 
-/** What comes from the server. */
+/** One unit of input from the server: a reply, or something that is not one. */
 sealed interface Heard permits ServerReply, Heard.Garbled {
   /**
    * Something that is no answer; the answers after it cannot be told apart any more.

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * One address of a server to send to, and how.
+ * One address of a server to send to, with how to connect to it.
  *
  * @param host its name, as the MX record or the configuration has it: for reports, SNI and logs
  * @param address where to connect

@@ -2,7 +2,10 @@ package dev.staffetta.smtp.client;
 
 import java.util.Optional;
 
-/** A hop that could not be made ready for a message: nothing was sent. Has no stack trace. */
+/**
+ * Signals that a connection to a hop could not be made ready for a message, so nothing was sent.
+ * Has no stack trace.
+ */
 public final class HopFailedException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a connection's TLS must be.
+ * The TLS requirements for a connection to a hop.
  *
  * @param names the host may have in its certificate: {@code mail.example.net}, {@code
  *     *.example.net}; used by {@link Check#NAMES} and, for TLSA records of a trust anchor, by

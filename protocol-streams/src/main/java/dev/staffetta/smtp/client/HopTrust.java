@@ -16,7 +16,7 @@ import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Judges the certificate of one server by what the hop asks for. For one connection. */
+/** Verifies a server's certificate against the hop's requirements. One instance per connection. */
 final class HopTrust extends X509ExtendedTrustManager {
   private static final Logger LOG = LoggerFactory.getLogger(HopTrust.class);
 

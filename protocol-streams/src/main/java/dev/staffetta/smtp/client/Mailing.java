@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A reply on the way of a message from MAIL to its outcomes.
+ * Handles the replies of a mail transaction, from MAIL to the recipients' outcomes.
  *
- * <p>With PIPELINING as many commands go in one flight as fit in {@link #FLIGHT_IN_OCTETS}, DATA
- * with the last RCPT; so few that both sides can have all of it, and the answers, in their buffers,
- * and neither waits for the other (RFC 2920 3.1). BDAT waits for the answers to RCPT: the message
- * would be sent in vain if nobody is accepted.
+ * <p>With PIPELINING, each batch holds as many commands as fit in {@link #FLIGHT_IN_OCTETS}, and
+ * DATA goes with the last RCPT. A batch and its replies fit in both sides' buffers, so neither side
+ * blocks on the other (RFC 2920 3.1). BDAT waits for the replies to RCPT, so that the message is
+ * not sent in vain if no recipient is accepted.
  */
 record Mailing(Transaction transaction) implements Reading {
   private static final int FLIGHT_IN_OCTETS = 8 * 1024;

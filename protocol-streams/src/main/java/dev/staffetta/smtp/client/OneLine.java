@@ -2,7 +2,7 @@ package dev.staffetta.smtp.client;
 
 import java.nio.charset.StandardCharsets;
 
-/** Text that others wrote, cut to what a line may hold before it is kept. */
+/** Truncates untrusted text to the length of one line before it is stored. */
 public final class OneLine {
   /** RFC 5322 2.1.1, without the line's end. */
   public static final int MOST_OCTETS = 998;

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * A reply between the greeting and where a message can be sent: to EHLO, STARTTLS, EHLO again,
- * AUTH.
+ * Handles the replies from the greeting until a message can be sent: to EHLO, STARTTLS, the second
+ * EHLO, and AUTH.
  *
  * @param awaited for people
  * @param stage where it fails if it does

@@ -4,7 +4,7 @@ import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import dev.staffetta.smtp.client.RecipientOutcome.Scope;
 import java.util.List;
 
-/** Outcomes of messages that were never begun. */
+/** Builds the recipient outcomes of messages whose transaction never started. */
 final class Outcomes {
   private Outcomes() {}
 

@@ -3,7 +3,7 @@ package dev.staffetta.smtp.client;
 import dev.staffetta.config.RelayClientSettings;
 import java.time.Duration;
 
-/** What the server's next reply answers, and what is done with it, or without it. */
+/** Handles the reply that the session expects next from the server, or its absence. */
 sealed interface Reading permits Opening, Reading.Idle, Mailing, Reading.Quitting, Reading.Over {
   /** Takes the reply; here it was not asked for: it says that it closes, or has lost count. */
   default void on(Turn turn, ServerReply reply) {

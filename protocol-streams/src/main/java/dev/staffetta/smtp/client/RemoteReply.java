@@ -1,7 +1,7 @@
 package dev.staffetta.smtp.client;
 
 /**
- * What the other server said, or, where it said nothing, what happened.
+ * The remote server's reply or, if there was none, a description of what happened.
  *
  * @param code of three digits; 0: it said nothing, and {@code text} is in our words
  * @param status the enhanced status code (RFC 3463), its own or the nearest that fits

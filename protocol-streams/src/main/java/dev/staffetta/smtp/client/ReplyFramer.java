@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts what a server says into whole answers, of one line or several (RFC 5321 4.2.1).
+ * Splits server output into complete single-line or multiline replies (RFC 5321 4.2.1).
  *
- * <p>An LF alone ends a line too, as some servers send it: an answer carries nothing that could be
- * smuggled past anyone. After the first thing that is no answer there is nothing but that: no one
- * can know which command a later answer would belong to.
+ * <p>A bare LF also ends a line, as some servers send it; a reply carries nothing that could be
+ * smuggled. After the first malformed reply all further input is reported as malformed, because
+ * later replies cannot be matched to commands.
  */
 final class ReplyFramer implements Framer<Heard> {
   private static final int CODE_LENGTH = 3;

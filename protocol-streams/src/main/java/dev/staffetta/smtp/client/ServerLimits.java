@@ -5,7 +5,7 @@ import dev.staffetta.smtp.client.RecipientOutcome.Scope;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What a server can be known not to take, before anything of the message is said. */
+/** Checks, before a transaction starts, for anything that the server is known not to accept. */
 final class ServerLimits {
   private ServerLimits() {}
 

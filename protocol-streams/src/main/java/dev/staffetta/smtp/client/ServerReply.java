@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A whole answer (RFC 5321 4.2).
+ * A complete SMTP reply (RFC 5321 4.2).
  *
  * @param code of three digits, the first 2 to 5
  * @param lines at least one: what follows the code and its hyphen or space, as it came

@@ -16,10 +16,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A message encoded in 7 bits for a server without 8BITMIME (RFC 6152 3).
+ * Converts a message to 7 bits for a server without 8BITMIME (RFC 6152 3).
  *
- * <p>It is read once to learn what has to be encoded, once to learn what size and structure that
- * gives, and once to be sent; it is never whole in memory.
+ * <p>The message is read three times: to find what must be encoded, to compute the resulting size
+ * and structure, and to send it. It is never held in memory as a whole.
  */
 final class SevenBitMail {
   private SevenBitMail() {}

@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 
-/** Sends mail by SMTP and LMTP over TCP. For any thread. */
+/** Sends mail by SMTP and LMTP over TCP. Thread-safe. */
 public final class SmtpTransport implements MailTransport {
   private static final Duration LINGER = Duration.ofSeconds(1);
 

@@ -3,7 +3,7 @@ package dev.staffetta.smtp.client;
 import java.util.List;
 
 /**
- * Whose word it is what the TLS of a connection must be: what sessions are counted under for
+ * The policy that sets a connection's TLS requirements, under which sessions are counted in TLS
  * reports (RFC 8460 4.4).
  *
  * @param domain that the mail is for

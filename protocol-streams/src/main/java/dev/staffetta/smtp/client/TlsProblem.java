@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.client;
 
-/** Why a connection has not the TLS that it should have, as reports tell it (RFC 8460 4.3). */
+/** The reason why a connection lacks the expected TLS, as stated in TLS reports (RFC 8460 4.3). */
 public enum TlsProblem {
   STARTTLS_NOT_SUPPORTED,
   CERTIFICATE_HOST_MISMATCH,

@@ -14,7 +14,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
 
-/** Whether a chain of certificates is one that TLSA records speak of (RFC 7672 3). */
+/** Verifies a certificate chain against TLSA records (RFC 7672 3). */
 final class TlsaMatch {
   private static final int TRUST_ANCHOR = 2;
   private static final int END_ENTITY = 3;

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One message on its way through a connection. A recipient has an outcome, or has not been named,
- * or its RCPT was not answered yet, or it is accepted: the last are those below {@link #answered}
- * without an outcome.
+ * The state of one message being sent over a connection. Each recipient has an outcome, has not
+ * been sent in a RCPT yet, awaits the reply to its RCPT, or is accepted. The accepted ones are
+ * those below {@link #answered} without an outcome.
  *
  * @param outcomes one a recipient; empty: not decided
  * @param named how many recipients were named in RCPT, or are decided and never will be

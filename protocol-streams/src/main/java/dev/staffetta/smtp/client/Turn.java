@@ -3,7 +3,9 @@ package dev.staffetta.smtp.client;
 import dev.staffetta.wire.SessionTurn;
 import java.time.Instant;
 
-/** What a client's session does on one input, while it is being decided. */
+/**
+ * Collects the new state, output and effects of an SMTP client session while it handles one input.
+ */
 final class Turn extends SessionTurn<Turn, ClientState, ClientOutput, ClientSurroundings> {
   private final ClientRules rules;
 

@@ -1,6 +1,6 @@
 /**
- * The side of SMTP and LMTP that sends (RFC 5321, RFC 2033): one connection, as framer, grammar and
- * pure session. It knows where to connect and with what security, and neither looks names up nor
- * decides when to try again.
+ * The SMTP and LMTP client (RFC 5321, RFC 2033): framer, grammar and pure session for one
+ * connection. It is told where to connect and with what security; it does no DNS lookups and
+ * schedules no retries.
  */
 package dev.staffetta.smtp.client;

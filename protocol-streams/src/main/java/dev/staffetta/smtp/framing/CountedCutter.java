@@ -5,7 +5,9 @@ import dev.staffetta.smtp.framing.SmtpFrame.Dropped;
 import dev.staffetta.smtp.framing.SmtpFrame.End;
 import java.util.Optional;
 
-/** Cuts the octets of one BDAT (RFC 3030 2), which are as many as it says and have no dots. */
+/**
+ * Frames the octets of one BDAT (RFC 3030 2), which have an announced length and no dot-stuffing.
+ */
 final class CountedCutter implements SmtpFramer.Cutter {
   private final boolean kept;
   private long remaining;

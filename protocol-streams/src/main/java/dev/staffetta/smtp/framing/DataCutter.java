@@ -8,11 +8,10 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts the message of one DATA, up to the line that is a lone dot, and takes the first dot from
- * lines that start with one (RFC 5321 4.5.2).
+ * Frames the message of one DATA up to the terminating dot line, and removes dot-stuffing (RFC 5321
+ * 4.5.2).
  *
- * <p>A message in which a CR or LF stands alone is not handed on from there; its true end is still
- * found.
+ * <p>After a bare CR or LF no more of the message is passed on, but its real end is still found.
  */
 final class DataCutter implements SmtpFramer.Cutter {
   /** Where in a line the next octet stands. */

@@ -7,10 +7,10 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts lines. Holds at most one, of limited length.
+ * Frames lines. Buffers at most one, of limited length.
  *
- * <p>A line with a fault is told at once and not at its end, so that a client that ends its lines
- * with LF alone learns why nothing happens.
+ * <p>An invalid line is reported immediately rather than at its end, so that a client that ends
+ * lines with a bare LF learns why nothing happens.
  */
 final class LineCutter implements SmtpFramer.Cutter {
   private static final int FIRST_CAPACITY = 256;

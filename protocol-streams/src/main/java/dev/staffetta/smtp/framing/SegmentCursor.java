@@ -5,8 +5,9 @@ import java.util.Queue;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The octets that came and are not cut yet: one segment of the stream as an array to scan, more
- * waiting behind it. Changed only by the framer and its cutters, on the connection's stage.
+ * Received octets that are not yet framed: the current stream segment as an array, and further
+ * segments queued behind it. Modified only by the framer and its decoders, on the connection's
+ * stage.
  */
 final class SegmentCursor {
   private final Queue<ByteString> waiting = new ArrayDeque<>();

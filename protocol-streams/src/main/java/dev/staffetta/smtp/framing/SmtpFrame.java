@@ -2,7 +2,7 @@ package dev.staffetta.smtp.framing;
 
 import org.apache.pekko.util.ByteString;
 
-/** What the framer cuts the client's bytes into. */
+/** One unit of client input, as produced by the framer. */
 public sealed interface SmtpFrame {
 
   /**

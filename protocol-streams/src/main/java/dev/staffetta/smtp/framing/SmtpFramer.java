@@ -6,12 +6,11 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Cuts SMTP's byte stream into command lines, the message of a DATA, and the counted octets of a
- * BDAT.
+ * Splits the SMTP byte stream into command lines, the message of a DATA, and the octets of a BDAT.
  *
- * <p>Only CRLF ends a line and only CRLF.CRLF ends DATA (RFC 5321 2.3.8, 4.1.1.4). Any other use of
- * CR or LF is a fault of the line or message it is in, and never an end: what another server took
- * for one message cannot be two here.
+ * <p>Only CRLF ends a line and only CRLF.CRLF ends DATA (RFC 5321 2.3.8, 4.1.1.4). Any other CR or
+ * LF makes its line or message invalid and never terminates it, so what another server treated as
+ * one message cannot become two here.
  */
 public final class SmtpFramer implements Framer<SmtpFrame> {
   /** The most octets of a message in one frame. */

@@ -3,9 +3,8 @@ package dev.staffetta.smtp.framing;
 import dev.staffetta.wire.Framer;
 
 /**
- * How the framer cuts the next octets. After the {@link SmtpFrame.End} of a message's octets it is
- * back at lines by itself, so that pipelined commands cannot be taken for mail or the other way
- * round.
+ * How the framer splits the next octets. After the {@link SmtpFrame.End} of message data it returns
+ * to line mode by itself, so that pipelined commands and message data cannot be confused.
  */
 public sealed interface SmtpMode extends Framer.Mode {
 

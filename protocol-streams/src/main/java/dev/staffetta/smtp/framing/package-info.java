@@ -1,5 +1,5 @@
 /**
- * What a client's bytes are cut into: lines, the message of a DATA, the octets of a BDAT. {@code
- * SmtpFramer} cuts as its {@code SmtpMode} says.
+ * Splits SMTP client input into frames: lines, the message of a DATA, and the octets of a BDAT. The
+ * framer works in the mode that the session sets.
  */
 package dev.staffetta.smtp.framing;

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * How a client names itself at EHLO and HELO. People cannot change what their machines are called,
- * and the name decides nothing (RFC 5321 4.1.4): so any octets are one.
+ * The name that a client gives in EHLO or HELO. Any octets are accepted: users cannot change their
+ * machines' names, and nothing depends on the name (RFC 5321 4.1.4).
  */
 final class ClientName {
   /** RFC 5321 4.5.3.1.2; and a Received field is to be read by people. */

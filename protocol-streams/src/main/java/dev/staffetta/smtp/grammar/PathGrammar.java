@@ -7,11 +7,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Paths and mailboxes (RFC 5321 4.1.2, with the non-ASCII characters of RFC 6531 3.3).
+ * Parses and formats paths and mailboxes (RFC 5321 4.1.2, with the non-ASCII characters of RFC 6531
+ * 3.3).
  *
- * <p>Any text gives an answer or a {@link SyntaxFault}. A local part is for its own host to judge
- * (RFC 5321 2.3.11): some have given people addresses with dots in a row, or at the end. And as old
- * programs leave the angle brackets out, so may all.
+ * <p>Any input yields a result or a {@link SyntaxFault}. Only its own host may interpret a local
+ * part (RFC 5321 2.3.11), and some hosts have issued addresses with consecutive or trailing dots.
+ * Angle brackets are optional, because old clients omit them.
  */
 public final class PathGrammar {
   /**

@@ -4,7 +4,7 @@ import dev.staffetta.ports.EnvelopeOptions.ForRecipient;
 import dev.staffetta.ports.MailAddress;
 import java.util.Optional;
 
-/** A command line, understood. */
+/** A parsed SMTP command. */
 public sealed interface SmtpCommand {
 
   /** Calls the visitor's method for this command. */

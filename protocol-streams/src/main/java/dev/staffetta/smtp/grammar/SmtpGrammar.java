@@ -11,12 +11,11 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Command lines to commands (RFC 5321 4.1.1, RFC 3207, RFC 3030, RFC 4954).
+ * Parses command lines (RFC 5321 4.1.1, RFC 3207, RFC 3030, RFC 4954).
  *
- * <p>As strict as the grammar, but for what people do by hand and old clients do too: spaces after
- * {@code FROM:} and {@code TO:}, addresses without angle brackets, white space at the end of a
- * line; and a client may call itself what it likes. Never throws: what it does not understand is a
- * command too.
+ * <p>Follows the grammar strictly, except for what people type by hand and old clients send: spaces
+ * after {@code FROM:} and {@code TO:}, addresses without angle brackets, trailing white space, and
+ * any client name. Never throws: invalid input yields a malformed command.
  */
 public final class SmtpGrammar {
   /** RFC 4954 4: the longest AUTH command and the longest response, in octets. */

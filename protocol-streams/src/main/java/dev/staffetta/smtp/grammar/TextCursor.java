@@ -2,7 +2,7 @@ package dev.staffetta.smtp.grammar;
 
 import java.util.function.IntPredicate;
 
-/** Where a parser stands in a command line. Used within one call of the parser. */
+/** A parser's position in a command line. Used within one call of the parser. */
 final class TextCursor {
   private static final int END = -1;
 

@@ -1,6 +1,6 @@
 /**
- * Command lines to commands and replies to text, by the letter of RFC 5321 and its extensions. Pure
- * functions: {@code SmtpGrammar} for lines, {@code PathGrammar} for addresses, which others read
- * and write with it too.
+ * Parses command lines and formats replies according to RFC 5321 and its extensions. Pure
+ * functions: one parser for command lines, and one for addresses, which other packages also use to
+ * parse and format them.
  */
 package dev.staffetta.smtp.grammar;

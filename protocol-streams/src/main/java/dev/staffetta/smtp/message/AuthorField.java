@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A field that says who writes or sends a message: From, Sender, Resent-From.
+ * A header field that names the author or sender of a message: From, Sender or Resent-From.
  *
- * <p>Many write it badly: without an address, with a comma in the name, in brackets too many. What
- * is not of a form that all programs read alike is written anew from what was understood, so that
- * nobody is shown but who was checked.
+ * <p>These are often malformed: no address, a comma in the name, extra brackets. A field that mail
+ * clients might parse differently is rewritten from the parsed form, so that only verified
+ * identities are displayed.
  *
  * @param name lower-case
  * @param octets the whole field as it goes on

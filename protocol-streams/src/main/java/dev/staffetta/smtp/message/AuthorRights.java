@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Sees to it that nobody writes in the name of somebody else (RFC 6409 6.1). */
+/** Verifies that a user does not send under another's identity (RFC 6409 6.1). */
 public final class AuthorRights {
   /** Of an address in a reply, whose line has 512 octets (RFC 5321 4.5.3.1.5). */
   private static final int MOST_SHOWN = 150;

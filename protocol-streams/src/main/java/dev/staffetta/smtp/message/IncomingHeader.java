@@ -9,8 +9,9 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The header of a message on its way into the spool: counts the hops, and sees to it that an empty
- * line ends it, without which some programs find no message. Used on the connection's stage only.
+ * Processes the header of a message as it is spooled: counts hops, and ensures that an empty line
+ * ends it, without which some clients cannot parse the message. Used only on the connection's
+ * stage.
  */
 abstract sealed class IncomingHeader implements HeaderReader.Listener
     permits ReceivedHeader, SubmittedHeader {

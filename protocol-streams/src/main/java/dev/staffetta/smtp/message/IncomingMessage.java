@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The message that a connection is receiving, if it is, in the spool. Whatever becomes of it, the
- * spool is freed. Used on the connection's stage only, one call at a time.
+ * Spools and delivers the message that a connection is currently receiving, if any. The spool is
+ * always released, whatever the outcome. Used only on the connection's stage, one call at a time.
  */
 public final class IncomingMessage {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingMessage.class);

@@ -9,7 +9,10 @@ import dev.staffetta.smtp.grammar.SmtpReply;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.util.ByteString;
 
-/** What a judgement makes of a whole message from another server, before it is delivered. */
+/**
+ * Applies the result of the inbound checks to a complete message from another server, before
+ * delivery.
+ */
 record JudgedMessage(Judgement judgement) {
   /** The envelope it goes on with. */
   Envelope envelope(Envelope envelope) {

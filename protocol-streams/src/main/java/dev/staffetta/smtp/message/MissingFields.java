@@ -3,7 +3,7 @@ package dev.staffetta.smtp.message;
 import dev.staffetta.ports.MailAddress;
 
 /**
- * What a submitted message is given where it has none (RFC 6409 8.2, 8.3).
+ * The header fields added to a submitted message that lacks them (RFC 6409 8.2, 8.3).
  *
  * @param author who writes, if From does not say so
  * @param date a Date field with its CRLF

@@ -3,12 +3,12 @@ package dev.staffetta.smtp.message;
 import java.io.ByteArrayOutputStream;
 
 /**
- * The header of a message from another server. No octet of it is changed, and none is added but an
- * empty line that is missing: before a text without a header, else our trace fields and the text
- * would run into one another; and where a header breaks off that no empty line ends.
+ * Processes the header of a message from another server. No octet is changed, and the only addition
+ * is a missing empty line: before text that has no header, which would otherwise run into our trace
+ * fields, and where a header breaks off without one.
  *
- * <p>A Return-Path that it brings stays, below ours; RFC 5321 4.4 lets us remove it, but what came
- * in is to go out octet for octet.
+ * <p>An existing Return-Path is kept, below ours. RFC 5321 4.4 allows removing it, but the message
+ * is to be passed on octet for octet.
  */
 final class ReceivedHeader extends IncomingHeader {
   /**

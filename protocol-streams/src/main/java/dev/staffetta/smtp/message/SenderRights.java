@@ -6,7 +6,7 @@ import dev.staffetta.ports.MailAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Who may send under which address (RFC 6409 6.1): whoever gets the answers. */
+/** Decides who may send from an address (RFC 6409 6.1): whoever receives the replies to it. */
 public final class SenderRights {
   private SenderRights() {}
 

@@ -17,9 +17,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Encodes what is submitted in lines longer than SMTP allows (RFC 5321 4.5.3.1.6): programs write
- * whole documents in one line, and some servers refuse that. It is done before the message is
- * signed, which nobody on its way could do without breaking the signature.
+ * Re-encodes submitted messages whose lines are longer than SMTP allows (RFC 5321 4.5.3.1.6): some
+ * programs write whole documents on one line, and some servers reject that. This happens before
+ * signing, because a later relay could not do it without breaking the signature.
  */
 final class ShortLines {
   private static final Set<String> UNENCODED = Set.of("7bit", "8bit", "binary");

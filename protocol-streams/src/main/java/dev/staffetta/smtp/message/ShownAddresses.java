@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** Addresses in the name of a person, which some programs show in place of the true one. */
+/**
+ * Finds addresses within a display name, which some mail clients show in place of the real address.
+ */
 final class ShownAddresses {
   /** A name that has more shows none of them. */
   private static final int MOST = 10;

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What is done with a whole message of somebody who has an account, before it is delivered: its
- * lines are made short enough, and it is signed for its author's domain (RFC 6376).
+ * Prepares a complete submitted message for delivery: re-encodes overlong lines and signs it for
+ * the author's domain (RFC 6376).
  */
 final class Submission {
   private final SmtpService service;

@@ -10,9 +10,10 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The header of a message that somebody submits, made fit to be sent (RFC 6409 8): complete, its
- * lines of legal length, who writes it told so that every program shows the same, and nobody told
- * of blind copies. What names the writer is kept, to be checked when the message is whole.
+ * Prepares the header of a submitted message for sending (RFC 6409 8): adds missing fields, keeps
+ * lines within the legal length, normalizes the author fields so that all clients display the same,
+ * and hides blind copies. The author fields are retained for verification once the message is
+ * complete.
  */
 final class SubmittedHeader extends IncomingHeader {
   /** RFC 5322 3.6.3, 3.6.6. */

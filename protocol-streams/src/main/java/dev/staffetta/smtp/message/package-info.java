@@ -1,6 +1,6 @@
 /**
- * A message on its way into the spool and to its delivery: what is read of its header, what a
- * submitted one is given or may not say (RFC 6409), and who may write in whose name. Knows no
+ * Processes a message while it is spooled and delivered: header inspection, the additions and
+ * restrictions for submitted messages (RFC 6409), and sender authorization. Independent of the
  * session.
  */
 package dev.staffetta.smtp.message;

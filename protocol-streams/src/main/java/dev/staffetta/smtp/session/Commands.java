@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a session does on a command. */
+/** Executes SMTP commands. */
 final class Commands implements SmtpCommand.Visitor {
   private static final SmtpReply NO_MAIL = SmtpReply.of(503, "5.5.1", "send MAIL first");
   private static final SmtpReply NO_RECIPIENTS = SmtpReply.of(554, "5.5.1", "no valid recipients");

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Who is the recipient of a RCPT (RFC 5321 4.1.1.3)?
+ * The effect that looks up the recipient of a RCPT (RFC 5321 4.1.1.3).
  *
  * @param address empty: this host's postmaster
  * @param account that is to send to it, whose recipients are counted; empty: another server's

@@ -3,7 +3,7 @@ package dev.staffetta.smtp.session;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What is known of a message while it comes in.
+ * The progress of a message that is being received.
  *
  * @param id names the message in this server's log and in its Received field
  * @param octets received, without our trace fields

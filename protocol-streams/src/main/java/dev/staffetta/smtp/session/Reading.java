@@ -4,7 +4,7 @@ import dev.staffetta.config.SmtpSettings;
 import dev.staffetta.smtp.framing.SmtpFrame;
 import java.time.Duration;
 
-/** What the client's next frame is, and what is done with it. */
+/** Handles the next frame that the session expects from the client. */
 sealed interface Reading
     permits ReadingCommand, SaslExchange, Receiving, Refusing, Ungreeted, Reading.Over {
   /** How long the client may be silent before it. */

@@ -4,7 +4,7 @@ import dev.staffetta.smtp.framing.SmtpFrame;
 import dev.staffetta.smtp.grammar.SmtpGrammar;
 import dev.staffetta.smtp.grammar.SmtpReply;
 
-/** A command comes. */
+/** Handles input while the session expects a command line. */
 record ReadingCommand() implements Reading {
   static final SmtpReply BARE_CR_OR_LF =
       SmtpReply.of(500, "5.5.2", "lines end with CRLF, not with CR or LF");

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes the octets of a message into the spool, chunk by chunk: the next comes when the spool has
- * the last.
+ * Writes message data to the spool, chunk by chunk. The next chunk is read only when the spool has
+ * accepted the previous one.
  *
  * @param bdat the command whose octets these are; empty: DATA
  */

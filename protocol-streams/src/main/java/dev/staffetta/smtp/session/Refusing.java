@@ -8,8 +8,8 @@ import dev.staffetta.smtp.grammar.SmtpReply;
 import java.time.Duration;
 
 /**
- * Lets the rest of a message go by that will not be taken; the client hears of it at the end, where
- * it listens.
+ * Discards the rest of a rejected message. The rejection is sent at the end of the data, when the
+ * client reads replies again.
  */
 record Refusing(SmtpReply reply) implements Reading {
 

@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The client's response to a challenge comes (RFC 4954 4).
+ * Handles the client's response to a SASL challenge (RFC 4954 4).
  *
  * @param mechanism how the response is to be read
  * @param user LOGIN's, once it is known

@@ -19,7 +19,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a session asks of the rest of the product.
+ * An operation that an SMTP session requests from the rest of the server.
  *
  * @param <A> the answer
  */

@@ -4,7 +4,7 @@ import dev.staffetta.config.SmtpSettings;
 import dev.staffetta.smtp.SmtpRole;
 
 /**
- * What is the same for all sessions of a listener.
+ * The fixed parameters shared by all sessions of a listener.
  *
  * @param hostName this server's name in greetings and trace fields
  * @param relays whether mail for other servers has a way there

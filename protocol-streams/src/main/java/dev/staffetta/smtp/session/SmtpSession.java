@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The session of SMTP receive and submission: where inputs come in.
+ * The session state machine for SMTP reception and submission, and the entry point for its inputs.
  *
- * <p>A frame goes to what the session is {@link Reading}, a command from there to {@link Commands},
- * the answer of an effect to the command that asked.
+ * <p>A frame goes to the current {@link Reading}, a command from there to {@link Commands}, and an
+ * effect's result to the command that requested it.
  */
 final class SmtpSession implements TurnMachine<Turn, SmtpState, SmtpOutput, SmtpSurroundings> {
   private final SmtpRules rules;

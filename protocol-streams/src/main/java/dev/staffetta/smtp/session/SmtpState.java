@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * All that a session knows.
+ * The complete state of an SMTP session.
  *
  * @param since when it began
  * @param tls whether TLS is on

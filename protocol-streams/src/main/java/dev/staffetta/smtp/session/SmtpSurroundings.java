@@ -5,7 +5,7 @@ import dev.staffetta.smtp.message.IncomingMessage;
 import dev.staffetta.wire.Backchannel;
 
 /**
- * What a {@link SmtpEffect} is carried out with.
+ * The dependencies with which an {@link SmtpEffect} is executed.
  *
  * @param message the connection's, if it sends one
  */

@@ -8,7 +8,7 @@ import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.grammar.PathGrammar;
 import dev.staffetta.smtp.grammar.SmtpReply;
 
-/** Whether the recipient of a RCPT is taken, once it is known who that is (RFC 5321 4.1.1.3). */
+/** Accepts or rejects the recipient of a RCPT once it has been looked up (RFC 5321 4.1.1.3). */
 final class TakingRecipient {
   static final SmtpReply TAKEN = SmtpReply.of(250, "2.1.5", "recipient ok");
 

@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The header fields that this server writes: where a message came from and went (RFC 5321 4.4), and
- * on submission what it should have had (RFC 6409 8.2, 8.3).
+ * The header fields that this server adds: trace fields (RFC 5321 4.4) and, on submission, missing
+ * fields (RFC 6409 8.2, 8.3).
  *
- * <p>Return-Path is written here because most deliveries are final; it is left out of what goes on
- * to other servers.
+ * <p>Return-Path is added here because most deliveries are final; it is omitted when a message is
+ * relayed.
  *
  * @param id names the message in this server's log; an Atom, unique while the server runs
  */

@@ -6,7 +6,7 @@ import dev.staffetta.smtp.grammar.SmtpReply;
 import dev.staffetta.wire.SessionTurn;
 import java.time.Instant;
 
-/** What an SMTP session does on one input, while it is being decided. */
+/** Collects the new state, replies and effects of an SMTP session while it handles one input. */
 final class Turn extends SessionTurn<Turn, SmtpState, SmtpOutput, SmtpSurroundings> {
   private final SmtpRules rules;
 

@@ -5,8 +5,9 @@ import dev.staffetta.smtp.framing.SmtpFrame;
 import dev.staffetta.smtp.grammar.SmtpReply;
 
 /**
- * The client is let wait for its greeting, and should not say anything (RFC 5321 4.3.1). Who does
- * is greeted at once, so that a program in a hurry is served all the same, and is known for it.
+ * Handles input while the greeting is delayed and the client should stay silent (RFC 5321 4.3.1). A
+ * client that talks early is greeted at once, so that it is still served, and the violation is
+ * recorded.
  */
 record Ungreeted() implements Reading {
   /** Begins a session whose client has to wait, it may be for no time. */

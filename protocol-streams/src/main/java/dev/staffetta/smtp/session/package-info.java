@@ -1,6 +1,6 @@
 /**
- * What a session does on each input: {@code SmtpSession} hands a frame to what it is {@code
- * Reading}, {@code Commands} says what each command does, and what has to be waited for is an
- * {@code SmtpEffect}. All of it is pure but the effects.
+ * The SMTP server session. {@code SmtpSession} passes each frame to the current input handler, the
+ * command handler executes commands, and anything asynchronous is an {@code SmtpEffect}. Everything
+ * but the effects is pure.
  */
 package dev.staffetta.smtp.session;

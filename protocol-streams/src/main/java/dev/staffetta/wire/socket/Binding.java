@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A port that is listened on. */
+/** A listening TCP port. */
 public final class Binding {
 
   private static final Logger LOG = LoggerFactory.getLogger(Binding.class);

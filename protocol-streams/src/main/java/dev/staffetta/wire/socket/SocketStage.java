@@ -20,9 +20,9 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What {@link Socket#flow} promises. It writes on the stream's thread. A command that it waits for
- * is read by the watch, so that a command and its reply cost one change of thread; what comes
- * faster than it is asked for it reads itself.
+ * Implements {@link Socket#flow}. It writes on the stream's thread. An awaited command is read by
+ * the selector thread, so that a command and its reply cost one thread switch; data that arrives
+ * faster than it is demanded is read by the stage itself.
  */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread that waits until sockets are ready, and tells who wants to know. */
+/** A thread that waits for sockets to become ready and runs their callbacks. */
 final class SocketWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(SocketWatch.class);

@@ -21,7 +21,10 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
-/** The TCP connections of an actor system; all are closed when that ends. For any thread. */
+/**
+ * Manages the TCP connections of an actor system, and closes them all when it terminates.
+ * Thread-safe.
+ */
 public final class Sockets implements Extension {
 
   /** A watch only reads; what is read takes several times as long to understand. */

@@ -1,6 +1,6 @@
 /**
- * TCP connections as the ends of streams: bytes in, bytes out. Knows nothing of TLS or of a
- * protocol; what is made of the bytes begins in {@link dev.staffetta.wire.ConnectionFlow}.
+ * TCP connections as stream endpoints. Independent of TLS and protocols, which begin at {@link
+ * dev.staffetta.wire.ConnectionFlow}.
  *
  * <p>{@link dev.staffetta.wire.socket.Sockets} listens and connects.
  */

@@ -24,8 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * All mails of an account at one moment. Immutable; tables of messages are shared with the
- * mailboxes.
+ * A snapshot of all emails of an account. Immutable; message tables are shared with the mailboxes.
  */
 final class AccountMails {
   /** Before anything was looked at. */

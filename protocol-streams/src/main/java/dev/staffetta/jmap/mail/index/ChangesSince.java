@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What happened to mails and threads since a state that a client holds. Of much it is told the
- * newest first, and the state it gets says how far it was told; what happens meanwhile comes after
- * all of that.
+ * Computes the changes to emails and threads since a state that a client holds. If there are many,
+ * the newest are reported first and the returned state records how far the client has got; changes
+ * made in the meantime follow after all of those.
  */
 final class ChangesSince {
   private final AccountMails now;

@@ -10,7 +10,7 @@ import dev.staffetta.ports.MailQuery.By;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What a query looks at. */
+/** Determines which data a query depends on. */
 final class FilterTerms {
   private static final Set<By> OF_THREADS =
       EnumSet.of(By.ALL_IN_THREAD_HAVE_KEYWORD, By.SOME_IN_THREAD_HAVE_KEYWORD);

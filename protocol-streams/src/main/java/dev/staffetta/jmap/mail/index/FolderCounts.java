@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Counts the mails and threads of all mailboxes, in one go (RFC 8621 2). Used once. */
+/** Counts the emails and threads of all mailboxes in one pass (RFC 8621 2). Used once. */
 final class FolderCounts {
   private final AccountMails mails;
   private final Map<Long, Tally> tallies = new HashMap<>();

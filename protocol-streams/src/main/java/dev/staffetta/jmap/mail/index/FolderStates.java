@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * An account's folders, and the states of them that clients hold: what each was like, in a few
- * bytes, so that what changed can be told of any state, however old.
+ * An account's folders, and the state strings for them that clients hold. A state describes each
+ * folder in a few bytes, so changes can be computed from any state, however old.
  *
  * @param folders by name
  */

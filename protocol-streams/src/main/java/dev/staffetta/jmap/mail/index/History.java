@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What could be seen of an account's mails at earlier moments, by how they are now and by what went
- * out of sight, or came back, since the first of these moments.
+ * Reconstructs which emails of an account were visible at earlier moments, from their current state
+ * and the visibility changes since the first of those moments.
  */
 final class History {
   private final AccountMails now;

@@ -6,9 +6,8 @@ import com.google.common.cache.RemovalNotification;
 import com.google.common.primitives.Ints;
 
 /**
- * How much memory the indexes on a node take together. When it is more than they may, those that
- * were asked longest ago forget what they know, and make it anew when somebody asks. May be used by
- * many threads.
+ * Limits the total memory of the email indexes on a node. Over the limit, the least recently used
+ * indexes drop their data and rebuild it on the next request. Thread-safe.
  */
 public final class IndexMemory {
   /** Of an account with no mail: tables of mailboxes, and the index itself. */

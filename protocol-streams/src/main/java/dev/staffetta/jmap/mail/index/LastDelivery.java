@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Names the moment when the last mail came that was in no mailbox before, so that a phone is woken
- * by new mail and by nothing else (RFC 8621 1.5, EmailDelivery).
+ * Identifies the moment when the last email arrived that was not in any mailbox before, so that a
+ * phone is woken by new mail and nothing else (RFC 8621 1.5, EmailDelivery).
  *
- * <p>An index that is made anew takes the moment that it begins with for the last delivery. That
- * has the same name, wherever it is made, as long as no mail was moved since.
+ * <p>A rebuilt index takes its starting moment as the last delivery. That gives the same state
+ * wherever the index is built, as long as no email has been moved since.
  */
 record LastDelivery(String state) {
   static final LastDelivery NONE = new LastDelivery("");

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
- * To which thread belongs who names an identifier: 16 bytes an entry, and as much again free. Used
- * by one thread at a time, as the index looks at what is new.
+ * Maps an identifier to the thread of the emails that mention it: 16 bytes per entry, plus as much
+ * again kept free. Used by one thread at a time, while the index processes new emails.
  */
 final class LinkTable {
   private static final int SMALLEST = 64;

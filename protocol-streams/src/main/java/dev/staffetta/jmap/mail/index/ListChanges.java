@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What became of a list that a client holds (RFC 8620 5.6).
+ * The changes to a query result that a client holds (RFC 8620 5.6).
  *
  * @param gone the threads of mails that are no more
  * @param matching all that match now in their order, several of a thread too

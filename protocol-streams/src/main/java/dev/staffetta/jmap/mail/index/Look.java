@@ -25,12 +25,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Looks at how an account's mailboxes stand: asks those that changed since the last look, and puts
- * together what they say.
+ * Scans an account's mailboxes: queries those that changed since the last scan and combines the
+ * results.
  *
- * <p>Mailboxes are asked one after the other, and a mail may be on its way from one that was asked
- * late to one that was asked early: then it would seem to be gone. So when any mail has no place
- * left, all is looked at again, until nothing has changed in between.
+ * <p>Mailboxes are queried one after another, so an email that is moving from one queried late to
+ * one queried early could appear to be gone. Therefore, when any email has no location left, the
+ * scan is repeated until nothing has changed in between.
  */
 final class Look {
   /** Mailboxes that are asked at the same time. */

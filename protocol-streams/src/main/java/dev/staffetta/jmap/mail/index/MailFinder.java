@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * Finds the mails that a query asks for: first by what the mailboxes and the index of texts know,
- * then what is left by header texts, then what is still left by reading contents.
+ * Finds the emails that match a query: first using the mailboxes and the text index, then the
+ * header texts of the undecided emails, and finally the contents of those still undecided.
  */
 final class MailFinder {
   /** So few mails are read sooner than an index is asked. */

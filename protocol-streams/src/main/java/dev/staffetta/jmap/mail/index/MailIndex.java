@@ -39,10 +39,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * An account's mails, as {@link dev.staffetta.ports.Mails} tells of them. Before each answer it
- * looks whether any mailbox has changed, and only those it asks; so it follows by itself, and may
- * be thrown away at any time. Some 50 bytes a mail, and 50 more for what they refer to. May be used
- * by many threads.
+ * The index of one account's emails, which answers the queries of {@link
+ * dev.staffetta.ports.Mails}. Before each answer it checks whether any mailbox has changed and
+ * queries only those that have, so it keeps itself current and can be discarded at any time. Uses
+ * about 50 bytes per email, and 50 more for its references. Thread-safe.
  */
 public final class MailIndex {
   /** A mailbox that was deleted may need so long to let its messages go. */

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 
-/** What is kept of an account's mails beside its mailboxes. */
+/** Stores the data about an account's emails that is kept outside its mailboxes. */
 public interface MailMemory {
   /**
    * A mail's thread, once and for all.

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A mail of the account, and where it lies: seen or not, since \Deleted may be taken back. Some 50
- * bytes, so that all of an account fit. Immutable.
+ * An email of the account and its locations, visible or not, since \Deleted can be removed again.
+ * About 50 bytes, so that all emails of an account fit in memory. Immutable.
  */
 final class MailRow {
   private static final long[] NOWHERE = {};

@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * All mails of an account by their ids, which is about the order in which they came. Immutable: a
- * change gives new rows that share all pieces which it did not touch.
+ * All emails of an account, sorted by id, which is roughly their order of arrival. Immutable: a
+ * change returns a new table that shares all untouched segments.
  */
 final class MailRows {
   static final MailRows NONE = new MailRows(List.of());

@@ -16,8 +16,9 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * What mails are found and ordered by, beside what mailboxes know of them. Texts are folded ({@link
- * CaseFold}), and the start of what is there: addresses of a list's thousand readers are of no use.
+ * The text by which an email is searched and sorted, in addition to what the mailboxes know about
+ * it. Texts are folded ({@link CaseFold}) and truncated, since the addresses of a list's thousand
+ * recipients are of no use.
  *
  * @param sentAt in seconds since 1970
  * @param isRead whether the rest says anything

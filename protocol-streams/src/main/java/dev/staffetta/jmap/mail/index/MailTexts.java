@@ -21,8 +21,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Remembers the texts by which mails are found, as many as fit; others are read again, some 20
- * microseconds each. May be used by many threads.
+ * Caches the search texts of as many emails as fit; the others are read again, at about 20
+ * microseconds each. Thread-safe.
  */
 public final class MailTexts {
   private static final int AT_ONCE = 64;

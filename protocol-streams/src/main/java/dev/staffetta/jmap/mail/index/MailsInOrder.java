@@ -9,8 +9,9 @@ import dev.staffetta.ports.Refusal;
 import java.util.List;
 
 /**
- * All that a query found, in its order. Who scrolls through a list asks for one part of it after
- * the other; so an index keeps the last one. It is only the order: the rows are the index's own.
+ * The complete, ordered result of a query. A client that scrolls through a list requests one window
+ * after another, so an index caches the last result. Only the order is stored; the rows belong to
+ * the index.
  *
  * @param mails among which they were found
  */

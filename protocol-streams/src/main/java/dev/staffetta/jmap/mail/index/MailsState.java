@@ -12,8 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A moment of an account's mails, as clients hold it: how each mailbox stood. So any node can tell
- * what happened since, and nobody has to remember who was told what.
+ * The state of an account's emails as clients hold it: the position of each mailbox at one moment.
+ * Any node can compute the changes since from it, so the server keeps no record of what each client
+ * was told.
  *
  * @param since how the mailboxes stood
  * @param paging a client was told of some changes since, not yet of all

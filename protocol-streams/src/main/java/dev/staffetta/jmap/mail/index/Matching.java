@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A filter made ready. Each condition asks for no more than it needs: what the mailboxes and an
- * index of texts know, then the mail's {@link MailText}, then its content. Used by one thread at a
- * time, for one query.
+ * A compiled query filter. Each condition reads no more than it needs: the mailboxes and the text
+ * index, then the email's {@link MailText}, then its content. Used by one thread at a time, for one
+ * query.
  */
 final class Matching {
   private final List<Test> tests = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Puts mails in the order that a query asks for (RFC 8621 4.4.2). */
+/** Sorts emails in the order that a query asks for (RFC 8621 4.4.2). */
 final class Ordering {
   private static final Set<By> OF_HEADING = EnumSet.of(By.FROM, By.TO, By.SUBJECT, By.SENT_AT);
   private static final Heading NO_HEADING = new Heading("", "", "", OptionalLong.empty());

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Which messages came to mailboxes and which left them, between two looks. Tables share the
- * segments that did not change, so it costs as much as changed.
+ * The messages that were added to and removed from mailboxes between two scans. Tables share
+ * unchanged segments, so the cost depends on the amount of change.
  */
 record PlaceChanges(SortedMap<Long, Known> before, SortedMap<Long, Known> after) {
   /** Messages that are put into rows in one go. */

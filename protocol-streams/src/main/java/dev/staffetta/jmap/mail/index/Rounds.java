@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * One look at a time for all who ask: who comes while one is under way, which may have passed what
- * he wants to see, shares the next. May be used by many threads.
+ * Runs one scan at a time for all callers. A scan in progress may already have passed a change that
+ * a new caller must see, so callers that arrive during it share the next one. Thread-safe.
  */
 final class Rounds<T> {
   private final Supplier<CompletionStage<T>> look;

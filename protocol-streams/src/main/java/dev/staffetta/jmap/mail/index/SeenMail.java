@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A mail as a client of JMAP sees it: what its copies have together.
+ * An email as a JMAP client sees it: the merged view of its copies.
  *
  * @param message one of them
  * @param flags {@code \Seen} if all have it, each other if any has it, as Cyrus does

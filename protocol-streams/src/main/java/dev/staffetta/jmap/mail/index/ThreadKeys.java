@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * By what a mail finds its thread: identifiers that it shares with another, under the same subject
- * (RFC 8621 3). Each is a hash of both, so that who writes of something else in an old thread
- * begins a new one. These hashes are stored: what they are made of stays.
+ * The keys by which an email is assigned to a thread: identifiers that it shares with another email
+ * under the same subject (RFC 8621 3). Each key is a hash of both, so a reply with a different
+ * subject starts a new thread. These hashes are stored, so their inputs must not change.
  *
  * @param mentioned all identifiers, of the mail itself first, then the one that it replies to, and
  *     so on up to where the thread began

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which threads have a keyword in some of their mails, and which lack it in some. Counted once for
- * each keyword that is asked for. Used by one thread, for one query.
+ * Records which threads have a keyword on some of their emails and which lack it on some. Computed
+ * once for each requested keyword. Used by one thread, for one query.
  */
 final class ThreadKeywords {
   private final AccountMails mails;

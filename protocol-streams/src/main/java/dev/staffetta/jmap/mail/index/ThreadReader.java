@@ -16,7 +16,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Reads of new mails by what they find their threads. */
+/** Reads the keys by which new emails are assigned to threads. */
 final class ThreadReader {
   /** Mails whose headers are read in one go: some 200 KB. */
   private static final int AT_ONCE = 64;

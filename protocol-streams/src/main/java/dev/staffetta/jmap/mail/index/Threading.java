@@ -16,9 +16,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * Puts mails into threads: each once, when a look meets it for the first time. What it was put into
- * is kept, so that no other node, and no later look, says something else. Used for one look at a
- * time.
+ * Assigns each email to a thread once, when a scan first finds it. The assignment is stored, so
+ * that no other node and no later scan decides differently. Used for one scan at a time.
  */
 final class Threading {
   private final MailMemory memory;

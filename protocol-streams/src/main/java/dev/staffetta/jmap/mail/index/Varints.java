@@ -3,7 +3,7 @@ package dev.staffetta.jmap.mail.index;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/** Whole numbers in as few bytes as they need, 7 bits a byte, the lowest first. */
+/** Encodes integers in as few bytes as they need: 7 bits per byte, least significant first. */
 final class Varints {
   private Varints() {}
 

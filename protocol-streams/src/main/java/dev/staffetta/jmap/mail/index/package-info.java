@@ -1,10 +1,11 @@
 /**
- * What an account's mails are, over all its mailboxes: {@link
- * dev.staffetta.jmap.mail.index.MailIndex} answers what {@link dev.staffetta.ports.Mails} asks. All
- * of it is derived from the mailboxes, but for the threads that mails were put into ({@link
- * dev.staffetta.jmap.mail.index.MailMemory}), since a thread's id is told to clients for ever.
+ * The index of an account's emails across all its mailboxes: {@link
+ * dev.staffetta.jmap.mail.index.MailIndex} answers the queries of {@link
+ * dev.staffetta.ports.Mails}. Everything is derived from the mailboxes, except the assignment of
+ * emails to threads ({@link dev.staffetta.jmap.mail.index.MailMemory}), since a thread id given to
+ * clients must never change.
  *
- * <p>Knows no actor and no JSON: {@code dev.staffetta.mails} has one index run for each account in
- * use, where the account's partition is led; tests have it over maps.
+ * <p>The package uses neither actors nor JSON: {@code dev.staffetta.mails} runs one index for each
+ * active account, on the leader of the account's partition; tests run it over maps.
  */
 package dev.staffetta.jmap.mail.index;
