@@ -8,8 +8,8 @@
   <property name="PATTERN" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %-28logger{28} %visible%n%visibleEx{12}"/>
 
   <!-- What strangers wrote is in the log as text: no line of it ends but where it should, and none steers a terminal. -->
-  <conversionRule conversionWord="visible" converterClass="dev.staffetta.node.VisibleMessage"/>
-  <conversionRule conversionWord="visibleEx" converterClass="dev.staffetta.node.VisibleThrowable"/>
+  <conversionRule conversionWord="visible" converterClass="dev.staffetta.node.EscapingMessageConverter"/>
+  <conversionRule conversionWord="visibleEx" converterClass="dev.staffetta.node.EscapingThrowableConverter"/>
 
   <turboFilter class="dev.staffetta.node.MovedEntityLogFilter"/>
 

@@ -36,7 +36,7 @@ public record AccountSettings(
     LdapSettings ldap) {
 
   /** Also of keys of the store, in which names stand. */
-  private static final int LONGEST_FOLDER_NAME = 1000;
+  private static final int MAX_FOLDER_NAME_LENGTH = 1000;
 
   public AccountSettings {
     if (defaultDomain.indexOf('@') >= 0) {
@@ -51,7 +51,7 @@ public record AccountSettings(
     if (maxFolderDepth < 1 || maxFolderNameLength < 5 || snapshotEvery < 1) {
       throw new IllegalArgumentException("must be at least 1, the length of a name 5");
     }
-    if (maxFolderNameLength > LONGEST_FOLDER_NAME) {
+    if (maxFolderNameLength > MAX_FOLDER_NAME_LENGTH) {
       throw new IllegalArgumentException(
           "must be at most 1000 bytes, for names stand in every LIST, not " + maxFolderNameLength);
     }

@@ -43,7 +43,7 @@ public record AcmeSettings(
     return new AcmeSettings(
         text(section, "directory").map(URI::create),
         text(section, "contact"),
-        KeyedSections.choice(section, "challenge", Challenge.HTTP_01),
+        PerDomainSections.choice(section, "challenge", Challenge.HTTP_01),
         text(section, "dns-hook").map(Path::of),
         text(section, "ca").map(Path::of));
   }

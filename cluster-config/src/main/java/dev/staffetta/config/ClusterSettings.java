@@ -32,7 +32,7 @@ public record ClusterSettings(
     Duration foundingPatience,
     Duration lonelyAfter,
     Discovery discovery,
-    Failures failures) {
+    FailureDetection failures) {
   public ClusterSettings {
     Set<NodeAddress> distinct = new LinkedHashSet<>(seedNodes);
     require(distinct.size() == seedNodes.size(), "seed-nodes must not name a node twice");
@@ -126,12 +126,12 @@ public record ClusterSettings(
    * @param stableAfter without change, before the smaller side of a cluster is given up
    * @param handoverMargin between giving a node up and starting its entities elsewhere
    */
-  public record Failures(
+  public record FailureDetection(
       Duration heartbeatInterval,
       Duration acceptablePause,
       Duration stableAfter,
       Duration handoverMargin) {
-    public Failures {
+    public FailureDetection {
       require(
           heartbeatInterval.toMillis() >= 50,
           "failures.heartbeat-interval must be at least 50ms, not " + heartbeatInterval);
@@ -159,7 +159,7 @@ public record ClusterSettings(
         section.getDuration("founding-patience"),
         section.getDuration("lonely-after"),
         discovery(section.getConfig("discovery")),
-        new Failures(
+        new FailureDetection(
             failures.getDuration("heartbeat-interval"),
             failures.getDuration("acceptable-pause"),
             failures.getDuration("stable-after"),

@@ -27,7 +27,7 @@ public record DeliverySettings(
     int maxReturnedBytes,
     Spool spool) {
 
-  private static final int LEAST_KEY = 16;
+  private static final int MIN_KEY_LENGTH = 16;
 
   public DeliverySettings {
     if (!postmaster.isEmpty() && !postmaster.matches("[^@\\s]+@[^@\\s]+")) {
@@ -38,10 +38,10 @@ public record DeliverySettings(
       throw new IllegalArgumentException(
           "must be at least 1ms, the deadline no less than an attempt");
     }
-    if (!forwardingKey.isEmpty() && forwardingKey.length() < LEAST_KEY) {
+    if (!forwardingKey.isEmpty() && forwardingKey.length() < MIN_KEY_LENGTH) {
       throw new IllegalArgumentException(
           "must have at least "
-              + LEAST_KEY
+              + MIN_KEY_LENGTH
               + " characters, or none, not "
               + forwardingKey.length());
     }

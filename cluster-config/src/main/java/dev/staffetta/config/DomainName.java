@@ -19,7 +19,10 @@ public final class DomainName {
 
   private DomainName() {}
 
-  /** Whether a name as {@link #of} gives it can be a host's in DNS, or a domain that has mail. */
+  /**
+   * Whether a name as {@link #normalize} gives it can be a host's in DNS, or a domain that has
+   * mail.
+   */
   public static boolean isHost(String name) {
     return HOST.matcher(name).matches();
   }
@@ -29,7 +32,7 @@ public final class DomainName {
    * as it is, but lower-case. A dot before it, as settings have it for what is below a domain,
    * stays.
    */
-  public static String of(String written) {
+  public static String normalize(String written) {
     if (isAscii(written)) {
       return written.toLowerCase(Locale.ROOT);
     }
@@ -38,13 +41,13 @@ public final class DomainName {
       dots++;
     }
     if (dots > 0) {
-      return written.substring(0, dots) + of(written.substring(dots));
+      return written.substring(0, dots) + normalize(written.substring(dots));
     }
     if (written.length() > MAX_CONVERTED_LENGTH) {
       return Unicode.toLowerCase(written);
     }
     try {
-      return ALabels.of(written).toLowerCase(Locale.ROOT);
+      return IdnaEncoder.toAscii(written).toLowerCase(Locale.ROOT);
     } catch (RuntimeException e) {
       // Which one it is for a very long name differs between versions of Java.
       return written.toLowerCase(Locale.ROOT);

@@ -74,12 +74,12 @@ public record DomainsSettings(
   /** Reads the section. */
   public static DomainsSettings from(Config section) {
     return new DomainsSettings(
-        text(section, "client-host").map(DomainName::of),
+        text(section, "client-host").map(DomainName::normalize),
         section.getStringList("addresses").stream().map(IpAddresses::parse).toList(),
-        KeyedSections.choice(section, "dmarc", Dmarc.QUARANTINE),
-        KeyedSections.choice(section, "mta-sts", MtaSts.TESTING),
+        PerDomainSections.choice(section, "dmarc", Dmarc.QUARANTINE),
+        PerDomainSections.choice(section, "mta-sts", MtaSts.TESTING),
         text(section, "reports"),
-        section.getStringList("authorities").stream().map(DomainName::of).toList(),
+        section.getStringList("authorities").stream().map(DomainName::normalize).toList(),
         section.getDuration("check-interval"));
   }
 

@@ -30,7 +30,7 @@ public record ImapSettings(
     Duration idleTimeout,
     Duration viewTimeout,
     boolean offersUnauthenticate) {
-  private static final Duration LEAST_AUTOLOGOUT = Duration.ofMinutes(30);
+  private static final Duration MIN_AUTOLOGOUT = Duration.ofMinutes(30);
 
   public ImapSettings {
     if (maxLineInBytes < 8192 || maxLineInBytes > maxCommandInBytes) {
@@ -61,7 +61,7 @@ public record ImapSettings(
     if (loginTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("login-timeout must be at least 1s, not " + loginTimeout);
     }
-    if (autologout.compareTo(LEAST_AUTOLOGOUT) < 0 || idleTimeout.compareTo(LEAST_AUTOLOGOUT) < 0) {
+    if (autologout.compareTo(MIN_AUTOLOGOUT) < 0 || idleTimeout.compareTo(MIN_AUTOLOGOUT) < 0) {
       throw new IllegalArgumentException(
           "autologout and idle-timeout must be at least 30m (RFC 9051 5.4), not "
               + autologout

@@ -25,7 +25,7 @@ import java.util.Optional;
 public record IncomingSettings(
     boolean isChecked,
     Duration timeout,
-    Optional<List<Network>> trusted,
+    Optional<List<IpNetwork>> trusted,
     Dmarc dmarc,
     List<String> forwarders,
     List<DnsList> lists,
@@ -34,7 +34,7 @@ public record IncomingSettings(
     Duration longestWait,
     boolean isDeferring,
     Optional<RelayTlsSettings.Report> reports,
-    Learning learning,
+    SpamTraining learning,
     Optional<Rspamd> rspamd) {
   /** What is done with mail that its author's domain does not vouch for. */
   public enum Dmarc {
@@ -45,7 +45,7 @@ public record IncomingSettings(
   }
 
   /** What a list in DNS has entries of. */
-  public enum Listed {
+  public enum DnsListType {
     ADDRESSES,
     DOMAINS
   }
@@ -56,7 +56,7 @@ public record IncomingSettings(
    * @param weight negative: who is on it is good
    * @param answers of which an entry must have one to count; empty: any will do
    */
-  public record DnsList(String zone, Listed entries, int weight, List<String> answers) {
+  public record DnsList(String zone, DnsListType entries, int weight, List<String> answers) {
     public DnsList {
       answers = List.copyOf(answers);
     }
@@ -68,9 +68,9 @@ public record IncomingSettings(
    * @param isShared whether what one teaches counts a little for others of his domain
    * @param notShared domains for which it does not
    */
-  public record Learning(boolean isOn, boolean isShared, List<String> notShared) {
-    public Learning {
-      notShared = notShared.stream().map(DomainName::of).toList();
+  public record SpamTraining(boolean isOn, boolean isShared, List<String> notShared) {
+    public SpamTraining {
+      notShared = notShared.stream().map(DomainName::normalize).toList();
     }
   }
 
@@ -106,7 +106,7 @@ public record IncomingSettings(
 
   public IncomingSettings {
     trusted = trusted.map(List::copyOf);
-    forwarders = forwarders.stream().map(DomainName::of).toList();
+    forwarders = forwarders.stream().map(DomainName::normalize).toList();
     lists = List.copyOf(lists);
     if (timeout.toMillis() < 1 || timeout.compareTo(Duration.ofMinutes(2)) > 0) {
       throw new IllegalArgumentException("must be from 1ms to 2m, not " + timeout);
@@ -127,8 +127,8 @@ public record IncomingSettings(
         section.getStringList("trusted-networks").equals(List.of("auto"))
             ? Optional.empty()
             : Optional.of(
-                section.getStringList("trusted-networks").stream().map(Network::parse).toList()),
-        KeyedSections.choice(section, "dmarc", Dmarc.FOLLOW),
+                section.getStringList("trusted-networks").stream().map(IpNetwork::parse).toList()),
+        PerDomainSections.choice(section, "dmarc", Dmarc.FOLLOW),
         section.getStringList("forwarders"),
         lists(section),
         section.getInt("junk-from"),
@@ -136,7 +136,7 @@ public record IncomingSettings(
         section.getDuration("longest-wait"),
         section.getBoolean("defer-once"),
         RelayTlsSettings.report(section.getConfig("reports")),
-        new Learning(
+        new SpamTraining(
             section.getBoolean("learning.enabled"),
             section.getBoolean("learning.shared"),
             section.getStringList("learning.not-shared")),
@@ -164,13 +164,13 @@ public record IncomingSettings(
 
   private static List<DnsList> lists(Config section) {
     List<DnsList> lists = new ArrayList<>();
-    KeyedSections.of(section.getObject("lists"), "list", "entries, weight, answers")
+    PerDomainSections.of(section.getObject("lists"), "list", "entries, weight, answers")
         .forEach(
             (zone, list) ->
                 lists.add(
                     new DnsList(
                         zone.toLowerCase(Locale.ROOT),
-                        KeyedSections.choice(list, "entries", Listed.ADDRESSES),
+                        PerDomainSections.choice(list, "entries", DnsListType.ADDRESSES),
                         list.hasPath("weight") ? list.getInt("weight") : 5,
                         list.hasPath("answers") ? list.getStringList("answers") : List.of())));
     return lists;

@@ -28,16 +28,16 @@ public record JmapSettings(
     int maxConcurrentUploads,
     long maxUploadedInBytes,
     int maxMailboxDepth) {
-  private static final int SMALLEST_REQUEST_IN_BYTES = 64 * 1024;
-  private static final int LARGEST_REQUEST_IN_BYTES = 100 << 20;
+  private static final int MIN_REQUEST_IN_BYTES = 64 * 1024;
+  private static final int MAX_REQUEST_IN_BYTES = 100 << 20;
 
   public JmapSettings {
-    if (maxRequestSizeInBytes < SMALLEST_REQUEST_IN_BYTES
-        || maxRequestSizeInBytes > LARGEST_REQUEST_IN_BYTES) {
+    if (maxRequestSizeInBytes < MIN_REQUEST_IN_BYTES
+        || maxRequestSizeInBytes > MAX_REQUEST_IN_BYTES) {
       throw new IllegalArgumentException(
           "must be from 64k to 100M, not " + maxRequestSizeInBytes + " bytes");
     }
-    if (maxResponseSizeInBytes < SMALLEST_REQUEST_IN_BYTES) {
+    if (maxResponseSizeInBytes < MIN_REQUEST_IN_BYTES) {
       throw new IllegalArgumentException(
           "must be at least 64k, not " + maxResponseSizeInBytes + " bytes");
     }
@@ -50,7 +50,7 @@ public record JmapSettings(
     if (maxObjectsInGet < 1 || maxObjectsInSet < 1) {
       throw new IllegalArgumentException("must be at least 1 object");
     }
-    if (maxUploadSizeInBytes < SMALLEST_REQUEST_IN_BYTES) {
+    if (maxUploadSizeInBytes < MIN_REQUEST_IN_BYTES) {
       throw new IllegalArgumentException(
           "must be at least 64k, not " + maxUploadSizeInBytes + " bytes");
     }

@@ -21,16 +21,16 @@ import java.util.Map;
  * @param proxies balancers, which say with a PROXY header whose connection it is
  */
 public record ListenersSettings(
-    Map<Service, ListenerSettings> services,
+    Map<ListenerService, ListenerSettings> services,
     int maxConnections,
     int maxConnectionsPerAddress,
     int backlog,
     int sendBufferInBytes,
     Duration writeTimeout,
     Duration lingerTimeout,
-    List<Network> proxies) {
-  private static final int SMALLEST_BUFFER_IN_BYTES = 4096;
-  private static final int LARGEST_BUFFER_IN_BYTES = 16 << 20;
+    List<IpNetwork> proxies) {
+  private static final int MIN_BUFFER_IN_BYTES = 4096;
+  private static final int MAX_BUFFER_IN_BYTES = 16 << 20;
 
   public ListenersSettings {
     services = Collections.unmodifiableMap(new EnumMap<>(services));
@@ -41,8 +41,7 @@ public record ListenersSettings(
     if (backlog < 1 || backlog > 65_535) {
       throw new IllegalArgumentException("must be from 1 to 65535, not " + backlog);
     }
-    if (sendBufferInBytes < SMALLEST_BUFFER_IN_BYTES
-        || sendBufferInBytes > LARGEST_BUFFER_IN_BYTES) {
+    if (sendBufferInBytes < MIN_BUFFER_IN_BYTES || sendBufferInBytes > MAX_BUFFER_IN_BYTES) {
       throw new IllegalArgumentException(
           "must be from 4k to 16M, not " + sendBufferInBytes + " bytes");
     }
@@ -55,8 +54,8 @@ public record ListenersSettings(
   }
 
   /** The same with every service off. */
-  public ListenersSettings closed() {
-    Map<Service, ListenerSettings> off = new EnumMap<>(Service.class);
+  public ListenersSettings withAllDisabled() {
+    Map<ListenerService, ListenerSettings> off = new EnumMap<>(ListenerService.class);
     services.forEach(
         (service, one) ->
             off.put(
@@ -75,8 +74,8 @@ public record ListenersSettings(
 
   /** Reads the section. */
   public static ListenersSettings from(Config section) {
-    Map<Service, ListenerSettings> services = new EnumMap<>(Service.class);
-    for (Service service : Service.values()) {
+    Map<ListenerService, ListenerSettings> services = new EnumMap<>(ListenerService.class);
+    for (ListenerService service : ListenerService.values()) {
       services.put(service, ListenerSettings.from(section.getConfig(service.key())));
     }
     return new ListenersSettings(
@@ -87,6 +86,6 @@ public record ListenersSettings(
         (int) Math.min(Integer.MAX_VALUE, section.getBytes("send-buffer")),
         section.getDuration("write-timeout"),
         section.getDuration("linger-timeout"),
-        section.getStringList("proxies").stream().map(Network::parse).toList());
+        section.getStringList("proxies").stream().map(IpNetwork::parse).toList());
   }
 }

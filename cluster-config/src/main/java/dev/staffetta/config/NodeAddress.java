@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param port from 1
  */
 public record NodeAddress(String host, int port) implements Comparable<NodeAddress> {
-  private static final Pattern WRITTEN =
+  private static final Pattern SYNTAX =
       Pattern.compile("(?:\\[([0-9a-fA-F:.%]+)]|([^\\[\\]:/\\s]+)):([0-9]{1,5})");
 
   public NodeAddress {
@@ -22,7 +22,7 @@ public record NodeAddress(String host, int port) implements Comparable<NodeAddre
 
   /** Reads what {@link #toString} writes. */
   public static NodeAddress parse(String written) {
-    Matcher parts = WRITTEN.matcher(written);
+    Matcher parts = SYNTAX.matcher(written);
     if (!parts.matches() || !isPort(Integer.parseInt(parts.group(3)))) {
       throw new IllegalArgumentException(
           "must be host:port, such as mail1.example.com:10071, not '" + written + "'");

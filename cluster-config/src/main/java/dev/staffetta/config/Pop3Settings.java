@@ -18,7 +18,7 @@ public record Pop3Settings(
     int maxFailedLogins,
     Duration loginTimeout,
     Duration idleTimeout) {
-  private static final Duration SHORTEST_IDLE_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration MIN_IDLE_TIMEOUT = Duration.ofMinutes(10);
 
   public Pop3Settings {
     if (maxLineLength < 255 || maxLineLength > 1 << 20) {
@@ -34,7 +34,7 @@ public record Pop3Settings(
     if (loginTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("must be at least 1s, not " + loginTimeout);
     }
-    if (idleTimeout.compareTo(SHORTEST_IDLE_TIMEOUT) < 0) {
+    if (idleTimeout.compareTo(MIN_IDLE_TIMEOUT) < 0) {
       throw new IllegalArgumentException("must be at least 10m (RFC 1939 3), not " + idleTimeout);
     }
   }

@@ -37,7 +37,7 @@ public record RelayClientSettings(
     int maxReplyLineInOctets,
     int maxReplyLines) {
   /** RFC 5321 4.5.3.1.5. */
-  private static final int LEAST_REPLY_LINE = 512;
+  private static final int MIN_REPLY_LINE_LENGTH = 512;
 
   public RelayClientSettings {
     for (Duration limit :
@@ -57,7 +57,7 @@ public record RelayClientSettings(
         throw new IllegalArgumentException("must be at least 1ms, not " + limit);
       }
     }
-    if (maxReplyLineInOctets < LEAST_REPLY_LINE) {
+    if (maxReplyLineInOctets < MIN_REPLY_LINE_LENGTH) {
       throw new IllegalArgumentException(
           "must be at least 512 octets (RFC 5321 4.5.3.1.5), not " + maxReplyLineInOctets);
     }

@@ -29,8 +29,8 @@ public record RelayDnsSettings(
     int cacheSize,
     Dnssec dnssec,
     List<String> trustAnchors,
-    List<Family> families,
-    List<Network> allowedNetworks) {
+    List<AddressFamily> families,
+    List<IpNetwork> allowedNetworks) {
   private static final int DNS_PORT = 53;
 
   private static final Pattern TRUST_ANCHOR =
@@ -47,7 +47,7 @@ public record RelayDnsSettings(
   }
 
   /** Of addresses. */
-  public enum Family {
+  public enum AddressFamily {
     IPV6,
     IPV4
   }
@@ -111,7 +111,7 @@ public record RelayDnsSettings(
         dnssec(section.getString("dnssec")),
         section.getStringList("trust-anchors"),
         section.getStringList("address-families").stream().map(RelayDnsSettings::family).toList(),
-        section.getStringList("allowed-networks").stream().map(Network::parse).toList());
+        section.getStringList("allowed-networks").stream().map(IpNetwork::parse).toList());
   }
 
   private static Dnssec dnssec(String name) {
@@ -125,10 +125,10 @@ public record RelayDnsSettings(
     };
   }
 
-  private static Family family(String name) {
+  private static AddressFamily family(String name) {
     return switch (name) {
-      case "ipv6" -> Family.IPV6;
-      case "ipv4" -> Family.IPV4;
+      case "ipv6" -> AddressFamily.IPV6;
+      case "ipv4" -> AddressFamily.IPV4;
       default ->
           throw new IllegalArgumentException("must be a list of ipv6 and ipv4, not '" + name + "'");
     };

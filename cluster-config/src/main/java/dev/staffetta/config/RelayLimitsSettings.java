@@ -15,7 +15,10 @@ import java.util.TreeMap;
  * @param idle how long a connection stays open without a message
  */
 public record RelayLimitsSettings(
-    int connections, OfDestination usual, Map<String, OfDestination> byDomain, Duration idle) {
+    int connections,
+    DestinationLimits usual,
+    Map<String, DestinationLimits> byDomain,
+    Duration idle) {
   private static final String KEYS =
       "connections-to-hosts, messages-per-connection, messages-per-minute";
 
@@ -36,9 +39,9 @@ public record RelayLimitsSettings(
    * @param messagesPerConnection before it is closed
    * @param messagesPerMinute over all connections; 0: any number
    */
-  public record OfDestination(
+  public record DestinationLimits(
       int connectionsToHosts, int messagesPerConnection, int messagesPerMinute) {
-    public OfDestination {
+    public DestinationLimits {
       if (connectionsToHosts < 1) {
         throw new IllegalArgumentException(
             "connections-to-hosts must be at least 1, not " + connectionsToHosts);
@@ -55,13 +58,13 @@ public record RelayLimitsSettings(
   }
 
   /** What a destination is sent. */
-  public OfDestination of(String destination) {
-    return KeyedSections.find(byDomain, destination).orElse(usual);
+  public DestinationLimits of(String destination) {
+    return PerDomainSections.find(byDomain, destination).orElse(usual);
   }
 
   static RelayLimitsSettings from(Config section) {
-    Map<String, OfDestination> byDomain = new TreeMap<>();
-    KeyedSections.of(section.getObject("by-domain"), "limits", KEYS)
+    Map<String, DestinationLimits> byDomain = new TreeMap<>();
+    PerDomainSections.of(section.getObject("by-domain"), "limits", KEYS)
         .forEach((domain, own) -> byDomain.put(domain, own(domain, own, section)));
     return new RelayLimitsSettings(
         section.getInt("connections"),
@@ -70,15 +73,15 @@ public record RelayLimitsSettings(
         section.getDuration("idle-timeout"));
   }
 
-  private static OfDestination limits(Config section) {
-    return new OfDestination(
+  private static DestinationLimits limits(Config section) {
+    return new DestinationLimits(
         section.getInt("connections-to-hosts"),
         section.getInt("messages-per-connection"),
         section.getInt("messages-per-minute"));
   }
 
   /** What it does not have is the usual. */
-  private static OfDestination own(String domain, Config own, Config usual) {
+  private static DestinationLimits own(String domain, Config own, Config usual) {
     try {
       return limits(own.withFallback(usual));
     } catch (IllegalArgumentException | ConfigException e) {

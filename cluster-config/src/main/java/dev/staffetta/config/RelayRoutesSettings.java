@@ -12,9 +12,9 @@ import java.util.TreeMap;
  *
  * @param byDomain the domain, lower-case; {@code .example.net}: all below it; {@code *}: all others
  */
-public record RelayRoutesSettings(Map<String, Configured> byDomain) {
+public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
   /** What is spoken there. */
-  public enum Dialect {
+  public enum RouteProtocol {
     SMTP,
     LMTP
   }
@@ -46,15 +46,15 @@ public record RelayRoutesSettings(Map<String, Configured> byDomain) {
    * @param host its name, or an address
    * @param verify whether its certificate must be good for its name
    */
-  public record Configured(
+  public record ConfiguredRoute(
       String host,
       int port,
-      Dialect dialect,
+      RouteProtocol dialect,
       Tls tls,
       boolean verify,
       Optional<Login> login,
       Optional<InetAddress> source) {
-    public Configured {
+    public ConfiguredRoute {
       if (host.isBlank()) {
         throw new IllegalArgumentException("must name the route's host, not ''");
       }
@@ -78,21 +78,22 @@ public record RelayRoutesSettings(Map<String, Configured> byDomain) {
 
   /** Reads the section. */
   static RelayRoutesSettings from(ConfigObject section) {
-    Map<String, Configured> byDomain = new TreeMap<>();
-    KeyedSections.of(section, "route", "host, port, dialect, tls, verify, user, password, source")
+    Map<String, ConfiguredRoute> byDomain = new TreeMap<>();
+    PerDomainSections.of(
+            section, "route", "host, port, dialect, tls, verify, user, password, source")
         .forEach((domain, route) -> byDomain.put(domain, route(route)));
     return new RelayRoutesSettings(byDomain);
   }
 
-  private static Configured route(Config route) {
+  private static ConfiguredRoute route(Config route) {
     if (!route.hasPath("host")) {
       throw new IllegalArgumentException("a route must have a host, not " + route.root().keySet());
     }
-    Tls tls = KeyedSections.choice(route, "tls", Tls.OPPORTUNISTIC);
+    Tls tls = PerDomainSections.choice(route, "tls", Tls.OPPORTUNISTIC);
     boolean isSure = tls == Tls.REQUIRED || tls == Tls.IMPLICIT;
-    Dialect dialect = KeyedSections.choice(route, "dialect", Dialect.SMTP);
-    int defaultPort = tls == Tls.IMPLICIT ? 465 : dialect == Dialect.LMTP ? 24 : 25;
-    return new Configured(
+    RouteProtocol dialect = PerDomainSections.choice(route, "dialect", RouteProtocol.SMTP);
+    int defaultPort = tls == Tls.IMPLICIT ? 465 : dialect == RouteProtocol.LMTP ? 24 : 25;
+    return new ConfiguredRoute(
         route.getString("host"),
         route.hasPath("port") ? route.getInt("port") : defaultPort,
         dialect,

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param traceDays how many days it is known what became of a message
  */
 public record RelayScheduleSettings(
-    Duration probeAfter, Pauses usual, Map<String, Pauses> byDomain, int traceDays) {
+    Duration probeAfter, RetryDelays usual, Map<String, RetryDelays> byDomain, int traceDays) {
   private static final String KEYS = "first-retry, last-retry, warn-after, give-up-after";
 
   public RelayScheduleSettings {
@@ -36,9 +36,9 @@ public record RelayScheduleSettings(
    * @param warnAfter when the sender is told of a delay
    * @param giveUpAfter when the sender is told that it failed
    */
-  public record Pauses(
+  public record RetryDelays(
       Duration firstRetry, Duration lastRetry, Duration warnAfter, Duration giveUpAfter) {
-    public Pauses {
+    public RetryDelays {
       if (firstRetry.toMillis() < 1) {
         throw new IllegalArgumentException("first-retry must be at least 1ms, not " + firstRetry);
       }
@@ -56,12 +56,12 @@ public record RelayScheduleSettings(
   }
 
   /** What a destination is tried by. */
-  public Pauses of(String destination) {
-    return KeyedSections.find(byDomain, destination).orElse(usual);
+  public RetryDelays of(String destination) {
+    return PerDomainSections.find(byDomain, destination).orElse(usual);
   }
 
   static RelayScheduleSettings from(Config section) {
-    Pauses usual = pauses(section);
+    RetryDelays usual = pauses(section);
     if (usual.giveUpAfter().compareTo(usual.warnAfter()) < 0) {
       throw new IllegalArgumentException(
           "give-up-after must be at least warn-after ("
@@ -69,15 +69,15 @@ public record RelayScheduleSettings(
               + "), not "
               + usual.giveUpAfter());
     }
-    Map<String, Pauses> byDomain = new TreeMap<>();
-    KeyedSections.of(section.getObject("by-domain"), "schedule", KEYS)
+    Map<String, RetryDelays> byDomain = new TreeMap<>();
+    PerDomainSections.of(section.getObject("by-domain"), "schedule", KEYS)
         .forEach((domain, own) -> byDomain.put(domain, own(domain, own, section)));
     return new RelayScheduleSettings(
         section.getDuration("probe-after"), usual, byDomain, section.getInt("trace-days"));
   }
 
-  private static Pauses pauses(Config section) {
-    return new Pauses(
+  private static RetryDelays pauses(Config section) {
+    return new RetryDelays(
         section.getDuration("first-retry"),
         section.getDuration("last-retry"),
         section.getDuration("warn-after"),
@@ -85,9 +85,9 @@ public record RelayScheduleSettings(
   }
 
   /** What it does not have is the usual. */
-  private static Pauses own(String domain, Config own, Config usual) {
+  private static RetryDelays own(String domain, Config own, Config usual) {
     try {
-      Pauses pauses = pauses(own.withFallback(usual));
+      RetryDelays pauses = pauses(own.withFallback(usual));
       boolean isWarningAfterEnd = pauses.giveUpAfter().compareTo(pauses.warnAfter()) < 0;
       if (isWarningAfterEnd && own.hasPath("warn-after")) {
         throw new IllegalArgumentException(

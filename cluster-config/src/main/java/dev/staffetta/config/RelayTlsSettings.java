@@ -111,7 +111,7 @@ public record RelayTlsSettings(
     }
 
     private static String domain(String address) {
-      return DomainName.of(address.substring(address.indexOf('@') + 1));
+      return DomainName.normalize(address.substring(address.indexOf('@') + 1));
     }
   }
 
@@ -144,13 +144,13 @@ public record RelayTlsSettings(
 
   private static Map<String, Policy> policies(ConfigObject section) {
     Map<String, Policy> policies = new TreeMap<>();
-    KeyedSections.of(section, "policy", "mode, names")
+    PerDomainSections.of(section, "policy", "mode, names")
         .forEach(
             (domain, policy) ->
                 policies.put(
                     domain,
                     new Policy(
-                        KeyedSections.choice(policy, "mode", Mode.AUTOMATIC),
+                        PerDomainSections.choice(policy, "mode", Mode.AUTOMATIC),
                         policy.hasPath("names") ? policy.getStringList("names") : List.of())));
     return policies;
   }

@@ -46,7 +46,7 @@ public final class SettingsLoader {
   SettingsLoader(Config reference, Consumer<Config> reader) {
     this.reference = reference;
     this.reader = reader;
-    this.schema = SettingsSchema.learn(reference, reader);
+    this.schema = SettingsSchema.infer(reference, reader);
   }
 
   /** The defaults alone. */
@@ -88,16 +88,17 @@ public final class SettingsLoader {
   private Config checked(Config parsed, String name) throws InvalidSettingsException {
     Config own;
     try {
-      Config defaults = reference.atPath(Settings.ROOT).withFallback(FormerNames.references());
+      Config defaults =
+          reference.atPath(Settings.ROOT).withFallback(LegacySettingNames.references());
       // A value that stands under a former name is found by today's too.
-      Config renamed = FormerNames.renamed(resolved(parsed, defaults));
-      own = FormerNames.replaced(resolved(parsed, renamed.withFallback(defaults)));
+      Config renamed = LegacySettingNames.translateLegacyKeys(resolved(parsed, defaults));
+      own = LegacySettingNames.migrate(resolved(parsed, renamed.withFallback(defaults)));
     } catch (ConfigException e) {
       throw invalid(problem(name, e));
     }
-    Walk walk = new Walk(own, name);
+    KeyValidator walk = new KeyValidator(own, name);
     own.root().forEach(walk::root);
-    Config sound = walk.withoutUnsound().withFallback(reference);
+    Config sound = walk.validValues().withFallback(reference);
     List<SettingsProblem> problems = walk.problems;
     problems.addAll(rangeProblems(sound, walk.values, name));
     if (!problems.isEmpty()) {
@@ -115,12 +116,12 @@ public final class SettingsLoader {
       // The library takes a key that is set twice, as 'port = 25, port = ${?PORT}', only from what
       // it resolves by itself.
       return parsed.resolve(
-          ConfigResolveOptions.defaults().appendResolver(new Defaults(defaults.resolve())));
+          ConfigResolveOptions.defaults().appendResolver(new DefaultsResolver(defaults.resolve())));
     }
   }
 
   /** Knows what a file refers to and does not say; null, as the library wants it: nor does this. */
-  private record Defaults(Config values) implements ConfigResolver {
+  private record DefaultsResolver(Config values) implements ConfigResolver {
     @Override
     public ConfigValue lookup(String path) {
       return values.hasPath(path) ? values.getValue(path) : null;
@@ -209,7 +210,7 @@ public final class SettingsLoader {
   }
 
   /** One file's way through its keys, gathering what is wrong with names and types. */
-  private final class Walk {
+  private final class KeyValidator {
     private final Config own;
     private final String name;
     private final List<SettingsProblem> problems = new ArrayList<>();
@@ -217,7 +218,7 @@ public final class SettingsLoader {
     /** Values of the right type, by path. */
     private final Map<String, ConfigValue> values = new LinkedHashMap<>();
 
-    Walk(Config own, String name) {
+    KeyValidator(Config own, String name) {
       this.own = own;
       this.name = name;
     }
@@ -236,7 +237,7 @@ public final class SettingsLoader {
     }
 
     /** The file's values of known keys and right types. */
-    Config withoutUnsound() {
+    Config validValues() {
       Config sound = ConfigFactory.empty();
       for (Map.Entry<String, ConfigValue> entry : values.entrySet()) {
         sound = sound.withValue(entry.getKey(), entry.getValue());
@@ -271,7 +272,7 @@ public final class SettingsLoader {
 
     private String unknown(String section, String key) {
       String known = "unknown key; allowed here: " + names(section);
-      return NearMiss.of(key, schema.namesBelow(section).keySet())
+      return SpellingSuggester.suggest(key, schema.namesBelow(section).keySet())
           .map(
               meant -> "unknown key, did you mean '" + meant + "'? Allowed here: " + names(section))
           .orElse(known);

@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 final class SettingsSchema {
   private static final Pattern BARE_NUMBER = Pattern.compile("[0-9]*[1-9][0-9]*(\\.[0-9]+)?");
 
-  private final SortedMap<String, Read> reads = new TreeMap<>();
+  private final SortedMap<String, GetterCall> reads = new TreeMap<>();
 
   private SettingsSchema() {}
 
   /** A getter that was called, and with what: the path, and perhaps a class or a unit. */
-  private record Read(Method getter, List<Object> arguments) {
+  private record GetterCall(Method getter, List<Object> arguments) {
     String path() {
       return (String) arguments.get(pathIndex());
     }
@@ -48,7 +48,7 @@ final class SettingsSchema {
   }
 
   /** Watches {@code reader} read the reference. */
-  static SettingsSchema learn(Config reference, Consumer<Config> reader) {
+  static SettingsSchema infer(Config reference, Consumer<Config> reader) {
     SettingsSchema schema = new SettingsSchema();
     reader.accept(schema.watched(reference, ""));
     return schema;
@@ -60,7 +60,7 @@ final class SettingsSchema {
           if (arguments == null || !method.getName().startsWith("get")) {
             return call(method, config, arguments);
           }
-          Read read = new Read(method, List.of(arguments));
+          GetterCall read = new GetterCall(method, List.of(arguments));
           String path = prefix + read.path();
           if (method.getName().equals("getConfig")) {
             return watched(config.getConfig(read.path()), path + ".");
@@ -111,7 +111,7 @@ final class SettingsSchema {
 
   /** What is wrong with the type of a key's value; empty: nothing. */
   Optional<String> typeProblem(Config config, String path, ConfigValue value) {
-    Read read = reads.get(path);
+    GetterCall read = reads.get(path);
     Optional<String> strict = strictProblem(read, value);
     if (strict.isPresent()) {
       return strict;
@@ -127,7 +127,7 @@ final class SettingsSchema {
   }
 
   /** What HOCON's getters would take but is more likely a mistake. */
-  private static Optional<String> strictProblem(Read read, ConfigValue value) {
+  private static Optional<String> strictProblem(GetterCall read, ConfigValue value) {
     String getter = read.getter().getName();
     boolean isNumber = value.valueType() == ConfigValueType.NUMBER;
     Object plain = value.unwrapped();
@@ -141,11 +141,11 @@ final class SettingsSchema {
     return Optional.empty();
   }
 
-  private static String mustBe(Read read, ConfigValue value) {
+  private static String mustBe(GetterCall read, ConfigValue value) {
     return "must be " + allowed(read) + ", not " + written(value);
   }
 
-  private static String allowed(Read read) {
+  private static String allowed(GetterCall read) {
     return switch (read.getter().getName()) {
       case "getInt", "getLong" -> "a whole number";
       case "getDouble", "getNumber" -> "a number";

@@ -38,29 +38,30 @@ public record SmtpSettings(
     boolean submissionFromAnyAuthor) {
 
   /** RFC 5321 4.5.3.1.7. */
-  private static final long LEAST_MESSAGE_SIZE = 64 * 1024;
+  private static final long MIN_MESSAGE_SIZE = 64 * 1024;
 
   /** RFC 5321 4.5.3.1.8. */
-  private static final int LEAST_RECIPIENTS = 100;
+  private static final int MIN_RECIPIENTS = 100;
 
   /** RFC 5321 4.5.3.1.4, and what MAIL needs more by RFC 1870, 6152, 6531 and 4954. */
-  private static final int LEAST_COMMAND_LINE = 1100;
+  private static final int MIN_COMMAND_LINE_LENGTH = 1100;
 
-  private static final int MOST_COMMAND_LINE = 12288;
+  private static final int MAX_COMMAND_LINE_LENGTH = 12288;
 
   /** RFC 5321 4.5.3.2.7. */
-  private static final Duration LEAST_COMMAND_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration MIN_COMMAND_TIMEOUT = Duration.ofMinutes(5);
 
   public SmtpSettings {
-    if (maxMessageSizeInOctets < LEAST_MESSAGE_SIZE) {
+    if (maxMessageSizeInOctets < MIN_MESSAGE_SIZE) {
       throw new IllegalArgumentException(
           "must be at least 64k (RFC 5321 4.5.3.1.7), not " + maxMessageSizeInOctets + " bytes");
     }
-    if (maxRecipients < LEAST_RECIPIENTS) {
+    if (maxRecipients < MIN_RECIPIENTS) {
       throw new IllegalArgumentException(
           "must be at least 100 (RFC 5321 4.5.3.1.8), not " + maxRecipients);
     }
-    if (maxCommandLineInOctets < LEAST_COMMAND_LINE || maxCommandLineInOctets > MOST_COMMAND_LINE) {
+    if (maxCommandLineInOctets < MIN_COMMAND_LINE_LENGTH
+        || maxCommandLineInOctets > MAX_COMMAND_LINE_LENGTH) {
       throw new IllegalArgumentException(
           "must be from 1100 to 12288 octets, not " + maxCommandLineInOctets);
     }
@@ -69,13 +70,13 @@ public record SmtpSettings(
     atLeastOne(maxFailedAuthentications);
     atLeastOne(maxReceivedFields);
     atLeastOneSecond(loginTimeout);
-    if (commandTimeout.compareTo(LEAST_COMMAND_TIMEOUT) < 0) {
+    if (commandTimeout.compareTo(MIN_COMMAND_TIMEOUT) < 0) {
       throw new IllegalArgumentException(
           "must be at least 5m (RFC 5321 4.5.3.2.7), not " + commandTimeout);
     }
     atLeastOneSecond(dataTimeout);
     atLeastOneSecond(deliveryTimeout);
-    postmasterDomain = DomainName.of(postmasterDomain);
+    postmasterDomain = DomainName.normalize(postmasterDomain);
   }
 
   /** Reads the section. */

@@ -20,14 +20,14 @@ class DomainNameTest {
     "*, *",
   })
   void isOneHoweverItIsWritten(String written, String kept) {
-    assertThat(DomainName.of(written)).isEqualTo(kept);
-    assertThat(DomainName.of(kept)).isEqualTo(kept);
+    assertThat(DomainName.normalize(written)).isEqualTo(kept);
+    assertThat(DomainName.normalize(kept)).isEqualTo(kept);
   }
 
   @Test
   void whatCanBeNoneStaysText() {
-    assertThat(DomainName.of("Ü..x")).isEqualTo("ü..x");
-    assertThat(DomainName.of("Ü" + "x".repeat(300))).isEqualTo("ü" + "x".repeat(300));
-    assertThat(DomainName.of("")).isEmpty();
+    assertThat(DomainName.normalize("Ü..x")).isEqualTo("ü..x");
+    assertThat(DomainName.normalize("Ü" + "x".repeat(300))).isEqualTo("ü" + "x".repeat(300));
+    assertThat(DomainName.normalize("")).isEmpty();
   }
 }

@@ -26,7 +26,7 @@ class ReferenceConfTest {
   void everyKeyIsReadByARecordOfSettings() {
     List<String> keys = new ArrayList<>();
     walk("", reference.root(), new ArrayList<>(), keys);
-    SettingsSchema schema = SettingsSchema.learn(reference, Settings::from);
+    SettingsSchema schema = SettingsSchema.infer(reference, Settings::from);
     assertThat(keys)
         .as(
             "keys of reference.conf that no record reads: add the section's record to Settings.java")

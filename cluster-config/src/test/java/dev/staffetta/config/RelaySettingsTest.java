@@ -19,11 +19,11 @@ class RelaySettingsTest {
               }
             }
             """);
-    RelayRoutesSettings.Configured one = relay.routes().byDomain().get("example.net");
+    RelayRoutesSettings.ConfiguredRoute one = relay.routes().byDomain().get("example.net");
     assertThat(one.host()).isEqualTo("192.0.2.7");
     assertThat(one.port()).isEqualTo(2525);
     assertThat(one.verify()).isFalse();
-    RelayRoutesSettings.Configured all = relay.routes().byDomain().get("*");
+    RelayRoutesSettings.ConfiguredRoute all = relay.routes().byDomain().get("*");
     assertThat(all.port()).isEqualTo(465);
     assertThat(all.verify()).isTrue();
     assertThat(all.login()).get().extracting("password").isEqualTo("secret");
@@ -80,14 +80,14 @@ class RelaySettingsTest {
 
   @Test
   void networksContainWhatBeginsAlike() {
-    Network network = Network.parse("10.64.0.0/10");
+    IpNetwork network = IpNetwork.parse("10.64.0.0/10");
     assertThat(network.contains(IpAddresses.parse("10.127.0.1"))).isTrue();
     assertThat(network.contains(IpAddresses.parse("10.128.0.1"))).isFalse();
     assertThat(network.contains(IpAddresses.parse("::1"))).isFalse();
-    assertThat(Network.parse("::1").contains(IpAddresses.parse("::1"))).isTrue();
-    assertThatThrownBy(() -> Network.parse("10.0.0.0/33"))
+    assertThat(IpNetwork.parse("::1").contains(IpAddresses.parse("::1"))).isTrue();
+    assertThatThrownBy(() -> IpNetwork.parse("10.0.0.0/33"))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> Network.parse("localhost/8"))
+    assertThatThrownBy(() -> IpNetwork.parse("localhost/8"))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

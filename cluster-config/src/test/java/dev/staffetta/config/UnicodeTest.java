@@ -28,6 +28,7 @@ class UnicodeTest {
 
   @Test
   void aDomainMayBeginWithAnyNumberOfDots() {
-    assertThat(DomainName.of(".".repeat(100_000) + "É")).isEqualTo(".".repeat(100_000) + "xn--9ca");
+    assertThat(DomainName.normalize(".".repeat(100_000) + "É"))
+        .isEqualTo(".".repeat(100_000) + "xn--9ca");
   }
 }

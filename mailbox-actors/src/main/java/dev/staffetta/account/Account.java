@@ -1,26 +1,27 @@
 package dev.staffetta.account;
 
-import dev.staffetta.account.AccountCommand.ChoreFailed;
-import dev.staffetta.account.AccountCommand.ChoreLasts;
 import dev.staffetta.account.AccountCommand.CountRecipients;
-import dev.staffetta.account.AccountCommand.Deletion;
-import dev.staffetta.account.AccountCommand.FinishChore;
+import dev.staffetta.account.AccountCommand.FinishTask;
+import dev.staffetta.account.AccountCommand.FolderDeletion;
 import dev.staffetta.account.AccountCommand.LockMaildrop;
 import dev.staffetta.account.AccountCommand.Remove;
 import dev.staffetta.account.AccountCommand.RenameFolder;
 import dev.staffetta.account.AccountCommand.Signal;
-import dev.staffetta.account.AccountCommand.StoreSaid;
+import dev.staffetta.account.AccountCommand.StoreChecked;
+import dev.staffetta.account.AccountCommand.TaskFailed;
+import dev.staffetta.account.AccountCommand.TaskWaitExpired;
 import dev.staffetta.account.AccountCommand.UnlockMaildrop;
-import dev.staffetta.account.AccountState.Chore;
+import dev.staffetta.account.AccountState.MailboxTask;
 import dev.staffetta.account.AccountState.Stage;
-import dev.staffetta.account.LoginCommand.OpenPage;
-import dev.staffetta.account.LoginCommand.PageAnswer;
+import dev.staffetta.account.LoginCommand.BrowserLoginResult;
+import dev.staffetta.account.LoginCommand.OpenBrowserSession;
+import dev.staffetta.account.password.Totp;
 import dev.staffetta.config.AccountSettings;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Batch;
-import dev.staffetta.sharding.DecidedCommand;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.CommandBatch;
+import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Clock;
 import java.time.Duration;
@@ -53,7 +54,7 @@ public final class Account
       EntityTypeKey.create(AccountCommand.class, "Account");
 
   /** How long who deletes a mailbox waits for its messages to be gone. */
-  private static final Duration LONGEST_DELETION = Duration.ofMillis(500);
+  private static final Duration MAX_DELETION_WAIT = Duration.ofMillis(500);
 
   private final AccountId id;
   private final AccountSettings settings;
@@ -64,14 +65,14 @@ public final class Account
 
   // What follows is this incarnation's alone and is used on the actor's thread only.
 
-  private final RecipientCount recipients;
-  private final Chores chores;
+  private final RecipientRateLimiter recipients;
+  private final MailboxTaskRunner chores;
   private final MaildropHolder maildropHolder;
-  private final WrongCodes wrongCodes = new WrongCodes();
+  private final TotpAttemptLimiter wrongCodes = new TotpAttemptLimiter();
 
   /** An account. */
   public static Behavior<AccountCommand> create(
-      AccountId id, AccountSettings settings, AccountNeighbours neighbours, Clock clock) {
+      AccountId id, AccountSettings settings, AccountCollaborators neighbours, Clock clock) {
     return start(
         AccountCommand.class, start -> new Account(id, settings, neighbours, clock, start));
   }
@@ -79,14 +80,14 @@ public final class Account
   private Account(
       AccountId id,
       AccountSettings settings,
-      AccountNeighbours neighbours,
+      AccountCollaborators neighbours,
       Clock clock,
-      Start<AccountCommand> start) {
+      StartContext<AccountCommand> start) {
     super(
         persistenceId(id),
         start,
         neighbours.place(),
-        new OwnWords<>(StoreSaid::new, Signal.FLUSH, Signal.STOP),
+        new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         settings.snapshotEvery());
     this.id = id;
     this.settings = settings;
@@ -94,8 +95,8 @@ public final class Account
     this.epoch = neighbours.place().recoveryEpoch();
     this.context = start.context();
     this.timers = start.timers();
-    this.recipients = new RecipientCount(settings.submission());
-    this.chores = new Chores(id, neighbours, context);
+    this.recipients = new RecipientRateLimiter(settings.submission());
+    this.chores = new MailboxTaskRunner(id, neighbours, context);
     this.maildropHolder = new MaildropHolder(context);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
@@ -111,7 +112,7 @@ public final class Account
   }
 
   @Override
-  protected AccountContext circumstances(long lastChange) {
+  protected AccountContext decisionContext(long lastChange) {
     return new AccountContext(clock.instant(), settings, lastChange, epoch);
   }
 
@@ -119,7 +120,7 @@ public final class Account
   protected void recovered(AccountState state) {
     if (state.stage() == Stage.ACTIVE && state.epoch() < epoch) {
       // Written before any question is answered: its flush is queued ahead of the store's reply.
-      gather(new AccountCommand.Renew(context.getSystem().ignoreRef()));
+      enqueue(new AccountCommand.Renew(context.getSystem().ignoreRef()));
     }
     chores.start(state);
     if (state.maildropLease().isPresent()) {
@@ -148,30 +149,30 @@ public final class Account
   /** Some are answered only when a mailbox has done its part, and one watches who asks. */
   @Override
   protected void decide(
-      Batch<AccountState, AccountChange, AccountContext> batch,
-      DecidedCommand<AccountState, AccountChange, AccountContext, ?> command) {
+      CommandBatch<AccountState, AccountChange, AccountContext> batch,
+      EntityCommand<AccountState, AccountChange, AccountContext, ?> command) {
     if (command instanceof RenameFolder rename) {
       if (batch.take(rename).isEmpty()) {
         long target = batch.state().operations().find(rename.operation()).orElseThrow();
-        chores.forRename(target, rename.replyTo());
+        chores.awaitRename(target, rename.replyTo());
       }
-    } else if (command instanceof Deletion deletion) {
+    } else if (command instanceof FolderDeletion deletion) {
       delete(batch, deletion);
     } else if (command instanceof Remove remove) {
       if (batch.take(remove).isEmpty()) {
-        chores.forRemoval(remove.replyTo());
+        chores.awaitRemoval(remove.replyTo());
       }
-    } else if (command instanceof FinishChore finish) {
+    } else if (command instanceof FinishTask finish) {
       batch.take(finish);
-      batch.afterwards(() -> chores.finished(finish.chore(), batch.state()));
+      batch.afterWrite(() -> chores.finished(finish.chore(), batch.state()));
     } else if (command instanceof LockMaildrop lock) {
       lock(batch, lock);
     } else if (command instanceof UnlockMaildrop unlock) {
       if (batch.state().maildropLease().equals(Optional.of(unlock.lease()))) {
-        maildropHolder.leaves();
+        maildropHolder.release();
       }
       batch.take(unlock);
-    } else if (command instanceof OpenPage page) {
+    } else if (command instanceof OpenBrowserSession page) {
       openPage(batch, page);
     } else {
       batch.take(command);
@@ -179,39 +180,44 @@ public final class Account
   }
 
   /** Who deletes a mailbox to make room finds it made, unless that takes long. */
-  private void delete(Batch<AccountState, AccountChange, AccountContext> batch, Deletion deletion) {
+  private void delete(
+      CommandBatch<AccountState, AccountChange, AccountContext> batch, FolderDeletion deletion) {
     if (batch.take(deletion).isEmpty()) {
-      List<Chore> toDo = batch.state().chores();
-      Chore newest = toDo.get(toDo.size() - 1);
-      chores.forDeletion(newest, deletion.replyTo());
-      timers.startSingleTimer(newest, new ChoreLasts(newest), LONGEST_DELETION);
+      List<MailboxTask> toDo = batch.state().chores();
+      MailboxTask newest = toDo.get(toDo.size() - 1);
+      chores.awaitDeletion(newest, deletion.replyTo());
+      timers.startSingleTimer(newest, new TaskWaitExpired(newest), MAX_DELETION_WAIT);
     }
   }
 
   /**
    * Recovery codes are too long to be guessed: by them its owner gets in while somebody guesses.
    */
-  private void openPage(Batch<AccountState, AccountChange, AccountContext> batch, OpenPage page) {
+  private void openPage(
+      CommandBatch<AccountState, AccountChange, AccountContext> batch, OpenBrowserSession page) {
     boolean isShort = !page.code().isEmpty() && Totp.isCode(page.code());
-    if (isShort && wrongCodes.areTooMany(clock.instant())) {
+    if (isShort && wrongCodes.isLimitReached(clock.instant())) {
       page.refuse(Refusal.Code.LIMIT, "too many wrong codes: wait an hour, or use a recovery code");
-    } else if (batch.take(page).filter(Answer.done(PageAnswer.WRONG_CODE)::equals).isPresent()) {
+    } else if (batch
+        .take(page)
+        .filter(EntityReply.done(BrowserLoginResult.WRONG_CODE)::equals)
+        .isPresent()) {
       wrongCodes.add(clock.instant());
     }
   }
 
   private void lock(
-      Batch<AccountState, AccountChange, AccountContext> batch, LockMaildrop command) {
+      CommandBatch<AccountState, AccountChange, AccountContext> batch, LockMaildrop command) {
     boolean isAnothers =
         batch.state().maildropLease().filter(lease -> !lease.equals(command.lease())).isPresent();
     if (isAnothers && maildropHolder.isMissing()) {
       command.refuse(
           Refusal.Code.UNAVAILABLE, "a session that had the maildrop may come back, wait a little");
     } else if (batch.take(command).isEmpty()) {
-      batch.afterwards(
+      batch.afterWrite(
           () -> {
             timers.cancel(Signal.GRACE_OVER);
-            maildropHolder.took(command);
+            maildropHolder.acquire(command);
           });
     }
   }
@@ -221,11 +227,11 @@ public final class Account
       AccountState state, AccountCommand message) {
     if (message instanceof CountRecipients count) {
       return onCount(state, count);
-    } else if (message instanceof ChoreFailed failed) {
+    } else if (message instanceof TaskFailed failed) {
       chores.failed(failed.chore());
       timers.startSingleTimer(Signal.REMIND, settings.remindAfter());
-    } else if (message instanceof ChoreLasts lasting) {
-      chores.letGo(lasting.chore());
+    } else if (message instanceof TaskWaitExpired lasting) {
+      chores.releaseWaiters(lasting.chore());
     } else if (message == Signal.REMIND) {
       chores.start(state);
     } else if (message == Signal.GRACE_OVER) {
@@ -235,18 +241,20 @@ public final class Account
         && state.maildropLease().isEmpty()
         && state.chores().isEmpty()
         && wrongCodes.isEmpty(clock.instant())) {
-      leave();
+      requestPassivation();
     }
     return Effect().none();
   }
 
-  /** What is counted and not written is this incarnation's alone, see {@link RecipientCount}. */
+  /**
+   * What is counted and not written is this incarnation's alone, see {@link RecipientRateLimiter}.
+   */
   private Effect<AccountChange, AccountState> onCount(AccountState state, CountRecipients command) {
     try {
       AccountDecisions.requireActive(state);
       List<AccountChange> changes =
           recipients.count(state.submitted(), command.recipients(), clock.instant());
-      Answer<Done> done = Answer.done(Done.getInstance());
+      EntityReply<Done> done = EntityReply.done(Done.getInstance());
       if (changes.isEmpty()) {
         command.replyTo().tell(done);
         return Effect().none();
@@ -264,14 +272,14 @@ public final class Account
     if (maildropHolder.isMissing()) {
       state
           .maildropLease()
-          .ifPresent(lease -> gather(new UnlockMaildrop(lease, context.getSystem().ignoreRef())));
+          .ifPresent(lease -> enqueue(new UnlockMaildrop(lease, context.getSystem().ignoreRef())));
     }
   }
 
   /** What was asked for and is not there leaves memory at once, so that guessing costs little. */
   private void leaveIfAbsent(AccountState state) {
     if (state.stage() != Stage.ACTIVE && state.chores().isEmpty()) {
-      leave();
+      requestPassivation();
     }
   }
 }

@@ -1,13 +1,14 @@
 package dev.staffetta.account;
 
-import dev.staffetta.account.AccountState.Chore;
-import dev.staffetta.journal.EntityPartition;
-import dev.staffetta.journal.KeyChanges;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Notes;
-import dev.staffetta.ports.SpecialUse;
+import dev.staffetta.account.AccountState.MailboxTask;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.journal.EntityPartitioner;
+import dev.staffetta.journal.KeyChangingEvent;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.sharding.StateChange;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,10 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
   /**
    * The account is there, with its first folders, subscribed. If its password's hash is quick to
-   * try, a key says that it is to be replaced, see {@link StrongerPasswords}.
+   * try, a key says that it is to be replaced, see {@link WeakHashUpgrader}.
    */
   record Created(String passwordHash, List<NewFolder> folders)
-      implements AccountChange, KeyChanges {
+      implements AccountChange, KeyChangingEvent {
     public Created {
       folders = List.copyOf(folders);
     }
@@ -40,8 +41,8 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     @Override
     public List<KeyChange> keys(String persistenceId) {
-      return PasswordHash.isQuick(passwordHash)
-          ? List.of(KeyChange.put(Keys.quickPassword(persistenceId), new byte[0]))
+      return PasswordHash.isWeak(passwordHash)
+          ? List.of(KeyChange.put(StoreKeys.quickPassword(persistenceId), new byte[0]))
           : List.of();
     }
   }
@@ -60,7 +61,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
    *
    * @param octets empty: what the settings say
    */
-  record QuotaChanged(OptionalLong octets) implements AccountChange, KeyChanges {
+  record QuotaChanged(OptionalLong octets) implements AccountChange, KeyChangingEvent {
     @Override
     public AccountState applyTo(AccountState state) {
       return state;
@@ -68,7 +69,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     @Override
     public List<KeyChange> keys(String persistenceId) {
-      byte[] key = Keys.quota(EntityPartition.nameOf(persistenceId));
+      byte[] key = StoreKeys.quota(EntityPartitioner.nameOf(persistenceId));
       return List.of(
           octets.isPresent()
               ? KeyChange.put(
@@ -78,7 +79,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     /** Who has no room may get some. */
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -91,7 +92,8 @@ public sealed interface AccountChange extends StateChange<AccountState> {
    * @param first sequence number of what goes; some of it may have gone before
    * @param last sequence number of what goes
    */
-  record Rewritten(AccountState state, long first, long last) implements AccountChange, KeyChanges {
+  record Rewritten(AccountState state, long first, long last)
+      implements AccountChange, KeyChangingEvent {
     @Override
     public AccountState applyTo(AccountState before) {
       return state;
@@ -101,15 +103,15 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     public List<KeyChange> keys(String persistenceId) {
       List<KeyChange> keys = new ArrayList<>();
       for (long number = first; number <= last; number++) {
-        keys.add(KeyChange.delete(Keys.event(persistenceId, number)));
+        keys.add(KeyChange.delete(StoreKeys.event(persistenceId, number)));
       }
-      keys.add(KeyChange.delete(Keys.quickPassword(persistenceId)));
+      keys.add(KeyChange.delete(StoreKeys.quickPassword(persistenceId)));
       return keys;
     }
 
     /** As much goes as comes. */
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -130,7 +132,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -147,7 +149,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   record InboxRenamed(NewFolder folder) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
-      return state.withFolder(folder).withChore(new Chore.MoveInbox(folder.number()));
+      return state.withFolder(folder).withTask(new MailboxTask.MoveInbox(folder.number()));
     }
   }
 
@@ -176,20 +178,20 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
 
   /** A mailbox did what was asked of it. */
-  record ChoreDone(Chore chore) implements AccountChange {
+  record TaskDone(MailboxTask chore) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
-      return state.withoutChore(chore);
+      return state.withoutTask(chore);
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -197,7 +199,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   /**
    * It has sent to so many recipients more.
    *
-   * @param slot see {@link SubmittedRecipients}
+   * @param slot see {@link SentRecipientCounts}
    */
   record RecipientsSubmitted(long slot, int recipients) implements AccountChange {
     @Override
@@ -211,19 +213,19 @@ public sealed interface AccountChange extends StateChange<AccountState> {
    *
    * @param endsPushSubscriptions deletes them in the event's own batch
    */
-  record LoginsChanged(Logins logins, boolean endsPushSubscriptions)
-      implements AccountChange, KeyChanges {
-    public LoginsChanged(Logins logins) {
+  record LoginsChanged(LoginState logins, boolean endsPushSubscriptions)
+      implements AccountChange, KeyChangingEvent {
+    public LoginsChanged(LoginState logins) {
       this(logins, false);
     }
 
     @Override
     public List<KeyChange> keys(String persistenceId) {
-      String account = EntityPartition.nameOf(persistenceId);
+      String account = EntityPartitioner.nameOf(persistenceId);
       return endsPushSubscriptions
           ? List.of(
-              KeyChange.delete(Keys.note(account, Notes.PUSH)),
-              KeyChange.delete(Keys.accountWithNote(Notes.PUSH, account)))
+              KeyChange.delete(StoreKeys.note(account, AccountNoteStore.PUSH)),
+              KeyChange.delete(StoreKeys.accountWithNote(AccountNoteStore.PUSH, account)))
           : List.of();
     }
 
@@ -234,7 +236,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   }
 
   /** The account is no more; its mailboxes go after it. */
-  record Removed() implements AccountChange, KeyChanges {
+  record Removed() implements AccountChange, KeyChangingEvent {
     @Override
     public AccountState applyTo(AccountState state) {
       return state.removed();
@@ -242,11 +244,11 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     @Override
     public List<KeyChange> keys(String persistenceId) {
-      return List.of(KeyChange.delete(Keys.quota(EntityPartition.nameOf(persistenceId))));
+      return List.of(KeyChange.delete(StoreKeys.quota(EntityPartitioner.nameOf(persistenceId))));
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -260,7 +262,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     /** Whoever deletes mail by POP3 needs it. */
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -273,7 +275,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -286,12 +288,12 @@ public sealed interface AccountChange extends StateChange<AccountState> {
   record OperationDone(ContentId operation, long number) implements AccountChange {
     @Override
     public AccountState applyTo(AccountState state) {
-      return state.remembering(operation, number);
+      return state.withOperation(operation, number);
     }
 
     /** What is written with it says whether there is room. */
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -311,7 +313,7 @@ public sealed interface AccountChange extends StateChange<AccountState> {
 
     /** Nothing of the account may be read before it, also on a full disk. */
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }

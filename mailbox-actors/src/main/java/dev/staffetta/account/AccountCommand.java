@@ -1,17 +1,18 @@
 package dev.staffetta.account;
 
-import dev.staffetta.account.AccountState.Chore;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FolderTree;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.Decision;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.account.AccountState.MailboxTask;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityMessage;
-import dev.staffetta.sharding.Parcel;
-import dev.staffetta.sharding.Question;
-import dev.staffetta.sharding.StateQuestion;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +27,9 @@ public sealed interface AccountCommand extends EntityMessage
     permits AccountCommand.Change,
         AccountCommand.Read,
         AccountCommand.CountRecipients,
-        AccountCommand.ChoreFailed,
-        AccountCommand.ChoreLasts,
-        AccountCommand.StoreSaid,
+        AccountCommand.TaskFailed,
+        AccountCommand.TaskWaitExpired,
+        AccountCommand.StoreChecked,
         AccountCommand.Signal,
         LoginCommand {
 
@@ -38,40 +39,40 @@ public sealed interface AccountCommand extends EntityMessage
    * @param <R> what is answered
    */
   sealed interface Change<R>
-      extends AccountCommand, DecidedCommand<AccountState, AccountChange, AccountContext, R> {}
+      extends AccountCommand, EntityCommand<AccountState, AccountChange, AccountContext, R> {}
 
   /**
    * A change that must not be made twice: it has an id, and one that is sent again is answered as
    * the first was.
    */
-  sealed interface Once<R> extends Change<R> {
+  sealed interface Deduplicated<R> extends Change<R> {
     ContentId operation();
 
     /** The first time. */
-    Decision<AccountChange, R> decideFirst(AccountState state, AccountContext context);
+    CommandDecision<AccountChange, R> decideFirst(AccountState state, AccountContext context);
 
     /**
      * Any other time.
      *
      * @param number of the mailbox that the first made; 0: none
      */
-    Decision<AccountChange, R> repeat(AccountState state, long number);
+    CommandDecision<AccountChange, R> repeat(AccountState state, long number);
 
     @Override
-    default Decision<AccountChange, R> decide(AccountState state, AccountContext context) {
+    default CommandDecision<AccountChange, R> decide(AccountState state, AccountContext context) {
       Optional<Long> before = state.operations().find(operation());
       if (before.isPresent()) {
         return repeat(state, before.get());
       }
-      Decision<AccountChange, R> first = decideFirst(state, context);
+      CommandDecision<AccountChange, R> first = decideFirst(state, context);
       if (first.changes().isEmpty()) {
         return first;
       }
       List<AccountChange> changes = new ArrayList<>(first.changes());
       changes.add(
           new AccountChange.OperationDone(
-              operation(), FolderDecisions.numberMadeBy(first.changes())));
-      return new Decision<>(changes, first.answer());
+              operation(), FolderDecisions.createdMailboxNumber(first.changes())));
+      return new CommandDecision<>(changes, first.answer());
     }
   }
 
@@ -81,31 +82,31 @@ public sealed interface AccountCommand extends EntityMessage
    * @param passwordHash a PHC string
    * @param replyTo hears whether it is new
    */
-  record Create(ContentId operation, String passwordHash, ActorRef<Answer<Boolean>> replyTo)
-      implements Once<Boolean> {
+  record Create(ContentId operation, String passwordHash, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated<Boolean> {
     @Override
-    public Decision<AccountChange, Boolean> decideFirst(
+    public CommandDecision<AccountChange, Boolean> decideFirst(
         AccountState state, AccountContext context) {
       return AccountDecisions.create(state, this, context);
     }
 
     @Override
-    public Decision<AccountChange, Boolean> repeat(AccountState state, long number) {
-      return Decision.answer(true);
+    public CommandDecision<AccountChange, Boolean> repeat(AccountState state, long number) {
+      return CommandDecision.answer(true);
     }
   }
 
   /**
    * Gives it another password.
    *
-   * @param passwordHash as {@link PasswordHash} reads it
+   * @param passwordHash as {@link dev.staffetta.account.password.PasswordHash} reads it
    * @param insteadOf only where this is still the hash; empty: whatever it is
    */
   record ChangePassword(
-      String passwordHash, Optional<String> insteadOf, ActorRef<Answer<Done>> replyTo)
+      String passwordHash, Optional<String> insteadOf, ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done> {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
       return AccountDecisions.changePassword(state, this, context);
     }
 
@@ -120,23 +121,25 @@ public sealed interface AccountCommand extends EntityMessage
    *
    * @param octets empty: what the settings say
    */
-  record SetQuota(OptionalLong octets, ActorRef<Answer<Done>> replyTo) implements Change<Done> {
+  record SetQuota(OptionalLong octets, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done> {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
       return AccountDecisions.setQuota(state, this);
     }
   }
 
   /** Removes the account; answered, with whether it was there, when nothing of its mail is left. */
-  record Remove(ContentId operation, ActorRef<Answer<Boolean>> replyTo) implements Once<Boolean> {
+  record Remove(ContentId operation, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated<Boolean> {
     @Override
-    public Decision<AccountChange, Boolean> decideFirst(
+    public CommandDecision<AccountChange, Boolean> decideFirst(
         AccountState state, AccountContext context) {
       return AccountDecisions.remove(state, context);
     }
 
     @Override
-    public Decision<AccountChange, Boolean> repeat(AccountState state, long number) {
+    public CommandDecision<AccountChange, Boolean> repeat(AccountState state, long number) {
       return AccountDecisions.removeAgain(state);
     }
 
@@ -151,33 +154,34 @@ public sealed interface AccountCommand extends EntityMessage
       ContentId operation,
       String name,
       Optional<SpecialUse> use,
-      ActorRef<Answer<MailboxId>> replyTo)
-      implements Once<MailboxId> {
+      ActorRef<EntityReply<MailboxId>> replyTo)
+      implements Deduplicated<MailboxId> {
     @Override
-    public Decision<AccountChange, MailboxId> decideFirst(
+    public CommandDecision<AccountChange, MailboxId> decideFirst(
         AccountState state, AccountContext context) {
       return FolderDecisions.createFolder(state, this, context);
     }
 
     @Override
-    public Decision<AccountChange, MailboxId> repeat(AccountState state, long number) {
-      return Decision.answer(new MailboxId(state.id(), number));
+    public CommandDecision<AccountChange, MailboxId> repeat(AccountState state, long number) {
+      return CommandDecision.answer(new MailboxId(state.id(), number));
     }
   }
 
   /** What takes a folder away; answered when the messages of its mailbox are gone, or soon. */
-  sealed interface Deletion extends Once<Done> {
+  sealed interface FolderDeletion extends Deduplicated<Done> {
     @Override
-    default Decision<AccountChange, Done> repeat(AccountState state, long number) {
-      return Decision.answer(Done.getInstance());
+    default CommandDecision<AccountChange, Done> repeat(AccountState state, long number) {
+      return CommandDecision.answer(Done.getInstance());
     }
   }
 
   /** RFC 9051 6.3.5. */
-  record DeleteFolder(ContentId operation, String name, ActorRef<Answer<Done>> replyTo)
-      implements Deletion {
+  record DeleteFolder(ContentId operation, String name, ActorRef<EntityReply<Done>> replyTo)
+      implements FolderDeletion {
     @Override
-    public Decision<AccountChange, Done> decideFirst(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decideFirst(
+        AccountState state, AccountContext context) {
       return FolderDecisions.deleteFolder(state, this);
     }
   }
@@ -188,75 +192,83 @@ public sealed interface AccountCommand extends EntityMessage
    * @param mailbox its number; empty: a mere name
    */
   record DestroyFolder(
-      ContentId operation, OptionalLong mailbox, String name, ActorRef<Answer<Done>> replyTo)
-      implements Deletion {
+      ContentId operation, OptionalLong mailbox, String name, ActorRef<EntityReply<Done>> replyTo)
+      implements FolderDeletion {
     @Override
-    public Decision<AccountChange, Done> decideFirst(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decideFirst(
+        AccountState state, AccountContext context) {
       return FolderDecisions.destroyFolder(state, this);
     }
   }
 
   /** RFC 9051 6.3.6; INBOX's is answered when its messages have moved. */
-  record RenameFolder(ContentId operation, String from, String to, ActorRef<Answer<Done>> replyTo)
-      implements Once<Done> {
+  record RenameFolder(
+      ContentId operation, String from, String to, ActorRef<EntityReply<Done>> replyTo)
+      implements Deduplicated<Done> {
     @Override
-    public Decision<AccountChange, Done> decideFirst(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decideFirst(
+        AccountState state, AccountContext context) {
       return FolderDecisions.renameFolder(state, this, context);
     }
 
     @Override
-    public Decision<AccountChange, Done> repeat(AccountState state, long number) {
+    public CommandDecision<AccountChange, Done> repeat(AccountState state, long number) {
       return FolderDecisions.renameAgain(state, number);
     }
   }
 
   /** RFC 8620 5.3: two folders get each other's name. */
-  record ExchangeFolders(
-      ContentId operation, String one, String other, ActorRef<Answer<Done>> replyTo)
-      implements Once<Done> {
+  @JsonTypeName("AccountCommand.ExchangeFolders")
+  record SwapFolderNames(
+      ContentId operation, String one, String other, ActorRef<EntityReply<Done>> replyTo)
+      implements Deduplicated<Done> {
     @Override
-    public Decision<AccountChange, Done> decideFirst(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decideFirst(
+        AccountState state, AccountContext context) {
       return FolderDecisions.exchangeFolders(state, this, context);
     }
 
     @Override
-    public Decision<AccountChange, Done> repeat(AccountState state, long number) {
-      return Decision.answer(Done.getInstance());
+    public CommandDecision<AccountChange, Done> repeat(AccountState state, long number) {
+      return CommandDecision.answer(Done.getInstance());
     }
   }
 
   /** RFC 8621 2: a folder's role, and its place among its siblings. */
   record ArrangeFolder(
-      String name, Optional<SpecialUse> use, OptionalInt sortOrder, ActorRef<Answer<Done>> replyTo)
+      String name,
+      Optional<SpecialUse> use,
+      OptionalInt sortOrder,
+      ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done> {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
       return FolderDecisions.arrangeFolder(state, this);
     }
   }
 
   /** RFC 9051 6.3.7. */
-  record Subscribe(String name, ActorRef<Answer<Done>> replyTo) implements Change<Done> {
+  record Subscribe(String name, ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
       return FolderDecisions.subscribe(state, this, context);
     }
   }
 
   /** RFC 9051 6.3.8. */
-  record Unsubscribe(String name, ActorRef<Answer<Done>> replyTo) implements Change<Done> {
+  record Unsubscribe(String name, ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
       return FolderDecisions.unsubscribe(state, this);
     }
   }
 
   /** A mailbox did what was asked of it. */
-  record FinishChore(Chore chore, ActorRef<Answer<Done>> replyTo)
-      implements Change<Done>, ToItself {
+  record FinishTask(MailboxTask chore, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done>, LocalOnly {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
-      return AccountDecisions.finishChore(state, this);
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+      return AccountDecisions.finishTask(state, this);
     }
   }
 
@@ -265,10 +277,10 @@ public sealed interface AccountCommand extends EntityMessage
    *
    * @param <R> what is answered
    */
-  sealed interface Read<R> extends AccountCommand, StateQuestion<AccountState, AccountContext, R> {}
+  sealed interface Read<R> extends AccountCommand, StateQuery<AccountState, AccountContext, R> {}
 
   /** The password's hash, as a PHC string. */
-  record GetPasswordHash(ActorRef<Answer<String>> replyTo) implements Read<String> {
+  record GetPasswordHash(ActorRef<EntityReply<String>> replyTo) implements Read<String> {
     @Override
     public String answer(AccountState state, AccountContext context) {
       AccountDecisions.requireActive(state);
@@ -277,7 +289,7 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /** Whatever opens the account. */
-  record GetCredentials(ActorRef<Answer<Credentials>> replyTo) implements Read<Credentials> {
+  record GetCredentials(ActorRef<EntityReply<Credentials>> replyTo) implements Read<Credentials> {
     @Override
     public Credentials answer(AccountState state, AccountContext context) {
       AccountDecisions.requireActive(state);
@@ -286,7 +298,7 @@ public sealed interface AccountCommand extends EntityMessage
   }
 
   /** All names. */
-  record GetTree(ActorRef<Answer<FolderTree>> replyTo) implements Read<FolderTree> {
+  record GetTree(ActorRef<EntityReply<FolderTree>> replyTo) implements Read<FolderTree> {
     @Override
     public FolderTree answer(AccountState state, AccountContext context) {
       AccountDecisions.requireActive(state);
@@ -294,8 +306,8 @@ public sealed interface AccountCommand extends EntityMessage
     }
 
     @Override
-    public Optional<Parcel<FolderTree>> divided(FolderTree tree, AccountState state) {
-      return Optional.of(new TreeParcel(state.id(), tree));
+    public Optional<ChunkedReply<FolderTree>> chunked(FolderTree tree, AccountState state) {
+      return Optional.of(new FolderTreeChunkedReply(state.id(), tree));
     }
   }
 
@@ -303,19 +315,19 @@ public sealed interface AccountCommand extends EntityMessage
    * Counts recipients that the account is to send to; refused with LIMIT when they are too many in
    * an hour or a day.
    */
-  record CountRecipients(int recipients, ActorRef<Answer<Done>> replyTo)
-      implements AccountCommand, Question<Done> {}
+  record CountRecipients(int recipients, ActorRef<EntityReply<Done>> replyTo)
+      implements AccountCommand, EntityRequest<Done> {}
 
   /** The first thing that an account does after a rollback of the store. */
-  record Renew(ActorRef<Answer<Done>> replyTo) implements Change<Done>, ToItself {
+  record Renew(ActorRef<EntityReply<Done>> replyTo) implements Change<Done>, LocalOnly {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
-      return Decision.answer(Done.getInstance(), AccountDecisions.renewal(state, context));
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+      return CommandDecision.answer(Done.getInstance(), AccountDecisions.renewal(state, context));
     }
   }
 
   /** The UIDVALIDITY of a mailbox; empty: it is not there. */
-  record FindMailbox(long number, ActorRef<Answer<OptionalLong>> replyTo)
+  record FindMailbox(long number, ActorRef<EntityReply<OptionalLong>> replyTo)
       implements Read<OptionalLong> {
     @Override
     public OptionalLong answer(AccountState state, AccountContext context) {
@@ -330,9 +342,11 @@ public sealed interface AccountCommand extends EntityMessage
    * @param lease names the session's hold: by it a hold is known again after the account has moved
    * @param replyTo the session, which is watched
    */
-  record LockMaildrop(ContentId lease, ActorRef<Answer<Locked>> replyTo) implements Change<Locked> {
+  record LockMaildrop(ContentId lease, ActorRef<EntityReply<Locked>> replyTo)
+      implements Change<Locked> {
     @Override
-    public Decision<AccountChange, Locked> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Locked> decide(
+        AccountState state, AccountContext context) {
       return AccountDecisions.lock(state, this);
     }
   }
@@ -345,28 +359,30 @@ public sealed interface AccountCommand extends EntityMessage
   record Locked(ActorRef<AccountCommand> account) implements EntityMessage {}
 
   /** Lets the next session in. */
-  record UnlockMaildrop(ContentId lease, ActorRef<Answer<Done>> replyTo) implements Change<Done> {
+  record UnlockMaildrop(ContentId lease, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done> {
     @Override
-    public Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
       return AccountDecisions.unlock(state, this);
     }
   }
 
   /** A mailbox has not answered: ask again in a while. */
-  record ChoreFailed(Chore chore) implements AccountCommand, EntityMessage.ToItself {}
+  record TaskFailed(MailboxTask chore) implements AccountCommand, EntityMessage.LocalOnly {}
 
   /** Whoever waits for it has waited long enough. */
-  record ChoreLasts(Chore chore) implements AccountCommand, EntityMessage.ToItself {}
+  record TaskWaitExpired(MailboxTask chore) implements AccountCommand, EntityMessage.LocalOnly {}
 
   /**
    * What the store has of this account.
    *
    * @param sequenceNumber of the last change; empty: nobody can say
    */
-  record StoreSaid(OptionalLong sequenceNumber) implements AccountCommand, StoredEntity.StoreWord {}
+  record StoreChecked(OptionalLong sequenceNumber)
+      implements AccountCommand, StoredEntity.StoreCheckResult {}
 
   /** To itself: time to do what the signal is named for. */
-  enum Signal implements AccountCommand, EntityMessage.ToItself {
+  enum Signal implements AccountCommand, EntityMessage.LocalOnly {
     /** Write what has gathered. */
     FLUSH,
     /** Ask the mailboxes again. */

@@ -2,10 +2,11 @@ package dev.staffetta.account;
 
 import dev.staffetta.account.AccountChange.NewFolder;
 import dev.staffetta.account.AccountState.Stage;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.sharding.CommandDecision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,10 +38,10 @@ final class AccountDecisions {
 
   private AccountDecisions() {}
 
-  static Decision<AccountChange, Boolean> create(
+  static CommandDecision<AccountChange, Boolean> create(
       AccountState state, AccountCommand.Create command, AccountContext context) {
     if (state.stage() == Stage.ACTIVE) {
-      return Decision.answer(false);
+      return CommandDecision.answer(false);
     }
     if (!state.chores().isEmpty()) {
       throw new Refusal(
@@ -58,7 +59,7 @@ final class AccountDecisions {
           new NewFolder(folder.getKey(), number++, ++uidValidity, Optional.of(folder.getValue())));
     }
     changes.add(new AccountChange.Created(command.passwordHash(), folders));
-    return Decision.answer(true, changes);
+    return CommandDecision.answer(true, changes);
   }
 
   /** What is due after a rollback of the store: one change, or none. */
@@ -71,27 +72,27 @@ final class AccountDecisions {
     return List.of(new AccountChange.Renewed(context.epoch(), first));
   }
 
-  static Decision<AccountChange, Done> changePassword(
+  static CommandDecision<AccountChange, Done> changePassword(
       AccountState state, AccountCommand.ChangePassword command, AccountContext context) {
     requireActive(state);
     boolean isWanted = command.insteadOf().filter(h -> !h.equals(state.passwordHash())).isEmpty();
     if (!isWanted) {
-      return Decision.answer(Done.getInstance());
+      return CommandDecision.answer(Done.getInstance());
     }
     List<AccountChange> changes = new ArrayList<>();
     changes.add(
-        PasswordHash.isQuick(state.passwordHash())
+        PasswordHash.isWeak(state.passwordHash())
             ? rewritten(state, command.passwordHash(), context)
             : new AccountChange.PasswordChanged(command.passwordHash()));
     boolean isSamePassword = command.insteadOf().isPresent();
-    Logins closed = state.logins().afterLocalPassword();
+    LoginState closed = state.logins().afterLocalPassword();
     if (!isSamePassword) {
       changes.add(new AccountChange.LoginsChanged(closed, true));
     }
-    return Decision.answer(Done.getInstance(), changes);
+    return CommandDecision.answer(Done.getInstance(), changes);
   }
 
-  static Decision<AccountChange, Done> setQuota(
+  static CommandDecision<AccountChange, Done> setQuota(
       AccountState state, AccountCommand.SetQuota command) {
     requireActive(state);
     return done(new AccountChange.QuotaChanged(command.octets()));
@@ -105,48 +106,51 @@ final class AccountDecisions {
         state.withPassword(passwordHash), first, context.lastChange());
   }
 
-  static Decision<AccountChange, Boolean> remove(AccountState state, AccountContext context) {
+  static CommandDecision<AccountChange, Boolean> remove(
+      AccountState state, AccountContext context) {
     if (state.stage() == Stage.ACTIVE) {
-      return Decision.later(
-          PasswordHash.isQuick(state.passwordHash())
+      return CommandDecision.later(
+          PasswordHash.isWeak(state.passwordHash())
               ? List.of(rewritten(state, "", context), new AccountChange.Removed())
               : List.of(new AccountChange.Removed()));
     }
-    return state.chores().isEmpty() ? Decision.answer(false) : Decision.later(List.of());
+    return state.chores().isEmpty()
+        ? CommandDecision.answer(false)
+        : CommandDecision.later(List.of());
   }
 
   /** It was removed; its mail may still be on its way out. */
-  static Decision<AccountChange, Boolean> removeAgain(AccountState state) {
+  static CommandDecision<AccountChange, Boolean> removeAgain(AccountState state) {
     return state.stage() == Stage.REMOVED && !state.chores().isEmpty()
-        ? Decision.later(List.of())
-        : Decision.answer(true);
+        ? CommandDecision.later(List.of())
+        : CommandDecision.answer(true);
   }
 
   /** RFC 1939 8; the account itself knows whether the session that has it is still there. */
-  static Decision<AccountChange, AccountCommand.Locked> lock(
+  static CommandDecision<AccountChange, AccountCommand.Locked> lock(
       AccountState state, AccountCommand.LockMaildrop command) {
     requireActive(state);
     if (state.maildropLease().isEmpty()) {
-      return Decision.later(List.of(new AccountChange.MaildropLocked(command.lease())));
+      return CommandDecision.later(List.of(new AccountChange.MaildropLocked(command.lease())));
     }
     if (!state.maildropLease().get().equals(command.lease())) {
       throw new Refusal(Refusal.Code.INUSE, "another session has the maildrop");
     }
-    return Decision.later(List.of());
+    return CommandDecision.later(List.of());
   }
 
-  static Decision<AccountChange, Done> unlock(
+  static CommandDecision<AccountChange, Done> unlock(
       AccountState state, AccountCommand.UnlockMaildrop command) {
     return state.maildropLease().equals(Optional.of(command.lease()))
         ? done(new AccountChange.MaildropUnlocked())
-        : Decision.answer(Done.getInstance());
+        : CommandDecision.answer(Done.getInstance());
   }
 
-  static Decision<AccountChange, Done> finishChore(
-      AccountState state, AccountCommand.FinishChore command) {
+  static CommandDecision<AccountChange, Done> finishTask(
+      AccountState state, AccountCommand.FinishTask command) {
     return state.chores().contains(command.chore())
-        ? done(new AccountChange.ChoreDone(command.chore()))
-        : Decision.answer(Done.getInstance());
+        ? done(new AccountChange.TaskDone(command.chore()))
+        : CommandDecision.answer(Done.getInstance());
   }
 
   /** Strictly growing (RFC 9051 2.3.1.1), and never one that a mailbox here has had. */
@@ -160,7 +164,7 @@ final class AccountDecisions {
     }
   }
 
-  static Decision<AccountChange, Done> done(AccountChange change) {
-    return Decision.answer(Done.getInstance(), List.of(change));
+  static CommandDecision<AccountChange, Done> done(AccountChange change) {
+    return CommandDecision.answer(Done.getInstance(), List.of(change));
   }
 }

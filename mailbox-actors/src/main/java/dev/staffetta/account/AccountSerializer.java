@@ -10,20 +10,20 @@ public final class AccountSerializer extends VersionedSerializer {
   /** Made by Pekko. */
   public AccountSerializer() {
     super(IDENTIFIER);
-    form(
+    registerCodec(
         "created.1",
         AccountChange.Created.class,
         change ->
             AccountProto.Created.newBuilder()
                 .setPasswordHash(change.passwordHash())
-                .addAllFolders(change.folders().stream().map(AccountEncoding::folder).toList())
+                .addAllFolders(change.folders().stream().map(AccountCodec::folder).toList())
                 .build(),
         AccountProto.Created.parser(),
         change ->
             new AccountChange.Created(
                 change.getPasswordHash(),
-                change.getFoldersList().stream().map(AccountEncoding::folder).toList()));
-    form(
+                change.getFoldersList().stream().map(AccountCodec::folder).toList()));
+    registerCodec(
         "renewed.1",
         AccountChange.Renewed.class,
         change ->
@@ -33,7 +33,7 @@ public final class AccountSerializer extends VersionedSerializer {
                 .build(),
         AccountProto.Renewed.parser(),
         change -> new AccountChange.Renewed(change.getEpoch(), change.getFirst()));
-    form(
+    registerCodec(
         "password-changed.1",
         AccountChange.PasswordChanged.class,
         change ->
@@ -42,43 +42,41 @@ public final class AccountSerializer extends VersionedSerializer {
                 .build(),
         AccountProto.PasswordChanged.parser(),
         change -> new AccountChange.PasswordChanged(change.getPasswordHash()));
-    form(
+    registerCodec(
         "quota-changed.1",
         AccountChange.QuotaChanged.class,
-        change -> AccountEncoding.quota(change.octets()),
+        change -> AccountCodec.quota(change.octets()),
         AccountProto.QuotaChanged.parser(),
-        change -> new AccountChange.QuotaChanged(AccountEncoding.quota(change)));
-    form(
+        change -> new AccountChange.QuotaChanged(AccountCodec.quota(change)));
+    registerCodec(
         "rewritten.1",
         AccountChange.Rewritten.class,
         change ->
             AccountProto.Rewritten.newBuilder()
-                .setAccount(AccountEncoding.snapshot(change.state()))
+                .setAccount(AccountCodec.snapshot(change.state()))
                 .setFirst(change.first())
                 .setLast(change.last())
                 .build(),
         AccountProto.Rewritten.parser(),
         change ->
             new AccountChange.Rewritten(
-                AccountEncoding.snapshot(change.getAccount()),
-                change.getFirst(),
-                change.getLast()));
-    form(
+                AccountCodec.snapshot(change.getAccount()), change.getFirst(), change.getLast()));
+    registerCodec(
         "folder-created.1",
         AccountChange.FolderCreated.class,
         change ->
             AccountProto.FolderCreated.newBuilder()
-                .setFolder(AccountEncoding.folder(change.folder()))
+                .setFolder(AccountCodec.folder(change.folder()))
                 .build(),
         AccountProto.FolderCreated.parser(),
-        change -> new AccountChange.FolderCreated(AccountEncoding.folder(change.getFolder())));
-    form(
+        change -> new AccountChange.FolderCreated(AccountCodec.folder(change.getFolder())));
+    registerCodec(
         "folder-deleted.1",
         AccountChange.FolderDeleted.class,
         change -> AccountProto.FolderDeleted.newBuilder().setName(change.name()).build(),
         AccountProto.FolderDeleted.parser(),
         change -> new AccountChange.FolderDeleted(change.getName()));
-    form(
+    registerCodec(
         "folder-renamed.1",
         AccountChange.FolderRenamed.class,
         change ->
@@ -88,89 +86,87 @@ public final class AccountSerializer extends VersionedSerializer {
                 .build(),
         AccountProto.FolderRenamed.parser(),
         change -> new AccountChange.FolderRenamed(change.getFrom(), change.getTo()));
-    form(
+    registerCodec(
         "inbox-renamed.1",
         AccountChange.InboxRenamed.class,
         change ->
             AccountProto.InboxRenamed.newBuilder()
-                .setFolder(AccountEncoding.folder(change.folder()))
+                .setFolder(AccountCodec.folder(change.folder()))
                 .build(),
         AccountProto.InboxRenamed.parser(),
-        change -> new AccountChange.InboxRenamed(AccountEncoding.folder(change.getFolder())));
-    form(
+        change -> new AccountChange.InboxRenamed(AccountCodec.folder(change.getFolder())));
+    registerCodec(
         "folder-arranged.1",
         AccountChange.FolderArranged.class,
-        AccountEncoding::arranged,
+        AccountCodec::arranged,
         AccountProto.FolderArranged.parser(),
-        AccountEncoding::arranged);
-    form(
+        AccountCodec::arranged);
+    registerCodec(
         "subscribed.1",
         AccountChange.Subscribed.class,
         change -> AccountProto.Subscribed.newBuilder().setName(change.name()).build(),
         AccountProto.Subscribed.parser(),
         change -> new AccountChange.Subscribed(change.getName()));
-    form(
+    registerCodec(
         "unsubscribed.1",
         AccountChange.Unsubscribed.class,
         change -> AccountProto.Unsubscribed.newBuilder().setName(change.name()).build(),
         AccountProto.Unsubscribed.parser(),
         change -> new AccountChange.Unsubscribed(change.getName()));
-    form(
+    registerCodec(
         "chore-done.1",
-        AccountChange.ChoreDone.class,
+        AccountChange.TaskDone.class,
         change ->
-            AccountProto.ChoreDone.newBuilder()
-                .setChore(AccountEncoding.chore(change.chore()))
-                .build(),
+            AccountProto.ChoreDone.newBuilder().setChore(AccountCodec.task(change.chore())).build(),
         AccountProto.ChoreDone.parser(),
-        change -> new AccountChange.ChoreDone(AccountEncoding.chore(change.getChore())));
-    form(
+        change -> new AccountChange.TaskDone(AccountCodec.task(change.getChore())));
+    registerCodec(
         "recipients-submitted.1",
         AccountChange.RecipientsSubmitted.class,
-        change -> AccountEncoding.submitted(change.slot(), change.recipients()),
+        change -> AccountCodec.submitted(change.slot(), change.recipients()),
         AccountProto.RecipientsSubmitted.parser(),
         change -> new AccountChange.RecipientsSubmitted(change.getSlot(), change.getRecipients()));
-    form(
+    registerCodec(
         "logins-changed.1",
         AccountChange.LoginsChanged.class,
         change ->
-            LoginsEncoding.logins(change.logins()).toBuilder()
+            LoginStateCodec.logins(change.logins()).toBuilder()
                 .setEndsPushSubscriptions(change.endsPushSubscriptions())
                 .build(),
         AccountProto.Logins.parser(),
         logins ->
             new AccountChange.LoginsChanged(
-                LoginsEncoding.logins(logins), logins.getEndsPushSubscriptions()));
-    form(
+                LoginStateCodec.logins(logins), logins.getEndsPushSubscriptions()));
+    registerCodec(
         "maildrop-locked.1",
         AccountChange.MaildropLocked.class,
-        change -> AccountEncoding.maildropLocked(change.lease()),
+        change -> AccountCodec.maildropLocked(change.lease()),
         AccountProto.MaildropLocked.parser(),
-        change -> new AccountChange.MaildropLocked(AccountEncoding.maildropLease(change)));
-    form(
+        change -> new AccountChange.MaildropLocked(AccountCodec.maildropLease(change)));
+    registerCodec(
         "maildrop-unlocked.1",
         AccountChange.MaildropUnlocked.class,
         change -> AccountProto.MaildropUnlocked.getDefaultInstance(),
         AccountProto.MaildropUnlocked.parser(),
         change -> new AccountChange.MaildropUnlocked());
-    form(
+    registerCodec(
         "operation-done.1",
         AccountChange.OperationDone.class,
-        change -> AccountEncoding.operation(change.operation(), change.number()),
+        change -> AccountCodec.operation(change.operation(), change.number()),
         AccountProto.OperationDone.parser(),
         change ->
-            new AccountChange.OperationDone(AccountEncoding.operation(change), change.getNumber()));
-    form(
+            new AccountChange.OperationDone(AccountCodec.operation(change), change.getNumber()));
+    registerCodec(
         "removed.1",
         AccountChange.Removed.class,
         change -> AccountProto.Removed.getDefaultInstance(),
         AccountProto.Removed.parser(),
         change -> new AccountChange.Removed());
-    form(
+    registerCodec(
         "snapshot.1",
         AccountState.class,
-        AccountEncoding::snapshot,
+        AccountCodec::snapshot,
         AccountProto.Snapshot.parser(),
-        AccountEncoding::snapshot);
+        AccountCodec::snapshot);
   }
 }

@@ -1,12 +1,12 @@
 package dev.staffetta.account;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FolderTree;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.sharding.Operations;
+import dev.staffetta.sharding.IdempotencyLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -46,11 +46,11 @@ record AccountState(
     SortedSet<String> subscriptions,
     long nextNumber,
     long lastUidValidity,
-    List<Chore> chores,
+    List<MailboxTask> chores,
     Optional<ContentId> maildropLease,
-    Operations<Long> operations,
-    SubmittedRecipients submitted,
-    Logins logins,
+    IdempotencyLog<Long> operations,
+    SentRecipientCounts submitted,
+    LoginState logins,
     long epoch) {
 
   /** Whether the account is there. */
@@ -75,12 +75,12 @@ record AccountState(
   record Mailbox(long number, long uidValidity) {}
 
   /** Work at another entity that a change has made necessary; done again until it is answered. */
-  sealed interface Chore {
+  sealed interface MailboxTask {
     /** A mailbox that has no name any more goes. */
-    record DeleteMailbox(Mailbox mailbox) implements Chore {}
+    record DeleteMailbox(Mailbox mailbox) implements MailboxTask {}
 
     /** INBOX was renamed: what is in it moves to the mailbox of the new name. */
-    record MoveInbox(long target) implements Chore {}
+    record MoveInbox(long target) implements MailboxTask {}
   }
 
   AccountState {
@@ -101,9 +101,9 @@ record AccountState(
         0,
         List.of(),
         Optional.empty(),
-        Operations.none(Operations.FEW),
-        SubmittedRecipients.NONE,
-        Logins.NONE,
+        IdempotencyLog.none(IdempotencyLog.SMALL_CAPACITY),
+        SentRecipientCounts.NONE,
+        LoginState.NONE,
         0);
   }
 
@@ -146,7 +146,7 @@ record AccountState(
               copy.folders = new TreeMap<>();
               copy.subscriptions = new TreeSet<>();
               copy.maildropLease = Optional.empty();
-              copy.logins = Logins.NONE;
+              copy.logins = LoginState.NONE;
             });
     for (AccountChange.NewFolder folder : created) {
       state = state.withFolder(folder).withSubscription(folder.name());
@@ -254,17 +254,17 @@ record AccountState(
     return copy(copy -> copy.subscriptions = result);
   }
 
-  AccountState withChore(Chore chore) {
+  AccountState withTask(MailboxTask chore) {
     return copy(copy -> copy.chores = plus(chores, List.of(chore)));
   }
 
-  AccountState withoutChore(Chore chore) {
+  AccountState withoutTask(MailboxTask chore) {
     return copy(
         copy -> copy.chores = chores.stream().filter(other -> !other.equals(chore)).toList());
   }
 
   AccountState removed() {
-    List<Chore> result = new ArrayList<>(chores);
+    List<MailboxTask> result = new ArrayList<>(chores);
     folders.values().forEach(folder -> result.addAll(deletion(folder)));
     return copy(
         copy -> {
@@ -274,16 +274,16 @@ record AccountState(
           copy.subscriptions = new TreeSet<>();
           copy.chores = result;
           copy.maildropLease = Optional.empty();
-          copy.logins = Logins.NONE;
+          copy.logins = LoginState.NONE;
         });
   }
 
-  private static List<Chore> deletion(Folder folder) {
-    return folder.mailbox().<Chore>map(Chore.DeleteMailbox::new).stream().toList();
+  private static List<MailboxTask> deletion(Folder folder) {
+    return folder.mailbox().<MailboxTask>map(MailboxTask.DeleteMailbox::new).stream().toList();
   }
 
-  private static List<Chore> plus(List<Chore> chores, List<Chore> more) {
-    List<Chore> result = new ArrayList<>(chores);
+  private static List<MailboxTask> plus(List<MailboxTask> chores, List<MailboxTask> more) {
+    List<MailboxTask> result = new ArrayList<>(chores);
     result.addAll(more);
     return result;
   }
@@ -292,7 +292,7 @@ record AccountState(
     return copy(copy -> copy.maildropLease = lease);
   }
 
-  AccountState remembering(ContentId operation, long number) {
+  AccountState withOperation(ContentId operation, long number) {
     return copy(copy -> copy.operations = operations.plus(operation, number));
   }
 
@@ -300,22 +300,22 @@ record AccountState(
     return copy(copy -> copy.submitted = submitted.plus(slot, recipients));
   }
 
-  AccountState with(Logins changed) {
+  AccountState with(LoginState changed) {
     return copy(copy -> copy.logins = changed);
   }
 
   /** This state with something else in it. */
-  private AccountState copy(Consumer<Copy> change) {
-    Copy copy = new Copy(this);
+  private AccountState copy(Consumer<Builder> change) {
+    Builder copy = new Builder(this);
     change.accept(copy);
-    return copy.made();
+    return copy.build();
   }
 
   /**
    * A state in the making, the one place where all of it is copied. Changed only by the method that
    * makes it, before anybody else sees it.
    */
-  private static final class Copy {
+  private static final class Builder {
     private final AccountId id;
     private Stage stage;
     private String passwordHash;
@@ -323,14 +323,14 @@ record AccountState(
     private SortedSet<String> subscriptions;
     private long nextNumber;
     private long lastUidValidity;
-    private List<Chore> chores;
+    private List<MailboxTask> chores;
     private Optional<ContentId> maildropLease;
-    private Operations<Long> operations;
-    private SubmittedRecipients submitted;
-    private Logins logins;
+    private IdempotencyLog<Long> operations;
+    private SentRecipientCounts submitted;
+    private LoginState logins;
     private long epoch;
 
-    Copy(AccountState from) {
+    Builder(AccountState from) {
       id = from.id;
       stage = from.stage;
       passwordHash = from.passwordHash;
@@ -346,7 +346,7 @@ record AccountState(
       epoch = from.epoch;
     }
 
-    AccountState made() {
+    AccountState build() {
       return new AccountState(
           id,
           stage,

@@ -1,28 +1,28 @@
 package dev.staffetta.account;
 
-import dev.staffetta.ports.Accounts.Admission;
+import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The values of {@link Admission#credential}. They are stored with push subscriptions. They are
- * made of digests, so a new app password under an old name is another credential.
+ * The values of {@link AuthenticatedSession#credential}. They are stored with push subscriptions.
+ * They are made of digests, so a new app password under an old name is another credential.
  */
-final class CredentialIds {
+public final class CredentialIds {
   private CredentialIds() {}
 
-  static String ofAppPassword(String digest) {
+  public static String ofAppPassword(String digest) {
     return "app " + digest;
   }
 
-  static String ofBrowserSession(String digest) {
+  public static String ofBrowserSession(String digest) {
     return "session " + digest;
   }
 
   /** All that are valid. */
-  static Set<String> of(Logins logins, Instant now) {
-    Set<String> ids = new HashSet<>(Set.of(Admission.OWN_PASSWORD));
+  public static Set<String> of(LoginState logins, Instant now) {
+    Set<String> ids = new HashSet<>(Set.of(AuthenticatedSession.OWN_PASSWORD));
     logins.appPasswords().forEach(kept -> ids.add(ofAppPassword(kept.digest())));
     logins.pages().stream()
         .filter(page -> page.until().isAfter(now))

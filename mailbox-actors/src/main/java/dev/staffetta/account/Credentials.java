@@ -5,9 +5,9 @@ import dev.staffetta.sharding.EntityMessage;
 /**
  * All credentials of an account. Sent to other nodes only over the cluster's own TLS.
  *
- * @param passwordHash as {@link PasswordHash} reads it
+ * @param passwordHash as {@link dev.staffetta.account.password.PasswordHash} reads it
  */
-record Credentials(String passwordHash, Logins logins) implements EntityMessage {
+public record Credentials(String passwordHash, LoginState logins) implements EntityMessage {
   /** Without what it is about: this may end in a log. */
   @Override
   public String toString() {

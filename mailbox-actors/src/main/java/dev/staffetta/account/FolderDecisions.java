@@ -2,12 +2,12 @@ package dev.staffetta.account;
 
 import dev.staffetta.account.AccountChange.NewFolder;
 import dev.staffetta.account.AccountState.Folder;
-import dev.staffetta.ports.FolderTree;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.sharding.CommandDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +19,11 @@ import org.apache.pekko.Done;
 final class FolderDecisions {
   private FolderDecisions() {}
 
-  static Decision<AccountChange, MailboxId> createFolder(
+  static CommandDecision<AccountChange, MailboxId> createFolder(
       AccountState state, AccountCommand.CreateFolder command, AccountContext context) {
     AccountDecisions.requireActive(state);
     NewFolder folder = newFolder(state, command.name(), command.use(), context);
-    return Decision.answer(
+    return CommandDecision.answer(
         new MailboxId(state.id(), folder.number()),
         List.of(new AccountChange.FolderCreated(folder)));
   }
@@ -32,7 +32,7 @@ final class FolderDecisions {
       AccountState state, String wanted, Optional<SpecialUse> use, AccountContext context) {
     String name =
         FolderTree.nameAmong(
-            state.folders().keySet(), FolderNames.valid(wanted, context.settings()));
+            state.folders().keySet(), FolderNameValidator.valid(wanted, context.settings()));
     requireFree(state, name);
     if (state.folders().size() + missingParents(state, name) >= context.settings().maxFolders()) {
       throw new Refusal(
@@ -61,7 +61,7 @@ final class FolderDecisions {
     return missing;
   }
 
-  static Decision<AccountChange, Done> deleteFolder(
+  static CommandDecision<AccountChange, Done> deleteFolder(
       AccountState state, AccountCommand.DeleteFolder command) {
     AccountDecisions.requireActive(state);
     String name = FolderTree.nameAmong(state.folders().keySet(), command.name());
@@ -80,7 +80,7 @@ final class FolderDecisions {
     return new AccountChange.FolderDeleted(name);
   }
 
-  static Decision<AccountChange, Done> destroyFolder(
+  static CommandDecision<AccountChange, Done> destroyFolder(
       AccountState state, AccountCommand.DestroyFolder command) {
     AccountDecisions.requireActive(state);
     String name =
@@ -98,12 +98,12 @@ final class FolderDecisions {
   }
 
   /** Answered later where there is a mailbox, which has messages to let go. */
-  private static Decision<AccountChange, Done> deletion(
+  private static CommandDecision<AccountChange, Done> deletion(
       AccountState state, String name, List<AccountChange> changes) {
     List<AccountChange> all = withSuperiors(state, name, changes);
     return state.folders().get(name).mailbox().isPresent()
-        ? Decision.later(all)
-        : Decision.answer(Done.getInstance(), all);
+        ? CommandDecision.later(all)
+        : CommandDecision.answer(Done.getInstance(), all);
   }
 
   /**
@@ -139,7 +139,7 @@ final class FolderDecisions {
         && (mailbox.isPresent() || folder.getKey().equals(command.name()));
   }
 
-  static Decision<AccountChange, Done> renameFolder(
+  static CommandDecision<AccountChange, Done> renameFolder(
       AccountState state, AccountCommand.RenameFolder command, AccountContext context) {
     AccountDecisions.requireActive(state);
     String from = FolderTree.nameAmong(state.folders().keySet(), command.from());
@@ -151,12 +151,12 @@ final class FolderDecisions {
         // Who sees the messages now sees them then.
         changes.add(new AccountChange.Subscribed(folder.name()));
       }
-      return Decision.later(changes);
+      return CommandDecision.later(changes);
     }
     require(state, from);
     String to =
         FolderTree.nameAmong(
-            state.folders().keySet(), FolderNames.valid(command.to(), context.settings()));
+            state.folders().keySet(), FolderNameValidator.valid(command.to(), context.settings()));
     if (state.folders().containsKey(to)) {
       throw new Refusal(Refusal.Code.ALREADYEXISTS, "the folder exists already");
     }
@@ -164,14 +164,15 @@ final class FolderDecisions {
       throw new Refusal(Refusal.Code.CANNOT, "a folder cannot become its own inferior");
     }
     for (String below : state.inferiors(from).keySet()) {
-      FolderNames.requireSayable(to + below.substring(from.length()), context.settings());
+      FolderNameValidator.requireWellFormed(
+          to + below.substring(from.length()), context.settings());
     }
     if (state.folders().size() + missingParents(state, to) > context.settings().maxFolders()) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "an account has at most " + context.settings().maxFolders() + " folders");
     }
-    return Decision.answer(
+    return CommandDecision.answer(
         Done.getInstance(), withSuperiors(state, from, renamed(state, from, to)));
   }
 
@@ -183,8 +184,8 @@ final class FolderDecisions {
   }
 
   /** By way of a name that nobody sees: all of it is written at once. */
-  static Decision<AccountChange, Done> exchangeFolders(
-      AccountState state, AccountCommand.ExchangeFolders command, AccountContext context) {
+  static CommandDecision<AccountChange, Done> exchangeFolders(
+      AccountState state, AccountCommand.SwapFolderNames command, AccountContext context) {
     AccountDecisions.requireActive(state);
     String one = FolderTree.nameAmong(state.folders().keySet(), command.one());
     String other = FolderTree.nameAmong(state.folders().keySet(), command.other());
@@ -199,10 +200,12 @@ final class FolderDecisions {
       throw new Refusal(Refusal.Code.CANNOT, "these folders cannot have each other's name");
     }
     for (String below : state.inferiors(one).keySet()) {
-      FolderNames.requireSayable(other + below.substring(one.length()), context.settings());
+      FolderNameValidator.requireWellFormed(
+          other + below.substring(one.length()), context.settings());
     }
     for (String below : state.inferiors(other).keySet()) {
-      FolderNames.requireSayable(one + below.substring(other.length()), context.settings());
+      FolderNameValidator.requireWellFormed(
+          one + below.substring(other.length()), context.settings());
     }
     String between = one + command.operation();
     List<AccountChange> changes = new ArrayList<>();
@@ -214,7 +217,7 @@ final class FolderDecisions {
         now = change.applyTo(now);
       }
     }
-    return Decision.answer(Done.getInstance(), changes);
+    return CommandDecision.answer(Done.getInstance(), changes);
   }
 
   /**
@@ -233,7 +236,7 @@ final class FolderDecisions {
     return changes;
   }
 
-  static Decision<AccountChange, Done> arrangeFolder(
+  static CommandDecision<AccountChange, Done> arrangeFolder(
       AccountState state, AccountCommand.ArrangeFolder command) {
     AccountDecisions.requireActive(state);
     String name = FolderTree.nameAmong(state.folders().keySet(), command.name());
@@ -246,7 +249,7 @@ final class FolderDecisions {
     boolean isSo =
         state.arranged(name, command.use(), command.sortOrder()).folders().equals(state.folders());
     return isSo
-        ? Decision.answer(Done.getInstance())
+        ? CommandDecision.answer(Done.getInstance())
         : AccountDecisions.done(
             new AccountChange.FolderArranged(name, command.use(), command.sortOrder()));
   }
@@ -256,14 +259,14 @@ final class FolderDecisions {
    *
    * @param number of the mailbox that they go to; 0: it was not INBOX
    */
-  static Decision<AccountChange, Done> renameAgain(AccountState state, long number) {
-    return state.chores().contains(new AccountState.Chore.MoveInbox(number))
-        ? Decision.later(List.of())
-        : Decision.answer(Done.getInstance());
+  static CommandDecision<AccountChange, Done> renameAgain(AccountState state, long number) {
+    return state.chores().contains(new AccountState.MailboxTask.MoveInbox(number))
+        ? CommandDecision.later(List.of())
+        : CommandDecision.answer(Done.getInstance());
   }
 
   /** The mailbox that a command made; 0: none. */
-  static long numberMadeBy(List<AccountChange> changes) {
+  static long createdMailboxNumber(List<AccountChange> changes) {
     for (AccountChange change : changes) {
       if (change instanceof AccountChange.FolderCreated created) {
         return created.folder().number();
@@ -275,14 +278,15 @@ final class FolderDecisions {
     return 0;
   }
 
-  static Decision<AccountChange, Done> subscribe(
+  static CommandDecision<AccountChange, Done> subscribe(
       AccountState state, AccountCommand.Subscribe command, AccountContext context) {
     AccountDecisions.requireActive(state);
     String name =
         FolderTree.nameAmong(
-            state.folders().keySet(), FolderNames.subscribable(command.name(), context.settings()));
+            state.folders().keySet(),
+            FolderNameValidator.subscribable(command.name(), context.settings()));
     if (state.subscriptions().contains(name)) {
-      return Decision.answer(Done.getInstance());
+      return CommandDecision.answer(Done.getInstance());
     }
     if (state.subscriptions().size() >= context.settings().maxFolders()) {
       throw new Refusal(
@@ -292,13 +296,13 @@ final class FolderDecisions {
     return AccountDecisions.done(new AccountChange.Subscribed(name));
   }
 
-  static Decision<AccountChange, Done> unsubscribe(
+  static CommandDecision<AccountChange, Done> unsubscribe(
       AccountState state, AccountCommand.Unsubscribe command) {
     AccountDecisions.requireActive(state);
     String name = FolderTree.nameAmong(state.subscriptions(), command.name());
     return state.subscriptions().contains(name)
         ? AccountDecisions.done(new AccountChange.Unsubscribed(name))
-        : Decision.answer(Done.getInstance());
+        : CommandDecision.answer(Done.getInstance());
   }
 
   private static Folder require(AccountState state, String name) {

@@ -1,11 +1,12 @@
 package dev.staffetta.account;
 
-import dev.staffetta.account.Logins.Page;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.Decision;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.account.LoginState.StoredBrowserSession;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.EntityReply;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,23 +20,23 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * @param <R> what is answered
  */
-sealed interface LoginCommand<R>
-    extends AccountCommand, DecidedCommand<AccountState, AccountChange, AccountContext, R> {
+public sealed interface LoginCommand<R>
+    extends AccountCommand, EntityCommand<AccountState, AccountChange, AccountContext, R> {
 
   /** What becomes of all that opens the account. */
-  private static <R> Decision<AccountChange, R> become(
-      AccountState state, Logins after, boolean endsPush, R answer) {
-    return Decision.answer(
+  private static <R> CommandDecision<AccountChange, R> become(
+      AccountState state, LoginState after, boolean endsPush, R answer) {
+    return CommandDecision.answer(
         answer,
         state.logins().equals(after)
             ? List.of()
             : List.of(new AccountChange.LoginsChanged(after, endsPush)));
   }
 
-  /** A command that says only what the account's {@link Logins} become. */
+  /** A command that says only what the account's {@link LoginState} become. */
   sealed interface Simple extends LoginCommand<Done> {
     /** They afterwards; throws {@link Refusal} for no. */
-    Logins changed(Logins logins, Instant now);
+    LoginState changed(LoginState logins, Instant now);
 
     /** Whether the account's push subscriptions end if it changes anything. */
     default boolean endsPushSubscriptions() {
@@ -43,7 +44,8 @@ sealed interface LoginCommand<R>
     }
 
     @Override
-    default Decision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+    default CommandDecision<AccountChange, Done> decide(
+        AccountState state, AccountContext context) {
       AccountDecisions.requireActive(state);
       return become(
           state,
@@ -56,13 +58,13 @@ sealed interface LoginCommand<R>
   /**
    * Adds an app password.
    *
-   * @param digest of {@link RandomSecret}
+   * @param digest of {@link dev.staffetta.account.password.RandomSecret}
    */
   record AddAppPassword(
-      String name, Set<MailProtocol> opens, String digest, ActorRef<Answer<Done>> replyTo)
+      String name, Set<MailProtocol> opens, String digest, ActorRef<EntityReply<Done>> replyTo)
       implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
+    public LoginState changed(LoginState logins, Instant now) {
       return logins.plusAppPassword(name, opens, digest, now);
     }
   }
@@ -72,10 +74,10 @@ sealed interface LoginCommand<R>
    *
    * @param name empty: all there are
    */
-  record RemoveAppPassword(Optional<String> name, ActorRef<Answer<Done>> replyTo)
+  record RemoveAppPassword(Optional<String> name, ActorRef<EntityReply<Done>> replyTo)
       implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
+    public LoginState changed(LoginState logins, Instant now) {
       return name.map(logins::withoutAppPassword).orElseGet(logins::withoutAppPasswords);
     }
   }
@@ -85,20 +87,23 @@ sealed interface LoginCommand<R>
    *
    * @param appPassword its name; empty: by the account's own password
    */
-  record NoteLogin(
-      MailProtocol protocol, Optional<String> appPassword, ActorRef<Answer<Done>> replyTo)
+  @JsonTypeName("LoginCommand.NoteLogin")
+  record RecordLogin(
+      MailProtocol protocol, Optional<String> appPassword, ActorRef<EntityReply<Done>> replyTo)
       implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
-      return logins.after(protocol, appPassword, now);
+    public LoginState changed(LoginState logins, Instant now) {
+      return logins.afterLogin(protocol, appPassword, now);
     }
   }
 
   /** A directory elsewhere has taken a password. */
-  record NoteElsewhere(Logins.Elsewhere taken, ActorRef<Answer<Done>> replyTo) implements Simple {
+  @JsonTypeName("LoginCommand.NoteElsewhere")
+  record RecordLdapPassword(LoginState.LdapPassword taken, ActorRef<EntityReply<Done>> replyTo)
+      implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
-      return logins.withElsewhere(Optional.of(taken));
+    public LoginState changed(LoginState logins, Instant now) {
+      return logins.withLdapPassword(Optional.of(taken));
     }
 
     /** Without the hash. */
@@ -113,12 +118,16 @@ sealed interface LoginCommand<R>
    *
    * @param passwordHash of that one; another one stays
    */
-  record ForgetElsewhere(String passwordHash, ActorRef<Answer<Done>> replyTo) implements Simple {
+  @JsonTypeName("LoginCommand.ForgetElsewhere")
+  record ForgetLdapPassword(String passwordHash, ActorRef<EntityReply<Done>> replyTo)
+      implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
+    public LoginState changed(LoginState logins, Instant now) {
       return logins.elsewhere().filter(known -> known.passwordHash().equals(passwordHash)).isEmpty()
           ? logins
-          : logins.withElsewhere(Optional.of(Logins.Elsewhere.NO_PASSWORD)).withoutPages();
+          : logins
+              .withLdapPassword(Optional.of(LoginState.LdapPassword.NO_PASSWORD))
+              .withoutBrowserSessions();
     }
 
     @Override
@@ -140,43 +149,46 @@ sealed interface LoginCommand<R>
    * @param code of the second factor; empty: none was given
    * @param token its digest
    */
-  record OpenPage(
+  @JsonTypeName("LoginCommand.OpenPage")
+  record OpenBrowserSession(
       String passwordHash,
       String code,
       String token,
       Instant until,
-      ActorRef<Answer<PageAnswer>> replyTo)
-      implements LoginCommand<PageAnswer> {
+      ActorRef<EntityReply<BrowserLoginResult>> replyTo)
+      implements LoginCommand<BrowserLoginResult> {
     @Override
-    public Decision<AccountChange, PageAnswer> decide(AccountState state, AccountContext context) {
+    public CommandDecision<AccountChange, BrowserLoginResult> decide(
+        AccountState state, AccountContext context) {
       AccountDecisions.requireActive(state);
-      Logins logins = state.logins();
-      if (logins.hasPage(token, context.now())) {
-        return Decision.answer(PageAnswer.OPEN);
+      LoginState logins = state.logins();
+      if (logins.hasBrowserSession(token, context.now())) {
+        return CommandDecision.answer(BrowserLoginResult.OPEN);
       }
       if (!state.passwordHash().equals(passwordHash)) {
-        return Decision.answer(PageAnswer.OTHER_PASSWORD);
+        return CommandDecision.answer(BrowserLoginResult.OTHER_PASSWORD);
       }
-      Logins open =
+      LoginState open =
           logins
-              .plusPage(new Page(token, until), context.now())
-              .after(MailProtocol.JMAP, Optional.empty(), context.now());
-      if (!logins.wantsCode()) {
-        return become(state, open, false, PageAnswer.OPEN);
+              .plusBrowserSession(new StoredBrowserSession(token, until), context.now())
+              .afterLogin(MailProtocol.JMAP, Optional.empty(), context.now());
+      if (!logins.requiresSecondFactor()) {
+        return become(state, open, false, BrowserLoginResult.OPEN);
       }
       if (code.isEmpty()) {
-        return Decision.answer(PageAnswer.CODE_WANTED);
+        return CommandDecision.answer(BrowserLoginResult.CODE_WANTED);
       }
       return logins
           .secondFactor()
           .flatMap(factor -> factor.used(code, context.now()))
-          .map(used -> become(state, open.with(Optional.of(used)), false, PageAnswer.OPEN))
-          .orElseGet(() -> Decision.answer(PageAnswer.WRONG_CODE));
+          .map(used -> become(state, open.with(Optional.of(used)), false, BrowserLoginResult.OPEN))
+          .orElseGet(() -> CommandDecision.answer(BrowserLoginResult.WRONG_CODE));
     }
   }
 
-  /** What comes of {@link OpenPage}. */
-  enum PageAnswer {
+  /** What comes of {@link OpenBrowserSession}. */
+  @JsonTypeName("LoginCommand.PageAnswer")
+  enum BrowserLoginResult {
     OPEN,
     CODE_WANTED,
     WRONG_CODE,
@@ -185,21 +197,22 @@ sealed interface LoginCommand<R>
   }
 
   /** A browser's user has logged out. */
-  record ClosePage(String token, ActorRef<Answer<Done>> replyTo) implements Simple {
+  @JsonTypeName("LoginCommand.ClosePage")
+  record CloseBrowserSession(String token, ActorRef<EntityReply<Done>> replyTo) implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
-      return logins.withoutPage(token);
+    public LoginState changed(LoginState logins, Instant now) {
+      return logins.withoutBrowserSession(token);
     }
   }
 
-  /** Begins with a second factor, see {@link SecondFactor}. */
-  record EnrolSecondFactor(String secret, ActorRef<Answer<Done>> replyTo) implements Simple {
+  /** Begins with a second factor, see {@link TotpEnrollment}. */
+  record EnrolSecondFactor(String secret, ActorRef<EntityReply<Done>> replyTo) implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
-      if (logins.wantsCode()) {
+    public LoginState changed(LoginState logins, Instant now) {
+      if (logins.requiresSecondFactor()) {
         throw new Refusal(Refusal.Code.ALREADYEXISTS, "the account has a second factor already");
       }
-      return logins.with(Optional.of(SecondFactor.enrolled(secret)));
+      return logins.with(Optional.of(TotpEnrollment.enrolled(secret)));
     }
   }
 
@@ -213,11 +226,11 @@ sealed interface LoginCommand<R>
       String code,
       List<String> recovery,
       Optional<String> keptSession,
-      ActorRef<Answer<Done>> replyTo)
+      ActorRef<EntityReply<Done>> replyTo)
       implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
-      SecondFactor factor =
+    public LoginState changed(LoginState logins, Instant now) {
+      TotpEnrollment factor =
           logins
               .secondFactor()
               .orElseThrow(
@@ -228,14 +241,14 @@ sealed interface LoginCommand<R>
       if (factor.isOn()) {
         throw new Refusal(Refusal.Code.ALREADYEXISTS, "the account has a second factor already");
       }
-      Logins closed =
+      LoginState closed =
           logins.pages().stream()
               .filter(
                   page ->
                       keptSession.equals(Optional.of(CredentialIds.ofBrowserSession(page.token()))))
               .findFirst()
-              .map(kept -> logins.withoutPages().plusPage(kept, now))
-              .orElseGet(logins::withoutPages);
+              .map(kept -> logins.withoutBrowserSessions().plusBrowserSession(kept, now))
+              .orElseGet(logins::withoutBrowserSessions);
       return closed.with(
           Optional.of(
               factor
@@ -251,9 +264,9 @@ sealed interface LoginCommand<R>
   }
 
   /** Pages ask for the password only. */
-  record ForgetSecondFactor(ActorRef<Answer<Done>> replyTo) implements Simple {
+  record ForgetSecondFactor(ActorRef<EntityReply<Done>> replyTo) implements Simple {
     @Override
-    public Logins changed(Logins logins, Instant now) {
+    public LoginState changed(LoginState logins, Instant now) {
       return logins.with(Optional.empty());
     }
   }

@@ -3,7 +3,7 @@ package dev.staffetta.account;
 import dev.staffetta.account.AccountCommand.LockMaildrop;
 import dev.staffetta.account.AccountCommand.Locked;
 import dev.staffetta.account.AccountCommand.UnlockMaildrop;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  */
 final class MaildropHolder {
   private final ActorContext<AccountCommand> context;
-  private Optional<ActorRef<Answer<Locked>>> session = Optional.empty();
+  private Optional<ActorRef<EntityReply<Locked>>> session = Optional.empty();
   private boolean isMissing;
 
   MaildropHolder(ActorContext<AccountCommand> context) {
@@ -33,7 +33,7 @@ final class MaildropHolder {
   }
 
   /** The lock is written: whoever took it has the maildrop, and is told. */
-  void took(LockMaildrop command) {
+  void acquire(LockMaildrop command) {
     isMissing = false;
     if (!session.equals(Optional.of(command.replyTo()))) {
       session.ifPresent(context::unwatch);
@@ -41,11 +41,11 @@ final class MaildropHolder {
       context.watchWith(
           command.replyTo(), new UnlockMaildrop(command.lease(), context.getSystem().ignoreRef()));
     }
-    command.replyTo().tell(Answer.done(new Locked(context.getSelf())));
+    command.replyTo().tell(EntityReply.done(new Locked(context.getSelf())));
   }
 
   /** Nobody has the maildrop any more. */
-  void leaves() {
+  void release() {
     isMissing = false;
     session.ifPresent(context::unwatch);
     session = Optional.empty();

@@ -3,11 +3,11 @@ package dev.staffetta.account;
 import dev.staffetta.account.AccountCommand.LockMaildrop;
 import dev.staffetta.account.AccountCommand.Locked;
 import dev.staffetta.account.AccountCommand.UnlockMaildrop;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts.MaildropLock;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Shards;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -26,14 +26,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * when the account crashes or moves. It also renews the lock periodically, in case the account has
  * lost track of it. Runs on the session's node.
  */
-final class MaildropLease extends AbstractBehavior<Object> {
+public final class MaildropLease extends AbstractBehavior<Object> {
   /** Before the lock is taken once more, although nothing seems to have happened. */
-  private static final Duration RENEWED_AFTER = Duration.ofSeconds(30);
+  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
 
   private final ContentId lease = ContentId.random();
   private final RecipientRef<AccountCommand> account;
   private final CompletableFuture<MaildropLock> locked;
-  private final Shards.Patience patience;
+  private final EntitySharding.Timeouts patience;
   private final TimerScheduler<Object> timers;
   private final long giveUpAt;
   private ActorRef<AccountCommand> incarnation;
@@ -46,10 +46,10 @@ final class MaildropLease extends AbstractBehavior<Object> {
   /**
    * @param locked completes when the lock is held, or fails
    */
-  static Behavior<Object> create(
+  public static Behavior<Object> create(
       RecipientRef<AccountCommand> account,
       CompletableFuture<MaildropLock> locked,
-      Shards.Patience patience) {
+      EntitySharding.Timeouts patience) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -61,7 +61,7 @@ final class MaildropLease extends AbstractBehavior<Object> {
       TimerScheduler<Object> timers,
       RecipientRef<AccountCommand> account,
       CompletableFuture<MaildropLock> locked,
-      Shards.Patience patience) {
+      EntitySharding.Timeouts patience) {
     super(context);
     this.timers = timers;
     this.account = account;
@@ -75,8 +75,8 @@ final class MaildropLease extends AbstractBehavior<Object> {
   @Override
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Answer.Done.class, done -> onLocked((Locked) done.value()))
-        .onMessage(Answer.Refused.class, this::onRefused)
+        .onMessage(EntityReply.Done.class, done -> onLocked((Locked) done.value()))
+        .onMessage(EntityReply.Refused.class, this::onRefused)
         .onMessageEquals(Signal.LOCK, this::lock)
         .onMessageEquals(Signal.RELEASE, this::onRelease)
         .onSignal(Terminated.class, terminated -> lockSoon())
@@ -100,7 +100,7 @@ final class MaildropLease extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onLocked(Locked lock) {
-    timers.startSingleTimer(Signal.LOCK, RENEWED_AFTER);
+    timers.startSingleTimer(Signal.LOCK, RENEWAL_INTERVAL);
     if (!lock.account().equals(incarnation)) {
       getContext().unwatch(incarnation);
       incarnation = lock.account();
@@ -111,7 +111,7 @@ final class MaildropLease extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> onRefused(Answer.Refused<?> refused) {
+  private Behavior<Object> onRefused(EntityReply.Refused<?> refused) {
     if (refused.isTemporary() && (locked.isDone() || System.nanoTime() - giveUpAt < 0)) {
       return lockSoon();
     }
@@ -124,7 +124,7 @@ final class MaildropLease extends AbstractBehavior<Object> {
     return Behaviors.stopped();
   }
 
-  private ActorRef<Answer<Locked>> self() {
+  private ActorRef<EntityReply<Locked>> self() {
     return getContext().getSelf().narrow();
   }
 }

@@ -1,13 +1,13 @@
 package dev.staffetta.account;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FolderTree;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.sharding.Shards;
+import dev.staffetta.sharding.EntitySharding;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -20,13 +20,14 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** {@link Folders} over the {@link Account} entities. */
 public final class ShardedFolders implements Folders {
-  private final Shards shards;
+  private final EntitySharding shards;
   private final Function<MailboxId, CompletionStage<Boolean>> closing;
 
   /**
    * @param closing deletes a mailbox if nothing is in it, and says whether it has
    */
-  public ShardedFolders(Shards shards, Function<MailboxId, CompletionStage<Boolean>> closing) {
+  public ShardedFolders(
+      EntitySharding shards, Function<MailboxId, CompletionStage<Boolean>> closing) {
     this.shards = shards;
     this.closing = closing;
   }
@@ -102,16 +103,16 @@ public final class ShardedFolders implements Folders {
   }
 
   @Override
-  public CompletionStage<Void> exchange(AccountId account, String one, String other) {
+  public CompletionStage<Void> swapNames(AccountId account, String one, String other) {
     ContentId operation = ContentId.random();
     return done(
         shards.ask(
             entity(account),
-            replyTo -> new AccountCommand.ExchangeFolders(operation, one, other, replyTo)));
+            replyTo -> new AccountCommand.SwapFolderNames(operation, one, other, replyTo)));
   }
 
   @Override
-  public CompletionStage<Void> arrange(
+  public CompletionStage<Void> setUseAndSortOrder(
       AccountId account, String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
     return done(
         shards.ask(

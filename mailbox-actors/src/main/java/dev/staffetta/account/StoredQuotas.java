@@ -2,12 +2,12 @@ package dev.staffetta.account;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import dev.staffetta.journal.EntityPartition;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.journal.EntityPartitioner;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Quotas;
-import dev.staffetta.sharding.Shards;
+import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -22,21 +22,21 @@ import org.apache.pekko.Done;
  * account's total, so no actor has to query all mailboxes and no crash leaves the total wrong.
  */
 public final class StoredQuotas implements Quotas {
-  private static final Duration REMEMBERED = Duration.ofSeconds(10);
-  private static final int MOST_REMEMBERED = 50_000;
+  private static final Duration CACHE_TTL = Duration.ofSeconds(10);
+  private static final int MAX_CACHED = 50_000;
 
   private final Store store;
-  private final Shards shards;
+  private final EntitySharding shards;
   private final long usual;
 
   /** Accounts that had no limit a moment ago. */
   private final Cache<AccountId, Boolean> unlimited =
-      CacheBuilder.newBuilder().maximumSize(MOST_REMEMBERED).expireAfterWrite(REMEMBERED).build();
+      CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(CACHE_TTL).build();
 
   /**
    * @param usual the quota of an account that has none of its own, in octets; 0: no limit
    */
-  public StoredQuotas(Store store, Shards shards, long usual) {
+  public StoredQuotas(Store store, EntitySharding shards, long usual) {
     this.store = store;
     this.shards = shards;
     this.usual = usual == 0 ? UNLIMITED : usual;
@@ -47,8 +47,8 @@ public final class StoredQuotas implements Quotas {
     String address = account.address();
     return store
         .getAtLeader(
-            EntityPartition.ofEntity(store, address),
-            List.of(Keys.used(address), Keys.quota(address)))
+            EntityPartitioner.ofEntity(store, address),
+            List.of(StoreKeys.used(address), StoreKeys.quota(address)))
         .thenApply(
             values ->
                 new Quota(number(values.get(0)).orElse(0L), number(values.get(1)).orElse(usual)));

@@ -3,6 +3,6 @@
  * account, and the responses to the CA's challenges. They are in the replicated store, so any node
  * may fail. Entries are text that only their writers interpret.
  *
- * <p>Start at {@link dev.staffetta.certificate.CommonPapers}.
+ * <p>Start at {@link dev.staffetta.certificate.CertificateStore}.
  */
 package dev.staffetta.certificate;

@@ -1,14 +1,14 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.domain.Destinations;
-import dev.staffetta.domain.Recipients;
-import dev.staffetta.domain.Resolution;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.DmarcFailure;
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.RegisteredDomain;
+import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DmarcFailure;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.RegisteredDomain;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  * record would vouch for it at the next server, where the forgery would then pass.
  */
 final class ForwardingGuard {
-  private final Recipients recipients;
+  private final RecipientResolver recipients;
 
-  ForwardingGuard(Recipients recipients) {
+  ForwardingGuard(RecipientResolver recipients) {
     this.recipients = recipients;
   }
 
@@ -31,7 +31,7 @@ final class ForwardingGuard {
    * Whether a message must stay in the cluster. Fails with {@link Refusal.Code#UNAVAILABLE} when
    * that depends on a DNS lookup that failed.
    */
-  CompletionStage<Boolean> isForgery(Envelope envelope, Destinations all) {
+  CompletionStage<Boolean> isForgery(Envelope envelope, ResolvedRecipients all) {
     Optional<DmarcFailure> failure = envelope.dmarcFailure();
     CompletionStage<Boolean> isOurs = CompletableFuture.completedStage(false);
     if (failure.isEmpty()) {
@@ -60,7 +60,8 @@ final class ForwardingGuard {
   }
 
   /** The authors' domains, and those possible envelope senders that are aligned with them. */
-  private static Set<String> aligned(DmarcFailure failure, Envelope envelope, Destinations all) {
+  private static Set<String> aligned(
+      DmarcFailure failure, Envelope envelope, ResolvedRecipients all) {
     Set<String> domains = new LinkedHashSet<>(failure.domains());
     failure.domains().stream().map(RegisteredDomain::of).forEach(domains::add);
     Stream.of(
@@ -78,6 +79,6 @@ final class ForwardingGuard {
   private CompletionStage<Boolean> isHosted(String domain) {
     return recipients
         .resolve(new MailAddress("postmaster", domain))
-        .thenApply(found -> !(found instanceof Resolution.NoSuchDomain));
+        .thenApply(found -> !(found instanceof AddressResolution.NoSuchDomain));
   }
 }

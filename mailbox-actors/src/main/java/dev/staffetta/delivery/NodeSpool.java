@@ -20,7 +20,7 @@ public final class NodeSpool implements Spool {
   private final DeliverySettings.Spool settings;
   private final Executor blocking;
   private final BooleanSupplier hasRoom;
-  private final MemoryBudget budget;
+  private final SpoolMemoryBudget budget;
 
   /**
    * Empties the directory; makes it if it is missing.
@@ -36,7 +36,7 @@ public final class NodeSpool implements Spool {
     this.settings = settings;
     this.blocking = blocking;
     this.hasRoom = hasRoom;
-    this.budget = new MemoryBudget(settings.budgetBytes());
+    this.budget = new SpoolMemoryBudget(settings.budgetBytes());
     Files.createDirectories(directory);
     try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
       for (Path file : leftovers) {
@@ -68,7 +68,7 @@ public final class NodeSpool implements Spool {
     return blocking;
   }
 
-  MemoryBudget budget() {
+  SpoolMemoryBudget budget() {
     return budget;
   }
 }

@@ -1,8 +1,8 @@
 package dev.staffetta.delivery;
 
 import dev.staffetta.mime.MessageParser;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class SpoolWriter implements Spool.Writer {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   /** In bytes: what a chunk takes beside them is little from here on. */
-  private static final int SMALL = 512;
+  private static final int SMALL_CHUNK_BYTES = 512;
 
   private final NodeSpool spool;
   private final ContentId content = ContentId.random();
@@ -57,9 +57,9 @@ final class SpoolWriter implements Spool.Writer {
     if (file.isPresent()) {
       return file.get().append(List.of(chunk));
     }
-    if (size <= spool.memoryBytes() && spool.budget().take(chunk.size())) {
+    if (size <= spool.memoryBytes() && spool.budget().tryAcquire(chunk.size())) {
       memoryBytes += chunk.size();
-      keep(chunks, chunk);
+      addChunk(chunks, chunk);
       return DONE;
     }
     SpoolFile opened = new SpoolFile(spool.file(content.toString()), spool.blocking());
@@ -74,10 +74,12 @@ final class SpoolWriter implements Spool.Writer {
    * Adds a chunk, joined with those before it that are as small: they may come octet by octet, and
    * each takes far more than that.
    */
-  static void keep(List<ByteString> chunks, ByteString chunk) {
+  static void addChunk(List<ByteString> chunks, ByteString chunk) {
     ByteString joined = chunk;
     int last = chunks.size() - 1;
-    while (last >= 0 && joined.size() < SMALL && chunks.get(last).size() <= joined.size()) {
+    while (last >= 0
+        && joined.size() < SMALL_CHUNK_BYTES
+        && chunks.get(last).size() <= joined.size()) {
       joined = chunks.remove(last--).concat(joined);
     }
     // A slice would keep the whole of what was received with it.
@@ -97,8 +99,8 @@ final class SpoolWriter implements Spool.Writer {
     }
     SpooledMessage message =
         file.isPresent()
-            ? new FileMessage(content, size, parser.finish(), file.get())
-            : new MemoryMessage(
+            ? new FileSpooledMessage(content, size, parser.finish(), file.get())
+            : new MemorySpooledMessage(
                 content, parser.finish(), ByteString.fromArrayUnsafe(joined()), this::freeMemory);
     finished = Optional.of(message);
     return file.isPresent()
@@ -127,7 +129,7 @@ final class SpoolWriter implements Spool.Writer {
   }
 
   private synchronized void freeMemory() {
-    spool.budget().giveBack(memoryBytes);
+    spool.budget().release(memoryBytes);
     memoryBytes = 0;
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Aliases;
-import dev.staffetta.ports.MailAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.sharding.Shards;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.HashMap;
@@ -31,11 +31,12 @@ final class AliasIndex {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final Store store;
-  private final Shards shards;
-  private final Recipients recipients;
+  private final EntitySharding shards;
+  private final RecipientResolver recipients;
   private final Materializer materializer;
 
-  AliasIndex(Store store, Shards shards, Recipients recipients, Materializer materializer) {
+  AliasIndex(
+      Store store, EntitySharding shards, RecipientResolver recipients, Materializer materializer) {
     this.store = store;
     this.shards = shards;
     this.recipients = recipients;
@@ -61,7 +62,7 @@ final class AliasIndex {
                                 domain,
                                 target,
                                 isOld
-                                    ? !(found instanceof Resolution.NoSuchDomain)
+                                    ? !(found instanceof AddressResolution.NoSuchDomain)
                                     : isNamed(found))))
         .mapConcat(keys -> keys)
         .grouped(1_000)
@@ -71,31 +72,32 @@ final class AliasIndex {
   }
 
   /** Under the target itself, and under its name without a {@code +detail}. */
-  private static List<ReferrerKey> keys(String domain, MailAddress target, boolean isBound) {
+  private static List<AliasIndexKey> keys(String domain, MailAddress target, boolean isBound) {
     return Stream.of(target.localPart(), DomainDecisions.withoutDetail(target.localPart()))
         .distinct()
         .map(localPart -> new AccountId(localPart + "@" + target.domain()).address())
-        .map(name -> new ReferrerKey(name, isBound, domain, target))
+        .map(name -> new AliasIndexKey(name, isBound, domain, target))
         .toList();
   }
 
-  private static boolean isNamed(Resolution found) {
+  private static boolean isNamed(AddressResolution found) {
     return owner(found).isPresent()
-        || (found instanceof Resolution.Alias alias && alias.kind() == Resolution.Alias.Kind.NAMED);
+        || (found instanceof AddressResolution.Alias alias
+            && alias.kind() == AddressResolution.Alias.Kind.NAMED);
   }
 
-  private static Optional<AccountId> owner(Resolution found) {
-    if (found instanceof Resolution.Forwarded forwarded) {
+  private static Optional<AccountId> owner(AddressResolution found) {
+    if (found instanceof AddressResolution.Forwarded forwarded) {
       return Optional.of(forwarded.account());
     }
-    return found instanceof Resolution.Account account
+    return found instanceof AddressResolution.Account account
         ? Optional.of(account.account())
         : Optional.empty();
   }
 
-  private CompletionStage<Void> write(List<ReferrerKey> keys) {
+  private CompletionStage<Void> write(List<AliasIndexKey> keys) {
     Map<Integer, WriteBatch.Builder> batches = new HashMap<>();
-    for (ReferrerKey key : keys) {
+    for (AliasIndexKey key : keys) {
       batches
           .computeIfAbsent(store.partitionOf(key.name()), partition -> WriteBatch.builder())
           .put(key.bytes(), new byte[0]);
@@ -117,7 +119,7 @@ final class AliasIndex {
         .thenCompose(
             found ->
                 owner(found).equals(Optional.of(account))
-                    ? dropAll(account, ReferrerKey.prefix(account.address()), found)
+                    ? dropAll(account, AliasIndexKey.prefix(account.address()), found)
                     : DONE);
   }
 
@@ -126,7 +128,7 @@ final class AliasIndex {
    * account that was removed before there was an index.
    */
   CompletionStage<Void> beforeCreation(AccountId account) {
-    byte[] prefix = ReferrerKey.boundPrefix(account.address());
+    byte[] prefix = AliasIndexKey.boundPrefix(account.address());
     return first(account, prefix)
         .thenCompose(
             key ->
@@ -138,7 +140,8 @@ final class AliasIndex {
                             found -> isNamed(found) ? DONE : dropAll(account, prefix, found)));
   }
 
-  private CompletionStage<Void> dropAll(AccountId account, byte[] prefix, Resolution ofAccount) {
+  private CompletionStage<Void> dropAll(
+      AccountId account, byte[] prefix, AddressResolution ofAccount) {
     return Source.repeat(NotUsed.getInstance())
         .mapAsync(
             1,
@@ -154,15 +157,15 @@ final class AliasIndex {
         .thenAccept(done -> {});
   }
 
-  private CompletionStage<Optional<ReferrerKey>> first(AccountId account, byte[] prefix) {
+  private CompletionStage<Optional<AliasIndexKey>> first(AccountId account, byte[] prefix) {
     return store
         .firstKeysAtLeader(store.partitionOf(account.address()), List.of(prefix))
         .thenApply(
-            keys -> keys.stream().flatMap(Optional::stream).findFirst().map(ReferrerKey::parse));
+            keys -> keys.stream().flatMap(Optional::stream).findFirst().map(AliasIndexKey::parse));
   }
 
   /** A target with a {@code +detail} stays if it is an account or alias of its own. */
-  private CompletionStage<Void> drop(ReferrerKey key, Resolution ofAccount) {
+  private CompletionStage<Void> drop(AliasIndexKey key, AddressResolution ofAccount) {
     return recipients
         .resolve(key.target())
         .thenCompose(found -> found.equals(ofAccount) || !isNamed(found) ? dropTarget(key) : DONE)
@@ -170,10 +173,10 @@ final class AliasIndex {
             done ->
                 store.writeAtLeader(
                     store.partitionOf(key.name()),
-                    WriteBatch.builder().makesRoom().delete(key.bytes()).build()));
+                    WriteBatch.builder().markFreesSpace().delete(key.bytes()).build()));
   }
 
-  private CompletionStage<Void> dropTarget(ReferrerKey key) {
+  private CompletionStage<Void> dropTarget(AliasIndexKey key) {
     return shards
         .<DomainCommand, Boolean>ask(
             shards.entity(ShardedDirectory.DOMAINS, key.domain()),

@@ -1,9 +1,9 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases.Alias;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Shards;
-import dev.staffetta.sharding.Upgrade;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +27,8 @@ final class AliasIndexMigration {
   private static final int DOMAINS_PER_STEP = 100;
 
   private final Store store;
-  private final Shards shards;
-  private final Upgrade upgrade;
+  private final EntitySharding shards;
+  private final RollingUpgradeGate upgrade;
   private final AliasIndex index;
   private final Materializer materializer;
 
@@ -36,7 +36,11 @@ final class AliasIndexMigration {
   private CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(false);
 
   AliasIndexMigration(
-      Store store, Shards shards, Upgrade upgrade, AliasIndex index, Materializer materializer) {
+      Store store,
+      EntitySharding shards,
+      RollingUpgradeGate upgrade,
+      AliasIndex index,
+      Materializer materializer) {
     this.store = store;
     this.shards = shards;
     this.upgrade = upgrade;
@@ -70,9 +74,9 @@ final class AliasIndexMigration {
 
   private CompletionStage<Boolean> indexAfter(String last) {
     return Source.completionStage(
-            shards.<DomainNamesCommand, List<String>>ask(
-                shards.entity(ShardedDirectory.NAMES, DomainNames.ID),
-                DomainNamesCommand.ListAll::new))
+            shards.<DomainRegistryCommand, List<String>>ask(
+                shards.entity(ShardedDirectory.NAMES, DomainRegistry.ID),
+                DomainRegistryCommand.ListAll::new))
         .mapConcat(
             all -> all.stream().filter(domain -> domain.compareTo(last) > 0).sorted().toList())
         .mapAsync(8, domain -> index(domain).thenApply(done -> domain))
@@ -106,7 +110,7 @@ final class AliasIndexMigration {
   private CompletionStage<Boolean> note(String progress) {
     WriteBatch batch =
         WriteBatch.builder()
-            .makesRoom()
+            .markFreesSpace()
             .put(PROGRESS, progress.getBytes(StandardCharsets.UTF_8))
             .build();
     return store.writeAtLeader(0, batch).thenApply(written -> true);

@@ -1,7 +1,7 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.CommandDecision;
 import java.util.List;
 
 /** The handlers of a domain's DKIM key commands, as pure functions of its state. */
@@ -12,7 +12,7 @@ final class DkimDecisions {
   private DkimDecisions() {}
 
   /** The first of its algorithm signs at once: unsigned mail is no better. */
-  static Decision<DomainChange, Boolean> add(DomainState state, DomainKey key) {
+  static CommandDecision<DomainChange, Boolean> add(DomainState state, DomainDkimKey key) {
     DomainDecisions.requireExists(state);
     if (state.dkimKeys().containsKey(key.selector())) {
       throw new Refusal(
@@ -23,29 +23,30 @@ final class DkimDecisions {
       throw new Refusal(Refusal.Code.LIMIT, "a domain has " + MAX_KEYS + " keys at most");
     }
     boolean isFirst = state.dkimKeys().values().stream().noneMatch(other -> signsAlike(other, key));
-    return Decision.answer(true, List.of(new DomainChange.DkimKeyAdded(key.withActive(isFirst))));
+    return CommandDecision.answer(
+        true, List.of(new DomainChange.DkimKeyAdded(key.withActive(isFirst))));
   }
 
-  private static boolean signsAlike(DomainKey other, DomainKey key) {
+  private static boolean signsAlike(DomainDkimKey other, DomainDkimKey key) {
     return other.isActive() && other.algorithm() == key.algorithm();
   }
 
-  static Decision<DomainChange, Boolean> activate(DomainState state, String selector) {
+  static CommandDecision<DomainChange, Boolean> activate(DomainState state, String selector) {
     DomainDecisions.requireExists(state);
-    DomainKey key = state.dkimKeys().get(selector);
+    DomainDkimKey key = state.dkimKeys().get(selector);
     if (key == null) {
       throw new Refusal(
           Refusal.Code.NONEXISTENT,
           "%s has no key with the selector %s".formatted(state.name(), selector));
     }
     return key.isActive()
-        ? Decision.answer(false)
-        : Decision.answer(true, List.of(new DomainChange.DkimKeyActivated(selector)));
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(true, List.of(new DomainChange.DkimKeyActivated(selector)));
   }
 
-  static Decision<DomainChange, Boolean> remove(DomainState state, String selector) {
+  static CommandDecision<DomainChange, Boolean> remove(DomainState state, String selector) {
     return state.dkimKeys().containsKey(selector)
-        ? Decision.answer(true, List.of(new DomainChange.DkimKeyRemoved(selector)))
-        : Decision.answer(false);
+        ? CommandDecision.answer(true, List.of(new DomainChange.DkimKeyRemoved(selector)))
+        : CommandDecision.answer(false);
   }
 }

@@ -2,9 +2,9 @@ package dev.staffetta.domain;
 
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.domain.DomainCommand.Signal;
-import dev.staffetta.domain.DomainCommand.StoreSaid;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.sharding.Place;
+import dev.staffetta.domain.DomainCommand.StoreChecked;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public final class Domain
    * How long one that does not exist stays to say so: who sends mail elsewhere asks for each
    * recipient twice, and recovering to answer is dear.
    */
-  private static final Duration ABSENT_STAYS = Duration.ofSeconds(3);
+  private static final Duration ABSENT_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int MAX_ALIAS_TARGETS = 1000;
 
@@ -43,7 +43,7 @@ public final class Domain
       String name,
       AccountSettings settings,
       Optional<MailAddress> postmaster,
-      Place<DomainCommand> place) {
+      EntityHost<DomainCommand> place) {
     return start(
         DomainCommand.class, start -> new Domain(name, settings, postmaster, start, place));
   }
@@ -52,13 +52,13 @@ public final class Domain
       String name,
       AccountSettings settings,
       Optional<MailAddress> postmaster,
-      Start<DomainCommand> start,
-      Place<DomainCommand> place) {
+      StartContext<DomainCommand> start,
+      EntityHost<DomainCommand> place) {
     super(
         "Domain|" + name,
         start,
         place,
-        new OwnWords<>(StoreSaid::new, Signal.FLUSH, Signal.STOP),
+        new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         settings.snapshotEvery());
     this.name = name;
     this.settings = settings;
@@ -73,14 +73,14 @@ public final class Domain
   }
 
   @Override
-  protected DomainContext circumstances(long lastChange) {
+  protected DomainContext decisionContext(long lastChange) {
     return new DomainContext(MAX_ALIAS_TARGETS, postmaster, lastChange);
   }
 
   /** Nobody has said anything for long. */
   @Override
   protected Effect<DomainChange, DomainState> onOther(DomainState state, DomainCommand idle) {
-    leave();
+    requestPassivation();
     return Effect().none();
   }
 
@@ -95,6 +95,7 @@ public final class Domain
   }
 
   private void stayAsLongAs(DomainState state) {
-    context.setReceiveTimeout(state.exists() ? settings.idleTimeout() : ABSENT_STAYS, Signal.IDLE);
+    context.setReceiveTimeout(
+        state.exists() ? settings.idleTimeout() : ABSENT_IDLE_TIMEOUT, Signal.IDLE);
   }
 }

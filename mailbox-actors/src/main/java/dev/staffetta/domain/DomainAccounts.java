@@ -40,7 +40,7 @@ record DomainAccounts(
   }
 
   /** All of them, those first that were made first. */
-  Collection<String> inOrderOfAge() {
+  Collection<String> oldestFirst() {
     return byAge.values();
   }
 

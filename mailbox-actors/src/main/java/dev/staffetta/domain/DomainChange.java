@@ -1,7 +1,7 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.StateChange;
 import java.util.List;
 
@@ -26,7 +26,7 @@ public sealed interface DomainChange extends StateChange<DomainState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -45,7 +45,7 @@ public sealed interface DomainChange extends StateChange<DomainState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -66,7 +66,7 @@ public sealed interface DomainChange extends StateChange<DomainState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -76,7 +76,7 @@ public sealed interface DomainChange extends StateChange<DomainState> {
    *
    * @param time which it is that it has some: rises
    */
-  record RulesBegun(String localPart, long time) implements DomainChange {
+  record FilteringEnabled(String localPart, long time) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
       return state.withRules(localPart, time);
@@ -84,14 +84,14 @@ public sealed interface DomainChange extends StateChange<DomainState> {
   }
 
   /** It has no rules any more. */
-  record RulesEnded(String localPart) implements DomainChange {
+  record FilteringDisabled(String localPart) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
       return state.withoutRules(localPart);
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -115,13 +115,13 @@ public sealed interface DomainChange extends StateChange<DomainState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
 
   /** A key to sign with. */
-  record DkimKeyAdded(DomainKey key) implements DomainChange {
+  record DkimKeyAdded(DomainDkimKey key) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
       return state.withDkimKey(key);
@@ -143,7 +143,7 @@ public sealed interface DomainChange extends StateChange<DomainState> {
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }
@@ -152,12 +152,12 @@ public sealed interface DomainChange extends StateChange<DomainState> {
   record OperationDone(ContentId operation) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
-      return state.remembering(operation);
+      return state.withOperation(operation);
     }
 
     /** What is written with it says whether there is room. */
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }

@@ -1,16 +1,17 @@
 package dev.staffetta.domain;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Aliases;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityMessage;
-import dev.staffetta.sharding.Parcel;
-import dev.staffetta.sharding.StateQuestion;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
-import dev.staffetta.sharding.TextParcel;
+import dev.staffetta.sharding.TextChunkedReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,61 +23,64 @@ public sealed interface DomainCommand extends EntityMessage {
 
   /** A command that may change the domain; answered with whether it did. */
   sealed interface Change
-      extends DomainCommand, DecidedCommand<DomainState, DomainChange, DomainContext, Boolean> {}
+      extends DomainCommand, EntityCommand<DomainState, DomainChange, DomainContext, Boolean> {}
 
   /**
    * A change that must not be made twice: it has an id, and one that was made is answered so
    * however often it is sent again.
    */
-  sealed interface Once extends Change {
+  sealed interface Deduplicated extends Change {
     ContentId operation();
 
     /** The first time. */
-    Decision<DomainChange, Boolean> decideFirst(DomainState state);
+    CommandDecision<DomainChange, Boolean> decideFirst(DomainState state);
 
     @Override
-    default Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+    default CommandDecision<DomainChange, Boolean> decide(
+        DomainState state, DomainContext context) {
       if (state.operations().find(operation()).isPresent()) {
-        return Decision.answer(true);
+        return CommandDecision.answer(true);
       }
-      Decision<DomainChange, Boolean> first = decideFirst(state);
+      CommandDecision<DomainChange, Boolean> first = decideFirst(state);
       if (first.changes().isEmpty()) {
         return first;
       }
       List<DomainChange> changes = new ArrayList<>(first.changes());
       changes.add(new DomainChange.OperationDone(operation()));
-      return new Decision<>(changes, first.answer());
+      return new CommandDecision<>(changes, first.answer());
     }
   }
 
   /** Makes the domain. */
-  record Create(ContentId operation, ActorRef<Answer<Boolean>> replyTo) implements Once {
+  record Create(ContentId operation, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
     @Override
-    public Decision<DomainChange, Boolean> decideFirst(DomainState state) {
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
       return DomainDecisions.create(state);
     }
   }
 
   /** Removes the domain, if it has no accounts. */
-  record Remove(ContentId operation, ActorRef<Answer<Boolean>> replyTo) implements Once {
+  record Remove(ContentId operation, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
     @Override
-    public Decision<DomainChange, Boolean> decideFirst(DomainState state) {
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
       return DomainDecisions.remove(state);
     }
   }
 
   /** Lists an account. */
-  record AddAccount(String localPart, ActorRef<Answer<Boolean>> replyTo) implements Change {
+  record AddAccount(String localPart, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return DomainDecisions.addAccount(state, this);
     }
   }
 
   /** Lists an account no more. */
-  record RemoveAccount(String localPart, ActorRef<Answer<Boolean>> replyTo) implements Change {
+  record RemoveAccount(String localPart, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return DomainDecisions.removeAccount(state, this);
     }
   }
@@ -90,27 +94,27 @@ public sealed interface DomainCommand extends EntityMessage {
       String localPart,
       List<MailAddress> targets,
       boolean replaces,
-      ActorRef<Answer<Boolean>> replyTo)
+      ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return ForwardDecisions.addAlias(state, this, context);
     }
   }
 
   /** Sends it elsewhere no more. */
-  record RemoveAlias(ContentId operation, String localPart, ActorRef<Answer<Boolean>> replyTo)
-      implements Once {
+  record RemoveAlias(ContentId operation, String localPart, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
     @Override
-    public Decision<DomainChange, Boolean> decideFirst(DomainState state) {
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
       return ForwardDecisions.removeAlias(state, this);
     }
   }
 
   /** Takes an address out of all aliases and forwards; those that lead nowhere else end. */
-  record DropTarget(MailAddress target, ActorRef<Answer<Boolean>> replyTo) implements Change {
+  record DropTarget(MailAddress target, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return ForwardDecisions.dropTarget(state, target);
     }
   }
@@ -121,19 +125,22 @@ public sealed interface DomainCommand extends EntityMessage {
    * @param replaces whether it goes nowhere else
    */
   record ForwardAccount(
-      String localPart, AccountForward forward, boolean replaces, ActorRef<Answer<Boolean>> replyTo)
+      String localPart,
+      AccountForward forward,
+      boolean replaces,
+      ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return ForwardDecisions.forward(state, this, context);
     }
   }
 
   /** Leaves it in the account's mailbox, and sends it nowhere. */
-  record EndForward(ContentId operation, String localPart, ActorRef<Answer<Boolean>> replyTo)
-      implements Once {
+  record EndForward(ContentId operation, String localPart, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
     @Override
-    public Decision<DomainChange, Boolean> decideFirst(DomainState state) {
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
       return ForwardDecisions.endForward(state, this);
     }
   }
@@ -143,45 +150,48 @@ public sealed interface DomainCommand extends EntityMessage {
    *
    * @param time which it is that it has some: higher than all before
    */
-  record BeginRules(String localPart, long time, ActorRef<Answer<Boolean>> replyTo)
+  @JsonTypeName("DomainCommand.BeginRules")
+  record EnableFiltering(String localPart, long time, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
-      return RuleDecisions.begin(state, localPart, time);
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return SieveFlagDecisions.begin(state, localPart, time);
     }
   }
 
   /** Says that it has none any more, unless it got some after this time. */
-  record EndRules(String localPart, long time, ActorRef<Answer<Boolean>> replyTo)
+  @JsonTypeName("DomainCommand.EndRules")
+  record DisableFiltering(String localPart, long time, ActorRef<EntityReply<Boolean>> replyTo)
       implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
-      return RuleDecisions.end(state, localPart, time);
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return SieveFlagDecisions.end(state, localPart, time);
     }
   }
 
   /** Takes a key to sign with. */
-  record AddDkimKey(ContentId operation, DomainKey key, ActorRef<Answer<Boolean>> replyTo)
-      implements Once {
+  record AddDkimKey(ContentId operation, DomainDkimKey key, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
     @Override
-    public Decision<DomainChange, Boolean> decideFirst(DomainState state) {
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
       return DkimDecisions.add(state, key);
     }
   }
 
   /** Signs with a key from now on. */
-  record ActivateDkimKey(String selector, ActorRef<Answer<Boolean>> replyTo) implements Change {
+  record ActivateDkimKey(String selector, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
     @Override
-    public Decision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return DkimDecisions.activate(state, selector);
     }
   }
 
   /** Forgets a key. */
-  record RemoveDkimKey(ContentId operation, String selector, ActorRef<Answer<Boolean>> replyTo)
-      implements Once {
+  record RemoveDkimKey(ContentId operation, String selector, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
     @Override
-    public Decision<DomainChange, Boolean> decideFirst(DomainState state) {
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
       return DkimDecisions.remove(state, selector);
     }
   }
@@ -191,19 +201,20 @@ public sealed interface DomainCommand extends EntityMessage {
    *
    * @param <R> what is answered
    */
-  sealed interface Read<R> extends DomainCommand, StateQuestion<DomainState, DomainContext, R> {}
+  sealed interface Read<R> extends DomainCommand, StateQuery<DomainState, DomainContext, R> {}
 
   /** Who has a local part: as written, without its {@code +detail}, or as postmaster. */
-  record Resolve(String localPart, ActorRef<Answer<Resolved>> replyTo) implements Read<Resolved> {
+  record Resolve(String localPart, ActorRef<EntityReply<ResolveReply>> replyTo)
+      implements Read<ResolveReply> {
     @Override
-    public Resolved answer(DomainState state, DomainContext context) {
-      return new Resolved(
+    public ResolveReply answer(DomainState state, DomainContext context) {
+      return new ResolveReply(
           DomainDecisions.resolve(state, localPart, context.postmaster()), context.lastChange());
     }
   }
 
   /** All local parts of accounts, ascending. */
-  record ListAccounts(ActorRef<Answer<List<String>>> replyTo) implements Read<List<String>> {
+  record ListAccounts(ActorRef<EntityReply<List<String>>> replyTo) implements Read<List<String>> {
     @Override
     public List<String> answer(DomainState state, DomainContext context) {
       DomainDecisions.requireExists(state);
@@ -211,22 +222,22 @@ public sealed interface DomainCommand extends EntityMessage {
     }
 
     @Override
-    public Optional<Parcel<List<String>>> divided(List<String> accounts, DomainState state) {
-      return Optional.of(new TextParcel(accounts));
+    public Optional<ChunkedReply<List<String>>> chunked(List<String> accounts, DomainState state) {
+      return Optional.of(new TextChunkedReply(accounts));
     }
   }
 
   /** Aliases of the domain, ascending. */
-  sealed interface AliasesQuestion extends Read<List<Aliases.Alias>> {
+  sealed interface AliasQuery extends Read<List<Aliases.Alias>> {
     @Override
-    default Optional<Parcel<List<Aliases.Alias>>> divided(
+    default Optional<ChunkedReply<List<Aliases.Alias>>> chunked(
         List<Aliases.Alias> aliases, DomainState state) {
-      return Optional.of(new AliasesParcel(aliases));
+      return Optional.of(new AliasesChunkedReply(aliases));
     }
   }
 
   /** All of them. */
-  record ListAliases(ActorRef<Answer<List<Aliases.Alias>>> replyTo) implements AliasesQuestion {
+  record ListAliases(ActorRef<EntityReply<List<Aliases.Alias>>> replyTo) implements AliasQuery {
     @Override
     public List<Aliases.Alias> answer(DomainState state, DomainContext context) {
       DomainDecisions.requireExists(state);
@@ -240,7 +251,7 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /** All accounts whose mail goes elsewhere; one that keeps a copy leads to itself, too. */
-  record ListForwards(ActorRef<Answer<List<Aliases.Alias>>> replyTo) implements AliasesQuestion {
+  record ListForwards(ActorRef<EntityReply<List<Aliases.Alias>>> replyTo) implements AliasQuery {
     @Override
     public List<Aliases.Alias> answer(DomainState state, DomainContext context) {
       DomainDecisions.requireExists(state);
@@ -253,11 +264,12 @@ public sealed interface DomainCommand extends EntityMessage {
   }
 
   /** All keys to sign with. */
-  record ListDkimKeys(ActorRef<Answer<DomainKeys>> replyTo) implements Read<DomainKeys> {
+  record ListDkimKeys(ActorRef<EntityReply<DomainDkimKeys>> replyTo)
+      implements Read<DomainDkimKeys> {
     @Override
-    public DomainKeys answer(DomainState state, DomainContext context) {
+    public DomainDkimKeys answer(DomainState state, DomainContext context) {
       DomainDecisions.requireExists(state);
-      return new DomainKeys(List.copyOf(state.dkimKeys().values()));
+      return new DomainDkimKeys(List.copyOf(state.dkimKeys().values()));
     }
   }
 
@@ -266,10 +278,11 @@ public sealed interface DomainCommand extends EntityMessage {
    *
    * @param sequenceNumber of the last change; empty: nobody can say
    */
-  record StoreSaid(OptionalLong sequenceNumber) implements DomainCommand, StoredEntity.StoreWord {}
+  record StoreChecked(OptionalLong sequenceNumber)
+      implements DomainCommand, StoredEntity.StoreCheckResult {}
 
   /** To itself: time to do what the signal is named for. */
-  enum Signal implements DomainCommand, ToItself {
+  enum Signal implements DomainCommand, LocalOnly {
     /** Write what has gathered. */
     FLUSH,
     /** Nobody has said anything for long. */

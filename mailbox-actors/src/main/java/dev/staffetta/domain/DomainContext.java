@@ -1,6 +1,6 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.MailAddress;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,9 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.CommandDecision;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,17 +17,17 @@ final class DomainDecisions {
   private static final char DETAIL = '+';
 
   /** The alias of all local parts that are nobody else's. */
-  private static final String ANYBODY = "*";
+  private static final String CATCH_ALL = "*";
 
   private DomainDecisions() {}
 
-  static Decision<DomainChange, Boolean> create(DomainState state) {
+  static CommandDecision<DomainChange, Boolean> create(DomainState state) {
     return state.exists()
-        ? Decision.answer(false)
-        : Decision.answer(true, List.of(new DomainChange.Created()));
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(true, List.of(new DomainChange.Created()));
   }
 
-  static Decision<DomainChange, Boolean> remove(DomainState state) {
+  static CommandDecision<DomainChange, Boolean> remove(DomainState state) {
     if (!state.accounts().isEmpty()) {
       throw new Refusal(
           Refusal.Code.CANNOT,
@@ -35,11 +35,11 @@ final class DomainDecisions {
               .formatted(state.name(), state.accounts().size()));
     }
     return state.exists()
-        ? Decision.answer(true, List.of(new DomainChange.Removed()))
-        : Decision.answer(false);
+        ? CommandDecision.answer(true, List.of(new DomainChange.Removed()))
+        : CommandDecision.answer(false);
   }
 
-  static Decision<DomainChange, Boolean> addAccount(
+  static CommandDecision<DomainChange, Boolean> addAccount(
       DomainState state, DomainCommand.AddAccount command) {
     requireExists(state);
     String localPart = command.localPart();
@@ -48,15 +48,16 @@ final class DomainDecisions {
           Refusal.Code.ALREADYEXISTS, localPart + "@" + state.name() + " is an alias");
     }
     return state.accounts().has(localPart)
-        ? Decision.answer(false)
-        : Decision.answer(true, List.of(new DomainChange.AccountAdded(localPart)));
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(true, List.of(new DomainChange.AccountAdded(localPart)));
   }
 
-  static Decision<DomainChange, Boolean> removeAccount(
+  static CommandDecision<DomainChange, Boolean> removeAccount(
       DomainState state, DomainCommand.RemoveAccount command) {
     return state.accounts().has(command.localPart())
-        ? Decision.answer(true, List.of(new DomainChange.AccountRemoved(command.localPart())))
-        : Decision.answer(false);
+        ? CommandDecision.answer(
+            true, List.of(new DomainChange.AccountRemoved(command.localPart())))
+        : CommandDecision.answer(false);
   }
 
   /**
@@ -64,35 +65,36 @@ final class DomainDecisions {
    *
    * @param postmaster for a domain that has none of its own
    */
-  static Resolution resolve(DomainState state, String localPart, Optional<MailAddress> postmaster) {
+  static AddressResolution resolve(
+      DomainState state, String localPart, Optional<MailAddress> postmaster) {
     if (!state.exists()) {
-      return new Resolution.NoSuchDomain();
+      return new AddressResolution.NoSuchDomain();
     }
-    Optional<Resolution> exact = lookUp(state, localPart);
+    Optional<AddressResolution> exact = lookUp(state, localPart);
     if (exact.isPresent()) {
       return exact.get();
     }
     String base = withoutDetail(localPart);
     return lookUp(state, base)
         .or(() -> base.equals(POSTMASTER) ? postmaster(state, postmaster) : Optional.empty())
-        .or(() -> alias(state, ANYBODY, Resolution.Alias.Kind.ANYBODY))
-        .orElseGet(Resolution.Unknown::new);
+        .or(() -> alias(state, CATCH_ALL, AddressResolution.Alias.Kind.ANYBODY))
+        .orElseGet(AddressResolution.Unknown::new);
   }
 
   /**
    * What a domain calls an address of which it said this: only its own words, none of a sender's.
    */
-  static MailAddress name(MailAddress address, Resolution resolution) {
-    if (resolution instanceof Resolution.Account found) {
+  static MailAddress name(MailAddress address, AddressResolution resolution) {
+    if (resolution instanceof AddressResolution.Account found) {
       return address(found.account());
     }
-    if (resolution instanceof Resolution.Forwarded forwarded) {
+    if (resolution instanceof AddressResolution.Forwarded forwarded) {
       return address(forwarded.account());
     }
-    if (resolution instanceof Resolution.Alias alias) {
-      boolean isAnybody = alias.kind() == Resolution.Alias.Kind.ANYBODY;
+    if (resolution instanceof AddressResolution.Alias alias) {
+      boolean isAnybody = alias.kind() == AddressResolution.Alias.Kind.ANYBODY;
       String name = AccountId.fold(withoutDetail(address.localPart()));
-      return new MailAddress(isAnybody ? ANYBODY : name, address.domain());
+      return new MailAddress(isAnybody ? CATCH_ALL : name, address.domain());
     }
     return address;
   }
@@ -106,19 +108,19 @@ final class DomainDecisions {
     return detail > 0 ? localPart.substring(0, detail) : localPart;
   }
 
-  private static Optional<Resolution> lookUp(DomainState state, String localPart) {
+  private static Optional<AddressResolution> lookUp(DomainState state, String localPart) {
     if (state.accounts().has(localPart)) {
       return Optional.of(account(state, localPart));
     }
     return localPart.equals(POSTMASTER) && isOrphaned(state)
         ? Optional.empty()
-        : alias(state, localPart, Resolution.Alias.Kind.NAMED);
+        : alias(state, localPart, AddressResolution.Alias.Kind.NAMED);
   }
 
-  private static Optional<Resolution> alias(
-      DomainState state, String localPart, Resolution.Alias.Kind kind) {
+  private static Optional<AddressResolution> alias(
+      DomainState state, String localPart, AddressResolution.Alias.Kind kind) {
     return Optional.ofNullable(state.aliases().get(localPart))
-        .map(targets -> new Resolution.Alias(targets, kind));
+        .map(targets -> new AddressResolution.Alias(targets, kind));
   }
 
   /** Whether all whom postmaster's alias leads to were accounts here, and are no more. */
@@ -137,32 +139,33 @@ final class DomainDecisions {
    * RFC 5321 4.5.1: every domain takes mail for its postmaster. Where nobody is named its first
    * account gets it: whoever made the domain, as a rule.
    */
-  private static Optional<Resolution> postmaster(
+  private static Optional<AddressResolution> postmaster(
       DomainState state, Optional<MailAddress> configured) {
     MailAddress own = new MailAddress(POSTMASTER, state.name());
     if (configured.isPresent() && !configured.get().toString().equalsIgnoreCase(own.toString())) {
-      return Optional.of(new Resolution.Alias(List.of(configured.get())));
+      return Optional.of(new AddressResolution.Alias(List.of(configured.get())));
     }
     return state
         .accounts()
         .first()
         .map(
             first ->
-                new Resolution.Alias(
+                new AddressResolution.Alias(
                     List.of(new MailAddress(first, state.name())),
-                    Resolution.Alias.Kind.FIRST_ACCOUNT));
+                    AddressResolution.Alias.Kind.FIRST_ACCOUNT));
   }
 
-  private static Resolution account(DomainState state, String localPart) {
+  private static AddressResolution account(DomainState state, String localPart) {
     AccountId account = new AccountId(localPart + "@" + state.name());
     boolean hasRules = state.accounts().ruled().containsKey(localPart);
     return state
         .accounts()
         .forward(localPart)
-        .<Resolution>map(
+        .<AddressResolution>map(
             forward ->
-                new Resolution.Forwarded(account, forward.targets(), forward.keepsCopy(), hasRules))
-        .orElseGet(() -> new Resolution.Account(account, hasRules));
+                new AddressResolution.Forwarded(
+                    account, forward.targets(), forward.keepsCopy(), hasRules))
+        .orElseGet(() -> new AddressResolution.Account(account, hasRules));
   }
 
   static void requireExists(DomainState state) {

@@ -2,9 +2,9 @@ package dev.staffetta.domain;
 
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.domain.proto.DomainProto;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.sharding.Operations;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.sharding.IdempotencyLog;
 import dev.staffetta.sharding.VersionedSerializer;
 import java.util.List;
 import org.pcollections.TreePMap;
@@ -19,111 +19,111 @@ public final class DomainSerializer extends VersionedSerializer {
   /** Made by Pekko. */
   public DomainSerializer() {
     super(IDENTIFIER);
-    form(
+    registerCodec(
         "created.1",
         DomainChange.Created.class,
         change -> DomainProto.Created.getDefaultInstance(),
         DomainProto.Created.parser(),
         change -> new DomainChange.Created());
-    form(
+    registerCodec(
         "removed.1",
         DomainChange.Removed.class,
         change -> DomainProto.Removed.getDefaultInstance(),
         DomainProto.Removed.parser(),
         change -> new DomainChange.Removed());
-    form(
+    registerCodec(
         "account-added.1",
         DomainChange.AccountAdded.class,
         change -> DomainProto.AccountAdded.newBuilder().setLocalPart(change.localPart()).build(),
         DomainProto.AccountAdded.parser(),
         change -> new DomainChange.AccountAdded(change.getLocalPart()));
-    form(
+    registerCodec(
         "account-removed.1",
         DomainChange.AccountRemoved.class,
         change -> DomainProto.AccountRemoved.newBuilder().setLocalPart(change.localPart()).build(),
         DomainProto.AccountRemoved.parser(),
         change -> new DomainChange.AccountRemoved(change.getLocalPart()));
-    form(
+    registerCodec(
         "account-forwarded.1",
         DomainChange.AccountForwarded.class,
         change -> forward(change.localPart(), change.forward()),
         DomainProto.AccountForwarded.parser(),
         change -> new DomainChange.AccountForwarded(change.getLocalPart(), forward(change)));
-    form(
+    registerCodec(
         "forward-ended.1",
         DomainChange.ForwardEnded.class,
         change -> DomainProto.ForwardEnded.newBuilder().setLocalPart(change.localPart()).build(),
         DomainProto.ForwardEnded.parser(),
         change -> new DomainChange.ForwardEnded(change.getLocalPart()));
-    form(
+    registerCodec(
         "rules-begun.1",
-        DomainChange.RulesBegun.class,
+        DomainChange.FilteringEnabled.class,
         change -> rules(change.localPart(), change.time()),
         DomainProto.RulesBegun.parser(),
-        change -> new DomainChange.RulesBegun(change.getLocalPart(), change.getTime()));
-    form(
+        change -> new DomainChange.FilteringEnabled(change.getLocalPart(), change.getTime()));
+    registerCodec(
         "rules-ended.1",
-        DomainChange.RulesEnded.class,
+        DomainChange.FilteringDisabled.class,
         change -> DomainProto.RulesEnded.newBuilder().setLocalPart(change.localPart()).build(),
         DomainProto.RulesEnded.parser(),
-        change -> new DomainChange.RulesEnded(change.getLocalPart()));
-    form(
+        change -> new DomainChange.FilteringDisabled(change.getLocalPart()));
+    registerCodec(
         "alias-added.1",
         DomainChange.AliasAdded.class,
         change -> alias(change.localPart(), change.targets()),
         DomainProto.AliasAdded.parser(),
         change -> new DomainChange.AliasAdded(change.getLocalPart(), targets(change)));
-    form(
+    registerCodec(
         "alias-removed.1",
         DomainChange.AliasRemoved.class,
         change -> DomainProto.AliasRemoved.newBuilder().setLocalPart(change.localPart()).build(),
         DomainProto.AliasRemoved.parser(),
         change -> new DomainChange.AliasRemoved(change.getLocalPart()));
-    form(
+    registerCodec(
         "dkim-key-added.1",
         DomainChange.DkimKeyAdded.class,
         change -> key(change.key()),
         DomainProto.DkimKey.parser(),
         change -> new DomainChange.DkimKeyAdded(key(change)));
-    form(
+    registerCodec(
         "dkim-key-activated.1",
         DomainChange.DkimKeyActivated.class,
         change -> DomainProto.DkimKeyActivated.newBuilder().setSelector(change.selector()).build(),
         DomainProto.DkimKeyActivated.parser(),
         change -> new DomainChange.DkimKeyActivated(change.getSelector()));
-    form(
+    registerCodec(
         "dkim-key-removed.1",
         DomainChange.DkimKeyRemoved.class,
         change -> DomainProto.DkimKeyRemoved.newBuilder().setSelector(change.selector()).build(),
         DomainProto.DkimKeyRemoved.parser(),
         change -> new DomainChange.DkimKeyRemoved(change.getSelector()));
-    form(
+    registerCodec(
         "operation-done.1",
         DomainChange.OperationDone.class,
         change -> operation(change.operation()),
         DomainProto.OperationDone.parser(),
         change -> new DomainChange.OperationDone(operation(change)));
-    form(
+    registerCodec(
         "snapshot.1",
         DomainState.class,
         DomainSerializer::snapshot,
         DomainProto.Snapshot.parser(),
         DomainSerializer::snapshot);
-    form(
+    registerCodec(
         "name-added.1",
-        DomainNamesChange.Added.class,
+        DomainRegistryChange.Added.class,
         change -> DomainProto.NameAdded.newBuilder().setName(change.name()).build(),
         DomainProto.NameAdded.parser(),
-        change -> new DomainNamesChange.Added(change.getName()));
-    form(
+        change -> new DomainRegistryChange.Added(change.getName()));
+    registerCodec(
         "name-removed.1",
-        DomainNamesChange.Removed.class,
+        DomainRegistryChange.Removed.class,
         change -> DomainProto.NameRemoved.newBuilder().setName(change.name()).build(),
         DomainProto.NameRemoved.parser(),
-        change -> new DomainNamesChange.Removed(change.getName()));
-    form(
+        change -> new DomainRegistryChange.Removed(change.getName()));
+    registerCodec(
         "names.1",
-        DomainNamesChange.Names.class,
+        DomainRegistryChange.Names.class,
         names -> DomainProto.Names.newBuilder().addAllNames(names.byName().keySet()).build(),
         DomainProto.Names.parser(),
         DomainSerializer::names);
@@ -178,7 +178,7 @@ public final class DomainSerializer extends VersionedSerializer {
         DomainProto.Snapshot.newBuilder()
             .setName(state.name())
             .setExists(state.exists())
-            .addAllAccounts(state.accounts().inOrderOfAge());
+            .addAllAccounts(state.accounts().oldestFirst());
     state
         .accounts()
         .forwards()
@@ -208,13 +208,13 @@ public final class DomainSerializer extends VersionedSerializer {
     for (DomainProto.AliasAdded alias : snapshot.getAliasesList()) {
       aliases = aliases.plus(alias.getLocalPart(), targets(alias));
     }
-    Operations<Boolean> operations =
-        new Operations<>(
-            Operations.FEW,
+    IdempotencyLog<Boolean> operations =
+        new IdempotencyLog<>(
+            IdempotencyLog.SMALL_CAPACITY,
             snapshot.getOperationsList().stream()
-                .map(done -> new Operations.Entry<>(operation(done), true))
+                .map(done -> new IdempotencyLog.Entry<>(operation(done), true))
                 .toList());
-    TreePMap<String, DomainKey> keys = TreePMap.empty();
+    TreePMap<String, DomainDkimKey> keys = TreePMap.empty();
     for (DomainProto.DkimKey key : snapshot.getDkimKeysList()) {
       keys = keys.plus(key.getSelector(), key(key));
     }
@@ -222,7 +222,7 @@ public final class DomainSerializer extends VersionedSerializer {
         snapshot.getName(), snapshot.getExists(), accounts, aliases, keys, operations);
   }
 
-  static DomainProto.DkimKey key(DomainKey key) {
+  static DomainProto.DkimKey key(DomainDkimKey key) {
     return DomainProto.DkimKey.newBuilder()
         .setSelector(key.selector())
         .setAlgorithm(key.algorithm().tag())
@@ -232,8 +232,8 @@ public final class DomainSerializer extends VersionedSerializer {
         .build();
   }
 
-  static DomainKey key(DomainProto.DkimKey key) {
-    return new DomainKey(
+  static DomainDkimKey key(DomainProto.DkimKey key) {
+    return new DomainDkimKey(
         key.getSelector(),
         DkimAlgorithm.ofTag(key.getAlgorithm()),
         key.getIsActive(),
@@ -252,11 +252,11 @@ public final class DomainSerializer extends VersionedSerializer {
     return new ContentId(done.getOperationHigh(), done.getOperationLow());
   }
 
-  private static DomainNamesChange.Names names(DomainProto.Names names) {
+  private static DomainRegistryChange.Names names(DomainProto.Names names) {
     TreePMap<String, Boolean> byName = TreePMap.empty();
     for (String name : names.getNamesList()) {
       byName = byName.plus(name, true);
     }
-    return new DomainNamesChange.Names(byName);
+    return new DomainRegistryChange.Names(byName);
   }
 }

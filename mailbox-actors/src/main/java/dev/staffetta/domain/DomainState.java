@@ -1,8 +1,8 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.sharding.Operations;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.sharding.IdempotencyLog;
 import java.util.List;
 import java.util.function.Consumer;
 import org.pcollections.TreePMap;
@@ -21,8 +21,8 @@ record DomainState(
     boolean exists,
     DomainAccounts accounts,
     TreePMap<String, List<MailAddress>> aliases,
-    TreePMap<String, DomainKey> dkimKeys,
-    Operations<Boolean> operations) {
+    TreePMap<String, DomainDkimKey> dkimKeys,
+    IdempotencyLog<Boolean> operations) {
   /** Before the first change. */
   static DomainState absent(String name) {
     return new DomainState(
@@ -31,7 +31,7 @@ record DomainState(
         DomainAccounts.NONE,
         TreePMap.empty(),
         TreePMap.empty(),
-        Operations.none(Operations.FEW));
+        IdempotencyLog.none(IdempotencyLog.SMALL_CAPACITY));
   }
 
   DomainState withAccount(String localPart) {
@@ -83,11 +83,11 @@ record DomainState(
         });
   }
 
-  DomainState remembering(ContentId operation) {
+  DomainState withOperation(ContentId operation) {
     return copy(copy -> copy.operations = operations.plus(operation, true));
   }
 
-  DomainState withDkimKey(DomainKey key) {
+  DomainState withDkimKey(DomainDkimKey key) {
     return withDkimKeys(dkimKeys.plus(key.selector(), key));
   }
 
@@ -97,12 +97,12 @@ record DomainState(
 
   /** This key signs, no other of its algorithm does. */
   DomainState withActiveDkimKey(String selector) {
-    DomainKey active = dkimKeys.get(selector);
+    DomainDkimKey active = dkimKeys.get(selector);
     if (active == null) {
       return this;
     }
-    TreePMap<String, DomainKey> changed = dkimKeys;
-    for (DomainKey key : dkimKeys.values()) {
+    TreePMap<String, DomainDkimKey> changed = dkimKeys;
+    for (DomainDkimKey key : dkimKeys.values()) {
       if (key.algorithm() == active.algorithm()) {
         changed = changed.plus(key.selector(), key.withActive(key.selector().equals(selector)));
       }
@@ -110,30 +110,30 @@ record DomainState(
     return withDkimKeys(changed);
   }
 
-  private DomainState withDkimKeys(TreePMap<String, DomainKey> newKeys) {
+  private DomainState withDkimKeys(TreePMap<String, DomainDkimKey> newKeys) {
     return copy(copy -> copy.dkimKeys = newKeys);
   }
 
   /** This state with something else in it. */
-  private DomainState copy(Consumer<Copy> change) {
-    Copy copy = new Copy(this);
+  private DomainState copy(Consumer<Builder> change) {
+    Builder copy = new Builder(this);
     change.accept(copy);
-    return copy.made();
+    return copy.build();
   }
 
   /**
    * A state in the making, the one place where all of it is copied. Changed only by the method that
    * makes it, before anybody else sees it.
    */
-  private static final class Copy {
+  private static final class Builder {
     private final String name;
     private boolean exists;
     private DomainAccounts accounts;
     private TreePMap<String, List<MailAddress>> aliases;
-    private TreePMap<String, DomainKey> dkimKeys;
-    private Operations<Boolean> operations;
+    private TreePMap<String, DomainDkimKey> dkimKeys;
+    private IdempotencyLog<Boolean> operations;
 
-    Copy(DomainState from) {
+    Builder(DomainState from) {
       name = from.name;
       exists = from.exists;
       accounts = from.accounts;
@@ -142,7 +142,7 @@ record DomainState(
       operations = from.operations;
     }
 
-    DomainState made() {
+    DomainState build() {
       return new DomainState(name, exists, accounts, aliases, dkimKeys, operations);
     }
   }

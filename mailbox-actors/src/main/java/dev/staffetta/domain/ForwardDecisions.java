@@ -1,8 +1,8 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.CommandDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import java.util.Optional;
 final class ForwardDecisions {
   private ForwardDecisions() {}
 
-  static Decision<DomainChange, Boolean> addAlias(
+  static CommandDecision<DomainChange, Boolean> addAlias(
       DomainState state, DomainCommand.AddAlias command, DomainContext context) {
     DomainDecisions.requireExists(state);
     String localPart = command.localPart();
@@ -24,18 +24,18 @@ final class ForwardDecisions {
         AccountForward.union(command.replaces() ? List.of() : before, command.targets());
     requireCount("an alias leads", targets, context);
     return targets.equals(before)
-        ? Decision.answer(false)
-        : Decision.answer(true, List.of(new DomainChange.AliasAdded(localPart, targets)));
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(true, List.of(new DomainChange.AliasAdded(localPart, targets)));
   }
 
-  static Decision<DomainChange, Boolean> removeAlias(
+  static CommandDecision<DomainChange, Boolean> removeAlias(
       DomainState state, DomainCommand.RemoveAlias command) {
     return state.aliases().containsKey(command.localPart())
-        ? Decision.answer(true, List.of(new DomainChange.AliasRemoved(command.localPart())))
-        : Decision.answer(false);
+        ? CommandDecision.answer(true, List.of(new DomainChange.AliasRemoved(command.localPart())))
+        : CommandDecision.answer(false);
   }
 
-  static Decision<DomainChange, Boolean> forward(
+  static CommandDecision<DomainChange, Boolean> forward(
       DomainState state, DomainCommand.ForwardAccount command, DomainContext context) {
     DomainDecisions.requireExists(state);
     String localPart = command.localPart();
@@ -51,18 +51,19 @@ final class ForwardDecisions {
             .orElse(command.forward());
     requireCount("an account's mail goes", wanted.targets(), context);
     return before.equals(Optional.of(wanted))
-        ? Decision.answer(false)
-        : Decision.answer(true, List.of(new DomainChange.AccountForwarded(localPart, wanted)));
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(
+            true, List.of(new DomainChange.AccountForwarded(localPart, wanted)));
   }
 
-  static Decision<DomainChange, Boolean> endForward(
+  static CommandDecision<DomainChange, Boolean> endForward(
       DomainState state, DomainCommand.EndForward command) {
     return state.accounts().forward(command.localPart()).isPresent()
-        ? Decision.answer(true, List.of(new DomainChange.ForwardEnded(command.localPart())))
-        : Decision.answer(false);
+        ? CommandDecision.answer(true, List.of(new DomainChange.ForwardEnded(command.localPart())))
+        : CommandDecision.answer(false);
   }
 
-  static Decision<DomainChange, Boolean> dropTarget(DomainState state, MailAddress target) {
+  static CommandDecision<DomainChange, Boolean> dropTarget(DomainState state, MailAddress target) {
     List<DomainChange> changes = new ArrayList<>();
     state
         .aliases()
@@ -90,7 +91,7 @@ final class ForwardDecisions {
                             localPart, new AccountForward(rest, forward.keepsCopy())));
               }
             });
-    return Decision.answer(!changes.isEmpty(), changes);
+    return CommandDecision.answer(!changes.isEmpty(), changes);
   }
 
   private static List<MailAddress> without(List<MailAddress> targets, MailAddress target) {

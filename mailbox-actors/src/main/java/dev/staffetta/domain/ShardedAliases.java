@@ -1,13 +1,13 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.account.Addresses;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Shards;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,11 +18,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class ShardedAliases implements Aliases {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private final Shards shards;
-  private final Recipients recipients;
+  private final EntitySharding shards;
+  private final RecipientResolver recipients;
   private final AliasIndex index;
 
-  ShardedAliases(Shards shards, Recipients recipients, AliasIndex index) {
+  ShardedAliases(EntitySharding shards, RecipientResolver recipients, AliasIndex index) {
     this.index = index;
     this.shards = shards;
     this.recipients = recipients;
@@ -44,7 +44,7 @@ final class ShardedAliases implements Aliases {
                         now ->
                             new Alias(
                                 name,
-                                now instanceof Resolution.Alias alias
+                                now instanceof AddressResolution.Alias alias
                                     ? alias.targets()
                                     : targets)));
   }
@@ -68,7 +68,8 @@ final class ShardedAliases implements Aliases {
 
   private static MailAddress ours(MailAddress address) {
     return new MailAddress(
-        Addresses.localPart(address.localPart()), Addresses.domain(address.domain()));
+        AccountAddressValidator.localPart(address.localPart()),
+        AccountAddressValidator.domain(address.domain()));
   }
 
   /**
@@ -93,12 +94,13 @@ final class ShardedAliases implements Aliases {
         .resolve(target)
         .thenApply(
             resolution -> {
-              if (resolution instanceof Resolution.NoSuchDomain) {
+              if (resolution instanceof AddressResolution.NoSuchDomain) {
                 // An address elsewhere; one that can be none is refused. What its local part means
                 // is for that domain to say (RFC 5321 2.3.11).
-                return new MailAddress(target.localPart(), Addresses.domain(target.domain()));
+                return new MailAddress(
+                    target.localPart(), AccountAddressValidator.domain(target.domain()));
               }
-              if (resolution instanceof Resolution.Unknown) {
+              if (resolution instanceof AddressResolution.Unknown) {
                 throw new Refusal(
                     Refusal.Code.NONEXISTENT, "there is no account or alias " + target + " here");
               }
@@ -111,7 +113,7 @@ final class ShardedAliases implements Aliases {
     return DONE.thenCompose(
         start ->
             shards.ask(
-                shards.entity(ShardedDirectory.DOMAINS, Addresses.domain(domain)),
+                shards.entity(ShardedDirectory.DOMAINS, AccountAddressValidator.domain(domain)),
                 DomainCommand.ListAliases::new));
   }
 
@@ -143,7 +145,7 @@ final class ShardedAliases implements Aliases {
         .thenCompose(done -> recipients.resolve(address(forward.account())))
         .thenApply(
             now ->
-                now instanceof Resolution.Forwarded there
+                now instanceof AddressResolution.Forwarded there
                     ? new Forward(there.account(), there.targets(), there.keepsCopy())
                     : forward);
   }
@@ -175,7 +177,7 @@ final class ShardedAliases implements Aliases {
     return DONE.thenCompose(
             start ->
                 shards.<DomainCommand, List<Alias>>ask(
-                    shards.entity(ShardedDirectory.DOMAINS, Addresses.domain(domain)),
+                    shards.entity(ShardedDirectory.DOMAINS, AccountAddressValidator.domain(domain)),
                     DomainCommand.ListForwards::new))
         .thenApply(all -> all.stream().map(ShardedAliases::forward).toList());
   }
@@ -189,7 +191,7 @@ final class ShardedAliases implements Aliases {
   }
 
   @Override
-  public CompletionStage<Void> endForward(AccountId account) {
+  public CompletionStage<Void> removeForward(AccountId account) {
     ContentId operation = ContentId.random();
     return DONE.thenApply(start -> ours(address(account)))
         .thenCompose(
@@ -208,7 +210,7 @@ final class ShardedAliases implements Aliases {
 
   @Override
   public CompletionStage<Postmaster> postmaster(String domain) {
-    return DONE.thenApply(start -> Addresses.domain(domain))
+    return DONE.thenApply(start -> AccountAddressValidator.domain(domain))
         .thenCompose(
             name ->
                 recipients
@@ -216,27 +218,27 @@ final class ShardedAliases implements Aliases {
                     .thenApply(resolution -> postmaster(name, resolution)));
   }
 
-  private static Postmaster postmaster(String domain, Resolution resolution) {
-    if (resolution instanceof Resolution.NoSuchDomain) {
+  private static Postmaster postmaster(String domain, AddressResolution resolution) {
+    if (resolution instanceof AddressResolution.NoSuchDomain) {
       throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + domain);
     }
-    if (resolution instanceof Resolution.Alias alias) {
-      boolean isNamed = alias.kind() != Resolution.Alias.Kind.FIRST_ACCOUNT;
+    if (resolution instanceof AddressResolution.Alias alias) {
+      boolean isNamed = alias.kind() != AddressResolution.Alias.Kind.FIRST_ACCOUNT;
       return new Postmaster(domain, alias.targets(), isNamed);
     }
     MailAddress own = new MailAddress(DomainDecisions.POSTMASTER, domain);
-    return resolution instanceof Resolution.Unknown
+    return resolution instanceof AddressResolution.Unknown
         ? new Postmaster(domain, List.of(), false)
         : new Postmaster(domain, List.of(own), true);
   }
 
   @Override
-  public CompletionStage<Boolean> leadsTo(MailAddress address, AccountId account) {
-    return recipients.isGivenTo(address, account);
+  public CompletionStage<Boolean> resolvesTo(MailAddress address, AccountId account) {
+    return recipients.isAssignedTo(address, account);
   }
 
   private CompletionStage<Boolean> domain(
-      String name, Function<ActorRef<Answer<Boolean>>, DomainCommand> command) {
+      String name, Function<ActorRef<EntityReply<Boolean>>, DomainCommand> command) {
     return shards.ask(shards.entity(ShardedDirectory.DOMAINS, name), command);
   }
 }

@@ -1,24 +1,24 @@
 package dev.staffetta.domain;
 
 import dev.staffetta.account.Account;
+import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.account.Addresses;
-import dev.staffetta.account.LoginMeans;
-import dev.staffetta.account.NewAccounts;
-import dev.staffetta.account.PasswordHash;
-import dev.staffetta.account.PasswordVerifier;
-import dev.staffetta.account.Revocations;
-import dev.staffetta.account.StoredLogins;
+import dev.staffetta.account.BulkAccountCreator;
+import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.auth.CredentialTags;
+import dev.staffetta.account.auth.SessionRevoker;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.dkim.DkimAlgorithm;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.MailAddress;
 import dev.staffetta.ports.Quotas;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Shards;
-import dev.staffetta.sharding.Upgrade;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.util.List;
@@ -52,25 +52,25 @@ public final class ShardedDirectory implements Directory {
       EntityTypeKey.create(DomainCommand.class, "Domain");
 
   /** Names the list of all domains. */
-  public static final EntityTypeKey<DomainNamesCommand> NAMES =
-      EntityTypeKey.create(DomainNamesCommand.class, "DomainNames");
+  public static final EntityTypeKey<DomainRegistryCommand> NAMES =
+      EntityTypeKey.create(DomainRegistryCommand.class, "DomainNames");
 
   private static final int MAX_PASSWORD_LENGTH = 1024;
 
-  private final Shards shards;
+  private final EntitySharding shards;
   private final PasswordVerifier passwords;
-  private final Revocations revocations;
-  private final NewAccounts newAccounts;
-  private final Recipients recipients;
+  private final SessionRevoker revocations;
+  private final BulkAccountCreator newAccounts;
+  private final RecipientResolver recipients;
   private final Quotas quotas;
-  private final Memories memories;
+  private final ChangeListener memories;
   private final AliasIndex index;
   private final AliasIndexMigration migration;
   private final ShardedAliases aliases;
   private final ShardedDkimKeys dkimKeys;
 
   /** What is known of a name's owner beside his accounts and mail, and is not the next one's. */
-  public interface Memories {
+  public interface ChangeListener {
     /** Forgets what is known of a domain that is gone. May be repeated. */
     CompletionStage<Done> forgetDomain(String domain);
 
@@ -81,13 +81,13 @@ public final class ShardedDirectory implements Directory {
   public ShardedDirectory(
       ActorSystem<?> system,
       Store store,
-      Shards shards,
+      EntitySharding shards,
       PasswordVerifier passwords,
-      Revocations revocations,
-      NewAccounts newAccounts,
-      Recipients recipients,
+      SessionRevoker revocations,
+      BulkAccountCreator newAccounts,
+      RecipientResolver recipients,
       Quotas quotas,
-      Memories memories) {
+      ChangeListener memories) {
     this.shards = shards;
     this.passwords = passwords;
     this.revocations = revocations;
@@ -98,7 +98,7 @@ public final class ShardedDirectory implements Directory {
     Materializer materializer = Materializer.matFromSystem(system);
     this.index = new AliasIndex(store, shards, recipients, materializer);
     this.migration =
-        new AliasIndexMigration(store, shards, new Upgrade(system), index, materializer);
+        new AliasIndexMigration(store, shards, new RollingUpgradeGate(system), index, materializer);
     this.aliases = new ShardedAliases(shards, recipients, index);
     this.dkimKeys = new ShardedDkimKeys(shards, Clock.systemUTC());
   }
@@ -106,13 +106,13 @@ public final class ShardedDirectory implements Directory {
   @Override
   public CompletionStage<Void> addDomain(String domain) {
     ContentId operation = ContentId.random();
-    return checked(() -> Addresses.domain(domain))
+    return checked(() -> AccountAddressValidator.domain(domain))
         // A new cluster has nothing to migrate yet.
         .thenCompose(name -> migration.complete().thenApply(isComplete -> name))
         .thenCompose(
             name ->
                 either(
-                    names(replyTo -> new DomainNamesCommand.Add(name, replyTo)),
+                    names(replyTo -> new DomainRegistryCommand.Add(name, replyTo)),
                     () -> domain(name, replyTo -> new DomainCommand.Create(operation, replyTo)),
                     new Refusal(
                         Refusal.Code.ALREADYEXISTS, "the domain " + name + " exists already")));
@@ -120,19 +120,19 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<List<String>> domains() {
-    return shards.ask(shards.entity(NAMES, DomainNames.ID), DomainNamesCommand.ListAll::new);
+    return shards.ask(shards.entity(NAMES, DomainRegistry.ID), DomainRegistryCommand.ListAll::new);
   }
 
   @Override
   public CompletionStage<Void> removeDomain(String domain) {
     ContentId operation = ContentId.random();
-    return checked(() -> Addresses.domain(domain))
+    return checked(() -> AccountAddressValidator.domain(domain))
         .thenCompose(
             name ->
                 either(
                     domain(name, replyTo -> new DomainCommand.Remove(operation, replyTo))
                         .thenCompose(did -> memories.forgetDomain(name).thenApply(done -> did)),
-                    () -> names(replyTo -> new DomainNamesCommand.Remove(name, replyTo)),
+                    () -> names(replyTo -> new DomainRegistryCommand.Remove(name, replyTo)),
                     new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + name)));
   }
 
@@ -141,7 +141,7 @@ public final class ShardedDirectory implements Directory {
     ContentId operation = ContentId.random();
     return checked(
             () -> {
-              Addresses.requireValid(account);
+              AccountAddressValidator.requireValid(account);
               return requirePassword(password);
             })
         .thenCompose(passwords::hash)
@@ -157,11 +157,11 @@ public final class ShardedDirectory implements Directory {
   }
 
   @Override
-  public CompletionStage<Void> addAccountQuickly(AccountId account, String password) {
+  public CompletionStage<Void> addAccountWithFastHash(AccountId account, String password) {
     return checked(
             () -> {
-              Addresses.requireValid(account);
-              return PasswordHash.quick(requirePassword(password));
+              AccountAddressValidator.requireValid(account);
+              return PasswordHash.weak(requirePassword(password));
             })
         .thenCompose(hash -> addAccount(account, () -> newAccounts.create(account, hash)));
   }
@@ -170,7 +170,7 @@ public final class ShardedDirectory implements Directory {
   public CompletionStage<Void> importAccount(AccountId account, String passwordHash) {
     return checked(
             () -> {
-              Addresses.requireValid(account);
+              AccountAddressValidator.requireValid(account);
               return PasswordHash.parse(passwordHash)
                   .orElseThrow(
                       () ->
@@ -207,7 +207,7 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<List<AccountId>> accounts(String domain) {
-    return checked(() -> Addresses.domain(domain))
+    return checked(() -> AccountAddressValidator.domain(domain))
         .thenCompose(
             name -> shards.ask(shards.entity(DOMAINS, name), DomainCommand.ListAccounts::new))
         .thenApply(
@@ -223,12 +223,12 @@ public final class ShardedDirectory implements Directory {
   public CompletionStage<Void> setPassword(AccountId account, String password) {
     return checked(
             () -> {
-              Addresses.requireValid(account);
+              AccountAddressValidator.requireValid(account);
               return requirePassword(password);
             })
         .thenCompose(passwords::hash)
         .thenCompose(hash -> changePassword(account, hash))
-        .thenAccept(done -> revocations.revoke(account, LoginMeans.ofOwnPassword()));
+        .thenAccept(done -> revocations.revoke(account, CredentialTags.ofOwnPassword()));
   }
 
   private CompletionStage<Done> changePassword(AccountId account, PasswordHash hash) {
@@ -254,7 +254,7 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Optional<LastLogin>> lastLogin(AccountId account) {
-    return StoredLogins.last(shards, account);
+    return CredentialStore.last(shards, account);
   }
 
   @Override
@@ -262,7 +262,7 @@ public final class ShardedDirectory implements Directory {
     ContentId operation = ContentId.random();
     return checked(
             () -> {
-              Addresses.requireValid(account);
+              AccountAddressValidator.requireValid(account);
               return account;
             })
         .thenCompose(valid -> withIndex(() -> index.beforeRemoval(valid)).thenApply(done -> valid))
@@ -277,7 +277,7 @@ public final class ShardedDirectory implements Directory {
                     new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + valid)))
         // Also when it takes longer than anybody waits: the removal goes on by itself.
         .whenComplete((done, failure) -> revocations.revoke(account))
-        .thenCompose(done -> KnownAccounts.forgotten());
+        .thenCompose(done -> AccountLookupCache.awaitLeaseExpiry());
   }
 
   /** Changes an alias, and has all accounts told that it led to, or leads to now. */
@@ -306,7 +306,9 @@ public final class ShardedDirectory implements Directory {
         .thenCompose(recipients::resolve)
         .thenApply(
             found ->
-                found instanceof Resolution.Alias there ? there.targets() : List.<MailAddress>of())
+                found instanceof AddressResolution.Alias there
+                    ? there.targets()
+                    : List.<MailAddress>of())
         .exceptionally(failure -> List.of());
   }
 
@@ -332,14 +334,14 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> forward(Forward forward) {
-    return aliases.forward(forward).thenCompose(done -> KnownAccounts.forgotten());
+    return aliases.forward(forward).thenCompose(done -> AccountLookupCache.awaitLeaseExpiry());
   }
 
   @Override
   public CompletionStage<Forward> extendForward(Forward forward) {
     return aliases
         .extendForward(forward)
-        .thenCompose(now -> KnownAccounts.forgotten().thenApply(done -> now));
+        .thenCompose(now -> AccountLookupCache.awaitLeaseExpiry().thenApply(done -> now));
   }
 
   @Override
@@ -348,8 +350,8 @@ public final class ShardedDirectory implements Directory {
   }
 
   @Override
-  public CompletionStage<Void> endForward(AccountId account) {
-    return aliases.endForward(account);
+  public CompletionStage<Void> removeForward(AccountId account) {
+    return aliases.removeForward(account);
   }
 
   @Override
@@ -358,8 +360,8 @@ public final class ShardedDirectory implements Directory {
   }
 
   @Override
-  public CompletionStage<Boolean> leadsTo(MailAddress address, AccountId account) {
-    return aliases.leadsTo(address, account);
+  public CompletionStage<Boolean> resolvesTo(MailAddress address, AccountId account) {
+    return aliases.resolvesTo(address, account);
   }
 
   @Override
@@ -401,17 +403,17 @@ public final class ShardedDirectory implements Directory {
   }
 
   private CompletionStage<Boolean> names(
-      Function<ActorRef<Answer<Boolean>>, DomainNamesCommand> command) {
-    return shards.ask(shards.entity(NAMES, DomainNames.ID), command);
+      Function<ActorRef<EntityReply<Boolean>>, DomainRegistryCommand> command) {
+    return shards.ask(shards.entity(NAMES, DomainRegistry.ID), command);
   }
 
   private CompletionStage<Boolean> domain(
-      String name, Function<ActorRef<Answer<Boolean>>, DomainCommand> command) {
+      String name, Function<ActorRef<EntityReply<Boolean>>, DomainCommand> command) {
     return shards.ask(shards.entity(DOMAINS, name), command);
   }
 
   private CompletionStage<Boolean> account(
-      AccountId account, Function<ActorRef<Answer<Boolean>>, AccountCommand> command) {
+      AccountId account, Function<ActorRef<EntityReply<Boolean>>, AccountCommand> command) {
     return shards.ask(shards.entity(Account.TYPE, account.address()), command);
   }
 

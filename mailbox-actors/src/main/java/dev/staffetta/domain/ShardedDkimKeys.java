@@ -1,11 +1,11 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.account.Addresses;
+import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.dkim.DkimAlgorithm;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DkimKeys;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Shards;
+import dev.staffetta.sharding.EntitySharding;
 import java.security.KeyPair;
 import java.time.Clock;
 import java.time.LocalDate;
@@ -22,10 +22,10 @@ import java.util.concurrent.CompletionStage;
 final class ShardedDkimKeys {
   private static final int MAX_SELECTOR_LENGTH = 63;
 
-  private final Shards shards;
+  private final EntitySharding shards;
   private final Clock clock;
 
-  ShardedDkimKeys(Shards shards, Clock clock) {
+  ShardedDkimKeys(EntitySharding shards, Clock clock) {
     this.shards = shards;
     this.clock = clock;
   }
@@ -40,9 +40,10 @@ final class ShardedDkimKeys {
             key ->
                 shards
                     .ask(
-                        shards.entity(ShardedDirectory.DOMAINS, Addresses.domain(domain)),
+                        shards.entity(
+                            ShardedDirectory.DOMAINS, AccountAddressValidator.domain(domain)),
                         (org.apache.pekko.actor.typed.ActorRef<
-                                    dev.staffetta.sharding.Answer<Boolean>>
+                                    dev.staffetta.sharding.EntityReply<Boolean>>
                                 replyTo) ->
                             (DomainCommand) new DomainCommand.AddDkimKey(operation, key, replyTo))
                     .thenCompose(added -> list(domain))
@@ -61,20 +62,20 @@ final class ShardedDkimKeys {
     return algorithm.keyType() + DateTimeFormatter.BASIC_ISO_DATE.format(today);
   }
 
-  private static DomainKey key(String selector, DkimAlgorithm algorithm) {
+  private static DomainDkimKey key(String selector, DkimAlgorithm algorithm) {
     KeyPair pair = algorithm.generate();
-    return new DomainKey(
+    return new DomainDkimKey(
         selector,
         algorithm,
         false,
         Base64.getEncoder().encodeToString(pair.getPrivate().getEncoded()),
-        algorithm.record(pair.getPublic()));
+        algorithm.dnsRecord(pair.getPublic()));
   }
 
   /** RFC 6376 3.1: a selector is a name in DNS. */
   private static String selector(String selector) {
     String lower = selector.toLowerCase(Locale.ROOT);
-    if (lower.length() > MAX_SELECTOR_LENGTH || !Addresses.isDomain(lower)) {
+    if (lower.length() > MAX_SELECTOR_LENGTH || !AccountAddressValidator.isDomain(lower)) {
       throw new Refusal(
           Refusal.Code.CANNOT,
           "'%s' is no selector: letters, digits and hyphens, such as mail2026".formatted(selector));
@@ -84,7 +85,7 @@ final class ShardedDkimKeys {
 
   CompletionStage<List<DkimKeys.Key>> list(String domain) {
     return CompletableFuture.completedStage(domain)
-        .thenApply(Addresses::domain)
+        .thenApply(AccountAddressValidator::domain)
         .thenCompose(
             name ->
                 shards
@@ -94,13 +95,13 @@ final class ShardedDkimKeys {
                     .thenApply(all -> all.keys().stream().map(key -> shown(name, key)).toList()));
   }
 
-  private static DkimKeys.Key shown(String domain, DomainKey key) {
+  private static DkimKeys.Key shown(String domain, DomainDkimKey key) {
     return new DkimKeys.Key(domain, key.selector(), key.algorithm(), key.isActive(), key.record());
   }
 
   CompletionStage<Void> activate(String domain, String selector) {
     return CompletableFuture.completedStage(domain)
-        .thenApply(Addresses::domain)
+        .thenApply(AccountAddressValidator::domain)
         .thenCompose(
             name ->
                 shards.<DomainCommand, Boolean>ask(
@@ -114,7 +115,7 @@ final class ShardedDkimKeys {
   CompletionStage<Void> remove(String domain, String selector) {
     ContentId operation = ContentId.random();
     return CompletableFuture.completedStage(domain)
-        .thenApply(Addresses::domain)
+        .thenApply(AccountAddressValidator::domain)
         .thenCompose(
             name ->
                 shards.<DomainCommand, Boolean>ask(

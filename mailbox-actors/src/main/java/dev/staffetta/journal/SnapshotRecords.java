@@ -4,9 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.journal.proto.Generation;
 import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
-import dev.staffetta.store.keys.Keys;
-import dev.staffetta.store.keys.Reader;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.util.HashSet;
 import java.util.Map;
@@ -31,15 +31,15 @@ record SnapshotRecords(
     Optional<Generation> generation,
     NavigableMap<Long, StoredSnapshot> roots) {
 
-  static SnapshotRecords read(Reader reader, String persistenceId) {
+  static SnapshotRecords read(ReplicaReader reader, String persistenceId) {
     try {
       // The generation first: whoever changes the roots after it makes ours stale.
-      Optional<byte[]> stored = reader.get(Keys.generation(persistenceId));
+      Optional<byte[]> stored = reader.get(StoreKeys.generation(persistenceId));
       NavigableMap<Long, StoredSnapshot> roots = new TreeMap<>();
-      try (Scan scan = reader.scan(Keys.snapshots(persistenceId))) {
+      try (KeyValueScan scan = reader.scan(StoreKeys.snapshots(persistenceId))) {
         while (scan.hasNext()) {
-          Scan.Pair pair = scan.next();
-          roots.put(Keys.sequenceNumber(pair.key()), StoredSnapshot.parseFrom(pair.value()));
+          KeyValueScan.Pair pair = scan.next();
+          roots.put(StoreKeys.sequenceNumber(pair.key()), StoredSnapshot.parseFrom(pair.value()));
         }
       }
       return new SnapshotRecords(
@@ -52,8 +52,8 @@ record SnapshotRecords(
   }
 
   /** The segments that snapshots need. */
-  Set<SegmentAddress> needed() {
-    return needed(roots);
+  Set<SegmentAddress> referencedSegments() {
+    return referencedSegments(roots);
   }
 
   /** The next generation, which sets out to write so many segments. */
@@ -66,14 +66,14 @@ record SnapshotRecords(
 
   /** Starts a batch that carries the generation on. */
   WriteBatch.Builder change(Generation next) {
-    byte[] key = Keys.generation(persistenceId);
+    byte[] key = StoreKeys.generation(persistenceId);
     WriteBatch.Builder batch = require(generation);
     return batch.put(key, next.toByteArray());
   }
 
   /** Starts a batch that needs the generation to be this. */
   WriteBatch.Builder require(Optional<Generation> current) {
-    byte[] key = Keys.generation(persistenceId);
+    byte[] key = StoreKeys.generation(persistenceId);
     return current.isPresent()
         ? WriteBatch.builder().requireEquals(key, current.get().toByteArray())
         : WriteBatch.builder().requireAbsent(key);
@@ -81,7 +81,7 @@ record SnapshotRecords(
 
   /** Deletes what the last generation wrote and no snapshot needs: it did not come to its end. */
   void deleteLeftovers(WriteBatch.Builder batch) {
-    Set<SegmentAddress> needed = needed();
+    Set<SegmentAddress> needed = referencedSegments();
     generation.ifPresent(
         last -> {
           for (int i = 0; i < last.getSegments(); i++) {
@@ -95,8 +95,8 @@ record SnapshotRecords(
 
   /** Deletes the segments that were needed and are not with these roots. */
   void deleteUnneeded(WriteBatch.Builder batch, Map<Long, StoredSnapshot> newRoots) {
-    Set<SegmentAddress> kept = needed(newRoots);
-    for (SegmentAddress address : needed()) {
+    Set<SegmentAddress> kept = referencedSegments(newRoots);
+    for (SegmentAddress address : referencedSegments()) {
       if (!kept.contains(address)) {
         delete(batch, address);
       }
@@ -108,10 +108,10 @@ record SnapshotRecords(
   }
 
   private void delete(WriteBatch.Builder batch, SegmentAddress address) {
-    batch.delete(Keys.segment(persistenceId, address.getGeneration(), address.getNumber()));
+    batch.delete(StoreKeys.segment(persistenceId, address.getGeneration(), address.getNumber()));
   }
 
-  private static Set<SegmentAddress> needed(Map<Long, StoredSnapshot> roots) {
+  private static Set<SegmentAddress> referencedSegments(Map<Long, StoredSnapshot> roots) {
     Set<SegmentAddress> needed = new HashSet<>();
     roots.values().forEach(root -> needed.addAll(root.getSegmentsList()));
     return needed;

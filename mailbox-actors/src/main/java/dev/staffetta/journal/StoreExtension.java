@@ -73,10 +73,10 @@ public final class StoreExtension implements Extension {
   }
 
   /** An entity has written. */
-  void written(String persistenceId) {
+  void notifyWritten(String persistenceId) {
     if (!listeners.isEmpty()) {
       listeners
-          .getOrDefault(EntityPartition.nameOf(persistenceId), Set.of())
+          .getOrDefault(EntityPartitioner.nameOf(persistenceId), Set.of())
           .forEach(Runnable::run);
     }
   }

@@ -2,9 +2,9 @@ package dev.staffetta.journal;
 
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Keys;
-import dev.staffetta.store.keys.Reader;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -30,17 +30,18 @@ import scala.jdk.javaapi.FutureConverters;
  */
 public final class StoreJournal extends AsyncWriteJournal {
   /** Keys of one batch of a deletion. */
-  private static final int DELETED_AT_ONCE = 1000;
+  private static final int DELETE_BATCH_SIZE = 1000;
 
   private final StoreExtension extension;
   private final Store store;
-  private final EventFormat format;
+  private final EventCodec format;
 
   public StoreJournal() {
     this.extension = StoreExtension.of(context().system());
     this.store = extension.store();
     this.format =
-        new EventFormat(new Payloads(context().system()), extension.settings().contents().grace());
+        new EventCodec(
+            new PayloadCodec(context().system()), extension.settings().contents().grace());
   }
 
   @Override
@@ -73,10 +74,10 @@ public final class StoreJournal extends AsyncWriteJournal {
     }
     Optional<Exception> outcome = rejected;
     return store
-        .write(EntityPartition.of(store, message.persistenceId()), batch)
+        .write(EntityPartitioner.of(store, message.persistenceId()), batch)
         .thenApply(
             done -> {
-              extension.written(message.persistenceId());
+              extension.notifyWritten(message.persistenceId());
               return outcome;
             });
   }
@@ -86,7 +87,7 @@ public final class StoreJournal extends AsyncWriteJournal {
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> replay) {
     return FutureConverters.asScala(
         store.read(
-            EntityPartition.of(store, persistenceId),
+            EntityPartitioner.of(store, persistenceId),
             reader -> {
               replay(reader, persistenceId, from, to, max, replay);
               return null;
@@ -94,7 +95,7 @@ public final class StoreJournal extends AsyncWriteJournal {
   }
 
   private void replay(
-      Reader reader,
+      ReplicaReader reader,
       String persistenceId,
       long from,
       long to,
@@ -103,7 +104,7 @@ public final class StoreJournal extends AsyncWriteJournal {
     if (from > to) {
       return;
     }
-    try (Scan events = reader.scan(Keys.events(persistenceId, from, to))) {
+    try (KeyValueScan events = reader.scan(StoreKeys.events(persistenceId, from, to))) {
       for (long n = 0; n < max && events.hasNext(); n++) {
         replay.accept(format.event(persistenceId, events.next()));
       }
@@ -113,18 +114,19 @@ public final class StoreJournal extends AsyncWriteJournal {
   /** Sees every event that was acknowledged by any node, or fails. */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
-    int partition = EntityPartition.of(store, persistenceId);
+    int partition = EntityPartitioner.of(store, persistenceId);
     return FutureConverters.asScala(
         store
             .barrier(partition)
             .thenCompose(
-                passed -> store.read(partition, reader -> highest(reader, persistenceId))));
+                passed ->
+                    store.read(partition, reader -> highestSequenceNumber(reader, persistenceId))));
   }
 
   /** The sequence number of an entity's last event; 0: it has none. */
-  public static long highest(Reader reader, String persistenceId) {
+  public static long highestSequenceNumber(ReplicaReader reader, String persistenceId) {
     return reader
-        .get(Keys.highest(persistenceId))
+        .get(StoreKeys.highest(persistenceId))
         .map(value -> ByteBuffer.wrap(value).getLong())
         .orElse(0L);
   }
@@ -133,7 +135,7 @@ public final class StoreJournal extends AsyncWriteJournal {
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
     return FutureConverters.asScala(
-        delete(EntityPartition.of(store, persistenceId), Keys.events(persistenceId, 0, to)));
+        delete(EntityPartitioner.of(store, persistenceId), StoreKeys.events(persistenceId, 0, to)));
   }
 
   private CompletionStage<Void> delete(int partition, KeyRange events) {
@@ -144,7 +146,7 @@ public final class StoreJournal extends AsyncWriteJournal {
               if (keys.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
               }
-              WriteBatch.Builder batch = WriteBatch.builder().makesRoom();
+              WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
               keys.forEach(batch::delete);
               return store
                   .write(partition, batch.build())
@@ -152,10 +154,10 @@ public final class StoreJournal extends AsyncWriteJournal {
             });
   }
 
-  private static List<byte[]> firstKeys(Reader reader, KeyRange range) {
+  private static List<byte[]> firstKeys(ReplicaReader reader, KeyRange range) {
     List<byte[]> keys = new ArrayList<>();
-    try (Scan scan = reader.scan(range)) {
-      while (keys.size() < DELETED_AT_ONCE && scan.hasNext()) {
+    try (KeyValueScan scan = reader.scan(range)) {
+      while (keys.size() < DELETE_BATCH_SIZE && scan.hasNext()) {
         keys.add(scan.next().key());
       }
     }

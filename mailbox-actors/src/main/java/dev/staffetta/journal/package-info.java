@@ -1,12 +1,12 @@
 /**
  * Pekko Persistence plugins over the store: a journal ({@link dev.staffetta.journal.StoreJournal})
- * and a snapshot store ({@link dev.staffetta.journal.StoreSnapshots}).
+ * and a snapshot store ({@link dev.staffetta.journal.SnapshotStorePlugin}).
  *
  * <p>An actor's events and snapshots are in the partition that {@link
- * dev.staffetta.journal.EntityPartition} derives from its persistence id. An event may carry
- * contents and references ({@link dev.staffetta.journal.ContentReferences}), and a snapshot may be
- * written in segments ({@link dev.staffetta.journal.SegmentedSnapshot}). Both plugins obtain the
- * store from {@link dev.staffetta.journal.StoreExtension}. This package depends on no particular
- * entity.
+ * dev.staffetta.journal.EntityPartitioner} derives from its persistence id. An event may carry
+ * contents and references ({@link dev.staffetta.journal.ContentReferencingEvent}), and a snapshot
+ * may be written in segments ({@link dev.staffetta.journal.SegmentedSnapshot}). Both plugins obtain
+ * the store from {@link dev.staffetta.journal.StoreExtension}. This package depends on no
+ * particular entity.
  */
 package dev.staffetta.journal;

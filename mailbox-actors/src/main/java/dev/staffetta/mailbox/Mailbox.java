@@ -1,26 +1,26 @@
 package dev.staffetta.mailbox;
 
 import dev.staffetta.config.MailboxSettings;
-import dev.staffetta.mailbox.MailboxCommand.AccountSaid;
+import dev.staffetta.mailbox.MailboxCommand.AccountResponse;
 import dev.staffetta.mailbox.MailboxCommand.Change;
 import dev.staffetta.mailbox.MailboxCommand.Copy;
 import dev.staffetta.mailbox.MailboxCommand.Delete;
-import dev.staffetta.mailbox.MailboxCommand.LetGo;
 import dev.staffetta.mailbox.MailboxCommand.Move;
 import dev.staffetta.mailbox.MailboxCommand.MoveAnswered;
+import dev.staffetta.mailbox.MailboxCommand.PurgeNextBatch;
 import dev.staffetta.mailbox.MailboxCommand.Read;
 import dev.staffetta.mailbox.MailboxCommand.Signal;
-import dev.staffetta.mailbox.MailboxCommand.StoreSaid;
+import dev.staffetta.mailbox.MailboxCommand.StoreChecked;
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.TakeRecent;
 import dev.staffetta.mailbox.MailboxCommand.Unsubscribe;
 import dev.staffetta.mailbox.MailboxState.Stage;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.sharding.Batch;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.StateQuestion;
+import dev.staffetta.sharding.CommandBatch;
+import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,36 +53,36 @@ public final class Mailbox
   private final MailboxId id;
   private final MailboxSettings settings;
   private final MailboxLimits limits;
-  private final MailboxNeighbours neighbours;
+  private final MailboxCollaborators neighbours;
   private final ActorContext<MailboxCommand> context;
   private final TimerScheduler<MailboxCommand> timers;
 
   // What follows is this incarnation's alone and is used on the actor's thread only.
 
-  private final Existence existence;
-  private final LongWaits waits = new LongWaits();
-  private final Offers offers;
-  private final Subscribers subscribers = new Subscribers();
+  private final MailboxExistenceCheck existence;
+  private final PendingReplies waits = new PendingReplies();
+  private final MessageTransferSender offers;
+  private final MailboxSubscribers subscribers = new MailboxSubscribers();
 
   /** What subscribers are told once it is written. */
   private final List<MailboxEvent.Changed> news = new ArrayList<>();
 
   /** A mailbox. */
   public static Behavior<MailboxCommand> create(
-      MailboxId id, MailboxSettings settings, MailboxNeighbours neighbours) {
+      MailboxId id, MailboxSettings settings, MailboxCollaborators neighbours) {
     return start(MailboxCommand.class, start -> new Mailbox(id, settings, neighbours, start));
   }
 
   private Mailbox(
       MailboxId id,
       MailboxSettings settings,
-      MailboxNeighbours neighbours,
-      Start<MailboxCommand> start) {
+      MailboxCollaborators neighbours,
+      StartContext<MailboxCommand> start) {
     super(
         "Mailbox|" + id,
         start,
         neighbours.place(),
-        new OwnWords<>(StoreSaid::new, Signal.FLUSH, Signal.STOP),
+        new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         settings.snapshotEvery());
     this.id = id;
     this.settings = settings;
@@ -90,8 +90,8 @@ public final class Mailbox
     this.neighbours = neighbours;
     this.context = start.context();
     this.timers = start.timers();
-    this.existence = new Existence(neighbours.place().recoveryEpoch());
-    this.offers = new Offers(neighbours, context);
+    this.existence = new MailboxExistenceCheck(neighbours.place().recoveryEpoch());
+    this.offers = new MessageTransferSender(neighbours, context);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
 
@@ -101,7 +101,7 @@ public final class Mailbox
   }
 
   @Override
-  protected MailboxContext circumstances(long lastChange) {
+  protected MailboxContext decisionContext(long lastChange) {
     return new MailboxContext(
         limits, existence.newUidValidity(), existence.epoch(), subscribers, context.getSelf());
   }
@@ -120,7 +120,7 @@ public final class Mailbox
   private void goOn(MailboxState state) {
     offers.move(state);
     if (state.stage() == Stage.DELETED && !state.messages().isEmpty()) {
-      gather(new LetGo(context.getSystem().ignoreRef()));
+      enqueue(new PurgeNextBatch(context.getSystem().ignoreRef()));
     }
   }
 
@@ -129,28 +129,28 @@ public final class Mailbox
   /** Some have to wait; some are answered only when another mailbox has done its part. */
   @Override
   protected void decide(
-      Batch<MailboxState, MailboxChange, MailboxContext> batch,
-      DecidedCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
+      CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
+      EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
     Change<?> change = (Change<?>) command;
     if (change.isForOpenMailbox() && !existence.isOpen(batch.state())) {
       askAccount(change);
     } else if (change.mustWait(batch.state())) {
-      waits.behindMoves(change);
+      waits.stashUntilMoved(change);
     } else if (change instanceof Copy copy) {
       MailboxState source = batch.state();
       if (batch.take(copy).isEmpty()) {
-        batch.afterwards(() -> offers.copy(source, copy));
+        batch.afterWrite(() -> offers.copy(source, copy));
       }
     } else if (change instanceof Move move) {
       if (batch.take(move).isEmpty()) {
-        waits.forMove(move.operation(), move.replyTo());
+        waits.awaitMove(move.operation(), move.replyTo());
       }
     } else if (change instanceof MoveAnswered moved) {
       moveAnswered(batch, moved);
     } else if (change instanceof Delete delete) {
-      existence.deleted(delete.uidValidity());
+      existence.markDeleted(delete.uidValidity());
       if (batch.take(delete).isEmpty()) {
-        waits.forDeletion(delete.replyTo());
+        waits.awaitDeletion(delete.replyTo());
       }
     } else {
       batch.take(change);
@@ -158,17 +158,17 @@ public final class Mailbox
   }
 
   private void moveAnswered(
-      Batch<MailboxState, MailboxChange, MailboxContext> batch, MoveAnswered moved) {
-    offers.answered(moved.operation());
-    if (moved.isToBeAskedAgain()) {
+      CommandBatch<MailboxState, MailboxChange, MailboxContext> batch, MoveAnswered moved) {
+    offers.onReply(moved.operation());
+    if (moved.needsRetry()) {
       remindLater();
     } else {
       batch
           .take(moved)
           .ifPresent(
               answer ->
-                  batch.afterwards(
-                      () -> waits.moved(moved.operation(), answer).forEach(this::gather)));
+                  batch.afterWrite(
+                      () -> waits.onMoved(moved.operation(), answer).forEach(this::enqueue)));
     }
   }
 
@@ -176,19 +176,19 @@ public final class Mailbox
   protected MailboxState changed(MailboxState before, MailboxChange change) {
     MailboxState after = super.changed(before, change);
     if (!subscribers.isEmpty()) {
-      change.told(before, after).ifPresent(news::add);
+      change.sessionEvent(before, after).ifPresent(news::add);
     }
     return after;
   }
 
   @Override
   protected void written(MailboxState state) {
-    subscribers.tell(news, state.uidValidity());
+    subscribers.publish(news, state.uidValidity());
     news.clear();
     if (state.stage() == Stage.DELETED) {
-      subscribers.tellGone();
+      subscribers.publishDeleted();
       if (state.messages().isEmpty()) {
-        waits.deleted();
+        waits.onDeleted();
       }
     }
     goOn(state);
@@ -198,7 +198,7 @@ public final class Mailbox
 
   @Override
   protected <R> void answer(
-      StateQuestion<MailboxState, MailboxContext, R> question,
+      StateQuery<MailboxState, MailboxContext, R> question,
       MailboxState state,
       MailboxContext circumstances) {
     if (!existence.isOpen(state)) {
@@ -221,26 +221,26 @@ public final class Mailbox
   }
 
   private void askAccount() {
-    if (existence.startAsking()) {
+    if (existence.startLookup()) {
       context.pipeToSelf(
           neighbours.uidValidity(id),
           (uidValidity, failure) ->
-              failure == null ? new AccountSaid(uidValidity) : Signal.UNANSWERED);
+              failure == null ? new AccountResponse(uidValidity) : Signal.UNANSWERED);
     }
   }
 
-  private void onAccountSaid(MailboxState state, AccountSaid account) {
-    List<MailboxCommand> commands = existence.answered(state, account.uidValidity());
+  private void onAccountSaid(MailboxState state, AccountResponse account) {
+    List<MailboxCommand> commands = existence.onLookupResult(state, account.uidValidity());
     if (state.stage() == Stage.DELETED
         && account.uidValidity().equals(OptionalLong.of(state.uidValidity()))) {
       // Who had it deleted has died before the account heard of it.
-      var unused = neighbours.deleted(id);
+      var unused = neighbours.notifyDeleted(id);
     }
     for (MailboxCommand command : commands) {
       if (command instanceof Read<?> question) {
-        answer(question, state, circumstances(0));
+        answer(question, state, decisionContext(0));
       } else if (command instanceof Change<?> change) {
-        gather(change);
+        enqueue(change);
       }
     }
     if (commands.isEmpty()) {
@@ -269,7 +269,7 @@ public final class Mailbox
   /** Nobody waits for this to be written: after a crash a message is \\Recent once more. */
   private void takeRecent(MailboxState state) {
     if (state.recentFrom() < state.uidNext()) {
-      gather(new TakeRecent(context.getSystem().ignoreRef()));
+      enqueue(new TakeRecent(context.getSystem().ignoreRef()));
     }
   }
 
@@ -280,10 +280,10 @@ public final class Mailbox
       MailboxState state, MailboxCommand message) {
     if (message instanceof Unsubscribe command) {
       onUnsubscribe(state, command);
-    } else if (message instanceof AccountSaid account) {
+    } else if (message instanceof AccountResponse account) {
       onAccountSaid(state, account);
     } else if (message == Signal.UNANSWERED) {
-      existence.unanswered();
+      existence.onLookupFailed();
       remindLater();
     } else if (message == Signal.REMIND) {
       askAccount();
@@ -304,7 +304,7 @@ public final class Mailbox
         && existence.isIdle()
         && state.moves().isEmpty()
         && (state.stage() == Stage.OPEN || state.messages().isEmpty())) {
-      leave();
+      requestPassivation();
     }
   }
 

@@ -1,20 +1,20 @@
 package dev.staffetta.mailbox;
 
-import dev.staffetta.journal.ContentReferences;
-import dev.staffetta.journal.EntityPartition;
-import dev.staffetta.journal.KeyChanges;
+import dev.staffetta.journal.ContentReferencingEvent;
+import dev.staffetta.journal.EntityPartitioner;
+import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.mailbox.MailboxState.Move;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.Passage;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.sharding.StateChange;
-import dev.staffetta.store.content.Reference;
+import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.SmallContent;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.StoreKeys;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,46 +29,48 @@ import java.util.Optional;
  * them in the event's own batch. The contents and removed references are available only when the
  * event is created, not when it is replayed. In the same way, events maintain the total size of the
  * account's mailboxes, which is checked against its quota, and a month's log of removed messages
- * ({@link StoredPassages}).
+ * ({@link VisibilityChangeLog}).
  */
 public sealed interface MailboxChange
-    extends StateChange<MailboxState>, ContentReferences, KeyChanges {
+    extends StateChange<MailboxState>, ContentReferencingEvent, KeyChangingEvent {
   /** What adds no content is written when the disk is nearly full too. */
   @Override
-  default boolean makesRoom() {
-    return ContentReferences.super.makesRoom();
+  default boolean freesSpace() {
+    return ContentReferencingEvent.super.freesSpace();
   }
 
   /** What sessions are told of it. */
-  default Optional<MailboxEvent.Changed> told(MailboxState before, MailboxState after) {
+  default Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
     return Optional.empty();
   }
 
   /** By how many octets its messages are more than before. */
-  default long grownBy() {
+  default long sizeDeltaInBytes() {
     return 0;
   }
 
   /** What went out of its reader's sight, or came back; known to whoever decided the change. */
-  default List<Passage> passages() {
+  default List<VisibilityChange> passages() {
     return List.of();
   }
 
   @Override
   default List<KeyChange> keys(String persistenceId) {
     List<KeyChange> keys = new ArrayList<>(passages().size() + 1);
-    if (grownBy() != 0) {
-      keys.add(KeyChange.add(Keys.used(EntityPartition.nameOf(persistenceId)), grownBy()));
+    if (sizeDeltaInBytes() != 0) {
+      keys.add(
+          KeyChange.add(
+              StoreKeys.used(EntityPartitioner.nameOf(persistenceId)), sizeDeltaInBytes()));
     }
-    for (Passage passage : passages()) {
-      keys.add(StoredPassages.put(persistenceId, passage, Instant.now()));
+    for (VisibilityChange passage : passages()) {
+      keys.add(VisibilityChangeLog.put(persistenceId, passage, Instant.now()));
     }
     return keys;
   }
 
   /** That a message refers to its content. */
-  static Reference reference(Message message) {
-    return new Reference(message.content(), message.uid());
+  static ContentReference reference(Message message) {
+    return new ContentReference(message.content(), message.uid());
   }
 
   /** The mailbox is there, and empty. */
@@ -119,21 +121,22 @@ public sealed interface MailboxChange
     public MailboxState applyTo(MailboxState state) {
       return state
           .appended(List.of(message), message.modseq())
-          .remembering(state.placed().plus(message.content(), message.uid()), state.transfers());
+          .withRecordedResults(
+              state.placed().plus(message.content(), message.uid()), state.transfers());
     }
 
     @Override
-    public Optional<MailboxEvent.Changed> told(MailboxState before, MailboxState after) {
-      return Told.of(before, after, List.of(message), List.of(), UidSet.EMPTY);
+    public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
+      return MailboxEventFactory.of(before, after, List.of(message), List.of(), UidSet.EMPTY);
     }
 
     @Override
-    public List<Reference> starts() {
+    public List<ContentReference> starts() {
       return List.of(reference(message));
     }
 
     @Override
-    public long grownBy() {
+    public long sizeDeltaInBytes() {
       return message.size();
     }
   }
@@ -159,37 +162,37 @@ public sealed interface MailboxChange
 
     @Override
     public MailboxState applyTo(MailboxState state) {
-      Transfer transfer =
-          new Transfer(source, state.uidValidity(), state.uidNext(), sourceModseq, modseq);
+      TransferResult transfer =
+          new TransferResult(source, state.uidValidity(), state.uidNext(), sourceModseq, modseq);
       return state
           .appended(messages, modseq)
-          .remembering(state.placed(), state.transfers().plus(operation, transfer));
+          .withRecordedResults(state.placed(), state.transfers().plus(operation, transfer));
     }
 
     @Override
-    public Optional<MailboxEvent.Changed> told(MailboxState before, MailboxState after) {
-      return Told.of(before, after, messages, List.of(), UidSet.EMPTY);
+    public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
+      return MailboxEventFactory.of(before, after, messages, List.of(), UidSet.EMPTY);
     }
 
     @Override
-    public List<Reference> starts() {
+    public List<ContentReference> starts() {
       return messages.stream().map(MailboxChange::reference).toList();
     }
 
     /** A full disk must not hold up a move: most mail programs delete by moving to the trash. */
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return isMove;
     }
 
     @Override
-    public long grownBy() {
+    public long sizeDeltaInBytes() {
       return messages.stream().mapToLong(Message::size).sum();
     }
   }
 
   /** Flags changed. */
-  record FlagsChanged(long modseq, List<Group> groups, List<Passage> passages)
+  record FlagsChanged(long modseq, List<Group> groups, List<VisibilityChange> passages)
       implements MailboxChange {
     /** Messages that have the same flags now. */
     public record Group(UidSet uids, FlagSet flags) {}
@@ -208,7 +211,7 @@ public sealed interface MailboxChange
     public MailboxState applyTo(MailboxState state) {
       MessageTable table = state.messages();
       for (Group group : groups) {
-        FlagSet flags = FormerKeywords.named(group.flags(), state.keywords());
+        FlagSet flags = LegacyKeywordConverter.named(group.flags(), state.keywords());
         table =
             table.withFlags(
                 table.stream(group.uids())
@@ -219,22 +222,22 @@ public sealed interface MailboxChange
     }
 
     @Override
-    public Optional<MailboxEvent.Changed> told(MailboxState before, MailboxState after) {
+    public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
       List<Message> changed =
           groups.stream()
               .flatMap(group -> after.messages().stream(group.uids()))
               .sorted(Comparator.comparingLong(Message::uid))
               .toList();
-      return Told.of(before, after, List.of(), changed, UidSet.EMPTY);
+      return MailboxEventFactory.of(before, after, List.of(), changed, UidSet.EMPTY);
     }
   }
 
   /** The change of flags written with this one is that of a conditional store. */
-  record StoreRemembered(ContentId operation, MailboxCommand.Stored answer)
+  record ConditionalStoreRecorded(ContentId operation, MailboxCommand.Stored answer)
       implements MailboxChange {
     @Override
     public MailboxState applyTo(MailboxState state) {
-      return state.remembering(operation, answer);
+      return state.withRecordedResults(operation, answer);
     }
   }
 
@@ -244,7 +247,11 @@ public sealed interface MailboxChange
    * @param freed octets that they had
    */
   record Expunged(
-      long modseq, UidSet uids, List<Reference> stops, long freed, List<Passage> passages)
+      long modseq,
+      UidSet uids,
+      List<ContentReference> stops,
+      long freed,
+      List<VisibilityChange> passages)
       implements MailboxChange {
     public Expunged {
       stops = List.copyOf(stops);
@@ -252,12 +259,12 @@ public sealed interface MailboxChange
     }
 
     /** As it is read back. */
-    public Expunged(long modseq, UidSet uids, List<Reference> stops, long freed) {
+    public Expunged(long modseq, UidSet uids, List<ContentReference> stops, long freed) {
       this(modseq, uids, stops, freed, List.of());
     }
 
     @Override
-    public long grownBy() {
+    public long sizeDeltaInBytes() {
       return -freed;
     }
 
@@ -267,8 +274,8 @@ public sealed interface MailboxChange
     }
 
     @Override
-    public Optional<MailboxEvent.Changed> told(MailboxState before, MailboxState after) {
-      return Told.of(before, after, List.of(), List.of(), uids);
+    public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
+      return MailboxEventFactory.of(before, after, List.of(), List.of(), uids);
     }
   }
 
@@ -291,9 +298,9 @@ public sealed interface MailboxChange
       long targetUidValidity,
       long targetFirstUid,
       long targetModseq,
-      List<Reference> stops,
+      List<ContentReference> stops,
       long freed,
-      List<Passage> passages)
+      List<VisibilityChange> passages)
       implements MailboxChange {
     public MoveFinished {
       stops = List.copyOf(stops);
@@ -307,7 +314,7 @@ public sealed interface MailboxChange
         long targetUidValidity,
         long targetFirstUid,
         long targetModseq,
-        List<Reference> stops,
+        List<ContentReference> stops,
         long freed) {
       this(
           operation,
@@ -321,19 +328,19 @@ public sealed interface MailboxChange
     }
 
     @Override
-    public long grownBy() {
+    public long sizeDeltaInBytes() {
       return -freed;
     }
 
     @Override
     public MailboxState applyTo(MailboxState state) {
       UidSet uids = uids(state);
-      Transfer transfer =
-          new Transfer(uids, targetUidValidity, targetFirstUid, modseq, targetModseq);
+      TransferResult transfer =
+          new TransferResult(uids, targetUidValidity, targetFirstUid, modseq, targetModseq);
       return state
           .withMessages(state.messages().without(uids), modseq)
           .withoutMove(operation)
-          .remembering(state.placed(), state.transfers().plus(operation, transfer));
+          .withRecordedResults(state.placed(), state.transfers().plus(operation, transfer));
     }
 
     private UidSet uids(MailboxState before) {
@@ -342,8 +349,8 @@ public sealed interface MailboxChange
     }
 
     @Override
-    public Optional<MailboxEvent.Changed> told(MailboxState before, MailboxState after) {
-      return Told.of(before, after, List.of(), List.of(), uids(before));
+    public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
+      return MailboxEventFactory.of(before, after, List.of(), List.of(), uids(before));
     }
   }
 

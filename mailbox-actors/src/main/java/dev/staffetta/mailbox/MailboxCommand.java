@@ -1,20 +1,21 @@
 package dev.staffetta.mailbox;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxStatus;
-import dev.staffetta.ports.MailboxView;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityMessage;
-import dev.staffetta.sharding.Parcel;
-import dev.staffetta.sharding.StateQuestion;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import dev.staffetta.store.content.SmallContent;
 import java.time.Instant;
@@ -34,12 +35,12 @@ public sealed interface MailboxCommand extends EntityMessage {
    * @param <R> what is answered
    */
   sealed interface Change<R>
-      extends MailboxCommand, DecidedCommand<MailboxState, MailboxChange, MailboxContext, R> {
+      extends MailboxCommand, EntityCommand<MailboxState, MailboxChange, MailboxContext, R> {
     /** What it comes to in a mailbox that is there. */
-    Decision<MailboxChange, R> decide(MailboxState state, MailboxLimits limits);
+    CommandDecision<MailboxChange, R> decide(MailboxState state, MailboxLimits limits);
 
     @Override
-    default Decision<MailboxChange, R> decide(MailboxState state, MailboxContext context) {
+    default CommandDecision<MailboxChange, R> decide(MailboxState state, MailboxContext context) {
       return MailboxDecisions.decide(state, this, context);
     }
 
@@ -67,10 +68,10 @@ public sealed interface MailboxCommand extends EntityMessage {
       Set<String> flags,
       Instant internalDate,
       long replaced,
-      ActorRef<Answer<Mailboxes.Appended>> replyTo)
+      ActorRef<EntityReply<Mailboxes.Appended>> replyTo)
       implements Change<Mailboxes.Appended> {
     @Override
-    public Decision<MailboxChange, Mailboxes.Appended> decide(
+    public CommandDecision<MailboxChange, Mailboxes.Appended> decide(
         MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.append(state, this, limits);
     }
@@ -99,10 +100,11 @@ public sealed interface MailboxCommand extends EntityMessage {
       boolean isMove,
       long sourceModseq,
       List<Message> messages,
-      ActorRef<Answer<Transfer>> replyTo)
-      implements Change<Transfer> {
+      ActorRef<EntityReply<TransferResult>> replyTo)
+      implements Change<TransferResult> {
     @Override
-    public Decision<MailboxChange, Transfer> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, TransferResult> decide(
+        MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.receive(state, this, limits);
     }
 
@@ -124,10 +126,10 @@ public sealed interface MailboxCommand extends EntityMessage {
       StoreMode mode,
       Set<String> flags,
       Optional<Long> unchangedSince,
-      ActorRef<Answer<Stored>> replyTo)
+      ActorRef<EntityReply<Stored>> replyTo)
       implements Change<Stored> {
     @Override
-    public Decision<MailboxChange, Stored> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, Stored> decide(MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.store(state, this, limits);
     }
 
@@ -146,16 +148,17 @@ public sealed interface MailboxCommand extends EntityMessage {
   record Stored(long modseq, UidSet modified, OptionalLong next) implements EntityMessage {}
 
   /** Removes messages; of many only the first part. */
-  record Expunge(Mailboxes.Expunge which, ActorRef<Answer<Expunged>> replyTo)
+  record Expunge(Mailboxes.Expunge which, ActorRef<EntityReply<Expunged>> replyTo)
       implements Change<Expunged> {
     @Override
-    public Decision<MailboxChange, Expunged> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, Expunged> decide(
+        MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.expunge(state, this, limits);
     }
 
     @Override
     public boolean mustWait(MailboxState state) {
-      return state.isMoving(MailboxDecisions.among(which));
+      return state.isMoving(MailboxDecisions.expungeCandidates(which));
     }
   }
 
@@ -171,10 +174,12 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param operation the same again is answered as the first was
    */
-  record Move(ContentId operation, UidSet uids, long target, ActorRef<Answer<Transfer>> replyTo)
-      implements Change<Transfer> {
+  record Move(
+      ContentId operation, UidSet uids, long target, ActorRef<EntityReply<TransferResult>> replyTo)
+      implements Change<TransferResult> {
     @Override
-    public Decision<MailboxChange, Transfer> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, TransferResult> decide(
+        MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.move(state, this, limits);
     }
 
@@ -190,20 +195,25 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param operation the same again is answered as the first was
    */
-  record Copy(ContentId operation, UidSet uids, long target, ActorRef<Answer<Transfer>> replyTo)
-      implements Change<Transfer> {
+  record Copy(
+      ContentId operation, UidSet uids, long target, ActorRef<EntityReply<TransferResult>> replyTo)
+      implements Change<TransferResult> {
     @Override
-    public Decision<MailboxChange, Transfer> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, TransferResult> decide(
+        MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.copy(state, this, limits);
     }
   }
 
   /** What the target of a move answered. */
   record MoveAnswered(
-      ContentId operation, Answer<Transfer> answer, ActorRef<Answer<Transfer>> replyTo)
-      implements Change<Transfer>, ToItself {
+      ContentId operation,
+      EntityReply<TransferResult> answer,
+      ActorRef<EntityReply<TransferResult>> replyTo)
+      implements Change<TransferResult>, LocalOnly {
     @Override
-    public Decision<MailboxChange, Transfer> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, TransferResult> decide(
+        MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.moveAnswered(state, this);
     }
 
@@ -213,16 +223,16 @@ public sealed interface MailboxCommand extends EntityMessage {
     }
 
     /** Whether the target could not say. */
-    boolean isToBeAskedAgain() {
-      return answer instanceof Answer.Refused<Transfer> refused
+    boolean needsRetry() {
+      return answer instanceof EntityReply.Refused<TransferResult> refused
           && refused.code() == Refusal.Code.UNAVAILABLE;
     }
   }
 
   /** Sessions now know all messages. */
-  record TakeRecent(ActorRef<Answer<Done>> replyTo) implements Change<Done>, ToItself {
+  record TakeRecent(ActorRef<EntityReply<Done>> replyTo) implements Change<Done>, LocalOnly {
     @Override
-    public Decision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.takeRecent(state);
     }
 
@@ -237,9 +247,9 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param uidValidity of the mailbox meant: a later one of the same number stays
    */
-  record Delete(long uidValidity, ActorRef<Answer<Done>> replyTo) implements Change<Done> {
+  record Delete(long uidValidity, ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
     @Override
-    public Decision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.delete(state, this);
     }
 
@@ -250,18 +260,19 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /** Deletes the mailbox if nothing in it can be seen, and answers whether it has. */
-  record DeleteEmpty(ActorRef<Answer<Boolean>> replyTo) implements Change<Boolean> {
+  record DeleteEmpty(ActorRef<EntityReply<Boolean>> replyTo) implements Change<Boolean> {
     @Override
-    public Decision<MailboxChange, Boolean> decide(MailboxState state, MailboxLimits limits) {
+    public CommandDecision<MailboxChange, Boolean> decide(
+        MailboxState state, MailboxLimits limits) {
       return MailboxDecisions.deleteEmpty(state);
     }
   }
 
   /** Lets the next messages of a deleted mailbox go. */
-  record LetGo(ActorRef<Answer<Done>> replyTo) implements Change<Done>, ToItself {
+  record PurgeNextBatch(ActorRef<EntityReply<Done>> replyTo) implements Change<Done>, LocalOnly {
     @Override
-    public Decision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
-      return MailboxDecisions.letGo(state, limits);
+    public CommandDecision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
+      return MailboxDecisions.purgeNextBatch(state, limits);
     }
 
     @Override
@@ -275,23 +286,23 @@ public sealed interface MailboxCommand extends EntityMessage {
    *
    * @param <R> what is answered
    */
-  sealed interface Read<R> extends MailboxCommand, StateQuestion<MailboxState, MailboxContext, R> {}
+  sealed interface Read<R> extends MailboxCommand, StateQuery<MailboxState, MailboxContext, R> {}
 
   /** How the mailbox stands. */
-  record GetView(ActorRef<Answer<MailboxView>> replyTo) implements Read<MailboxView> {
+  record GetView(ActorRef<EntityReply<MailboxView>> replyTo) implements Read<MailboxView> {
     @Override
     public MailboxView answer(MailboxState state, MailboxContext context) {
       return state.view();
     }
 
     @Override
-    public Optional<Parcel<MailboxView>> divided(MailboxView answer, MailboxState state) {
-      return Optional.of(new ViewParcel(answer));
+    public Optional<ChunkedReply<MailboxView>> chunked(MailboxView answer, MailboxState state) {
+      return Optional.of(new MailboxViewChunkedReply(answer));
     }
   }
 
   /** At which modseq it stands. */
-  record GetModseq(ActorRef<Answer<Long>> replyTo) implements Read<Long> {
+  record GetModseq(ActorRef<EntityReply<Long>> replyTo) implements Read<Long> {
     @Override
     public Long answer(MailboxState state, MailboxContext context) {
       return state.highestModseq();
@@ -299,7 +310,7 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /** Which contents the first of these messages have. */
-  record GetContents(UidSet uids, int most, ActorRef<Answer<Contents>> replyTo)
+  record GetContents(UidSet uids, int most, ActorRef<EntityReply<Contents>> replyTo)
       implements Read<Contents> {
     @Override
     public Contents answer(MailboxState state, MailboxContext context) {
@@ -311,7 +322,7 @@ public sealed interface MailboxCommand extends EntityMessage {
   record Contents(List<ContentId> ids) implements EntityMessage {}
 
   /** How it stands in numbers. */
-  record GetStatus(ActorRef<Answer<MailboxStatus>> replyTo) implements Read<MailboxStatus> {
+  record GetStatus(ActorRef<EntityReply<MailboxStatus>> replyTo) implements Read<MailboxStatus> {
     @Override
     public MailboxStatus answer(MailboxState state, MailboxContext context) {
       return MailboxStatus.of(state.view(), context.subscribers().recentFrom(state));
@@ -327,21 +338,21 @@ public sealed interface MailboxCommand extends EntityMessage {
    */
   record Subscribe(
       Mailboxes.Access access,
-      Optional<Known> known,
-      ActorRef<Notice> subscriber,
-      ActorRef<Answer<Subscribed>> replyTo)
+      Optional<SessionPosition> known,
+      ActorRef<MailboxNotification> subscriber,
+      ActorRef<EntityReply<Subscribed>> replyTo)
       implements Read<Subscribed> {
     @Override
     public Subscribed answer(MailboxState state, MailboxContext context) {
       return new Subscribed(
-          MissedChanges.standing(state.view(), known),
+          MissedChanges.initialState(state.view(), known),
           context.subscribers().recentFrom(state, this),
           context.mailbox());
     }
 
     @Override
-    public Optional<Parcel<Subscribed>> divided(Subscribed answer, MailboxState state) {
-      return Optional.of(new SubscribedParcel(answer));
+    public Optional<ChunkedReply<Subscribed>> chunked(Subscribed answer, MailboxState state) {
+      return Optional.of(new SubscribedChunkedReply(answer));
     }
   }
 
@@ -351,7 +362,8 @@ public sealed interface MailboxCommand extends EntityMessage {
    * @param modseq all changes up to this one
    * @param count of the messages it knows
    */
-  record Known(long uidValidity, long modseq, long uidNext, int count) {}
+  @JsonTypeName("MailboxCommand.Known")
+  record SessionPosition(long uidValidity, long modseq, long uidNext, int count) {}
 
   /**
    * How the mailbox stands at the subscription.
@@ -360,28 +372,29 @@ public sealed interface MailboxCommand extends EntityMessage {
    *     not know
    * @param mailbox ends when it crashes or moves; then subscribe again
    */
-  record Subscribed(Standing standing, long recentFrom, ActorRef<MailboxCommand> mailbox) {}
+  record Subscribed(InitialState standing, long recentFrom, ActorRef<MailboxCommand> mailbox) {}
 
   /** How a mailbox stands, for who subscribes. */
-  sealed interface Standing {
+  sealed interface InitialState {
     /** All of it. */
-    record Whole(MailboxView view) implements Standing {}
+    record FullView(MailboxView view) implements InitialState {}
 
     /** What the session does not know yet; nothing: the modseq is the one it knows. */
-    record Missed(MailboxEvent.Missed event, int count) implements Standing {}
+    record Delta(MailboxEvent.Missed event, int count) implements InitialState {}
   }
 
   /** Ends a subscription. */
-  record Unsubscribe(ActorRef<Notice> subscriber) implements MailboxCommand {}
+  record Unsubscribe(ActorRef<MailboxNotification> subscriber) implements MailboxCommand {}
 
   /** What the account says: whether this mailbox exists, and under which UIDVALIDITY. */
-  record AccountSaid(OptionalLong uidValidity) implements MailboxCommand, ToItself {}
+  record AccountResponse(OptionalLong uidValidity) implements MailboxCommand, LocalOnly {}
 
   /** What the store has of this mailbox. */
-  record StoreSaid(OptionalLong sequenceNumber) implements MailboxCommand, StoredEntity.StoreWord {}
+  record StoreChecked(OptionalLong sequenceNumber)
+      implements MailboxCommand, StoredEntity.StoreCheckResult {}
 
   /** To itself: time to do what the signal is named for. */
-  enum Signal implements MailboxCommand, ToItself {
+  enum Signal implements MailboxCommand, LocalOnly {
     /** Write what has gathered. */
     FLUSH,
     /** The account or the target of a move has not answered: ask again in a while. */

@@ -14,5 +14,5 @@ record MailboxContext(
     MailboxLimits limits,
     long newUidValidity,
     long epoch,
-    Subscribers subscribers,
+    MailboxSubscribers subscribers,
     ActorRef<MailboxCommand> mailbox) {}

@@ -4,18 +4,18 @@ import dev.staffetta.mailbox.MailboxChange.FlagsChanged;
 import dev.staffetta.mailbox.MailboxCommand.Expunged;
 import dev.staffetta.mailbox.MailboxCommand.Stored;
 import dev.staffetta.mailbox.MailboxState.Stage;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Flags;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.Passage;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Decision;
-import dev.staffetta.store.content.Reference;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.store.content.ContentReference;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,10 +32,10 @@ final class MailboxDecisions {
   private MailboxDecisions() {}
 
   /** What an empty mailbox writes first is that it is there; after a rollback, how it goes on. */
-  static <R> Decision<MailboxChange, R> decide(
+  static <R> CommandDecision<MailboxChange, R> decide(
       MailboxState state, MailboxCommand.Change<R> command, MailboxContext context) {
     MailboxState open = state.opened(context.newUidValidity());
-    Decision<MailboxChange, R> decision = command.decide(open, context.limits());
+    CommandDecision<MailboxChange, R> decision = command.decide(open, context.limits());
     boolean isNew = open.stage() != state.stage();
     boolean isRenewed = state.epoch() < context.epoch() && context.newUidValidity() > 0;
     if (!(isNew || isRenewed) || decision.changes().isEmpty()) {
@@ -49,20 +49,20 @@ final class MailboxDecisions {
       changes.add(new MailboxChange.Renewed(context.epoch(), open.uidValidity(), open.uidNext()));
     }
     changes.addAll(decision.changes());
-    return new Decision<>(changes, decision.answer());
+    return new CommandDecision<>(changes, decision.answer());
   }
 
   /** RFC 9051 6.3.12, RFC 8508 3.4, and delivery. */
-  static Decision<MailboxChange, Mailboxes.Appended> append(
+  static CommandDecision<MailboxChange, Mailboxes.Appended> append(
       MailboxState state, MailboxCommand.Append command, MailboxLimits limits) {
     requireOpen(state);
     OptionalLong before = state.placed().uid(command.content());
     if (before.isPresent()) {
-      return Decision.answer(
+      return CommandDecision.answer(
           new Mailboxes.Appended(state.uidValidity(), before.getAsLong(), state.highestModseq()));
     }
     requireRoom(state, 1, limits);
-    NamedFlags.Given given = NamedFlags.given(state, command.flags());
+    FlagNameResolver.AssignedFlags given = FlagNameResolver.forNewMessage(state, command.flags());
     FlagSet flags = given.flags();
     Message message =
         new Message(
@@ -82,17 +82,17 @@ final class MailboxDecisions {
     }
     boolean lacksKeywords =
         flags.keywords().names().size() < FlagSet.of(command.flags()).keywords().names().size();
-    return Decision.answer(
+    return CommandDecision.answer(
         new Mailboxes.Appended(state.uidValidity(), message.uid(), modseq, lacksKeywords), changes);
   }
 
   /** The target's side of RFC 9051 6.4.7 and 6.4.8: COPY and MOVE. */
-  static Decision<MailboxChange, Transfer> receive(
+  static CommandDecision<MailboxChange, TransferResult> receive(
       MailboxState state, MailboxCommand.Receive command, MailboxLimits limits) {
     requireOpen(state);
-    Optional<Transfer> before = state.transfers().find(command.operation());
+    Optional<TransferResult> before = state.transfers().find(command.operation());
     if (before.isPresent()) {
-      return Decision.answer(before.get());
+      return CommandDecision.answer(before.get());
     }
     int count = command.messages().size();
     if (count > limits.copied()) {
@@ -102,18 +102,18 @@ final class MailboxDecisions {
     UidSet source = UidSet.ofAscending(command.messages().stream().mapToLong(Message::uid));
     long modseq = state.highestModseq() + 1;
     if (count == 0) {
-      return Decision.answer(
-          new Transfer(
+      return CommandDecision.answer(
+          new TransferResult(
               source,
               state.uidValidity(),
               state.uidNext(),
               command.sourceModseq(),
               state.highestModseq()));
     }
-    NamedFlags named = new NamedFlags(state);
+    FlagNameResolver named = new FlagNameResolver(state);
     List<Message> messages = new ArrayList<>(count);
     for (Message message : command.messages()) {
-      FlagSet flags = named.spelled(message.flagSet());
+      FlagSet flags = named.normalize(message.flagSet());
       messages.add(
           new Message(
               state.uidNext() + messages.size(),
@@ -133,29 +133,30 @@ final class MailboxDecisions {
             command.sourceModseq(),
             modseq,
             messages));
-    return Decision.answer(
-        new Transfer(source, state.uidValidity(), state.uidNext(), command.sourceModseq(), modseq),
+    return CommandDecision.answer(
+        new TransferResult(
+            source, state.uidValidity(), state.uidNext(), command.sourceModseq(), modseq),
         changes);
   }
 
   /** RFC 9051 6.4.6; a message that has the flags already is not changed. */
-  static Decision<MailboxChange, Stored> store(
+  static CommandDecision<MailboxChange, Stored> store(
       MailboxState state, MailboxCommand.StoreFlags command, MailboxLimits limits) {
     requireOpen(state);
     Optional<Stored> before = state.stores().find(command.operation());
     if (before.isPresent()) {
-      return Decision.answer(before.get());
+      return CommandDecision.answer(before.get());
     }
     MessageTable table = state.messages();
     PrimitiveIterator.OfInt numbers = table.sequenceNumbers(command.uids()).iterator();
-    NamedFlags named = new NamedFlags(state);
+    FlagNameResolver named = new FlagNameResolver(state);
     FlagSet flags =
         command.mode() == StoreMode.REMOVE
             ? FlagSet.of(command.flags())
             : named.flags(command.flags());
     Map<FlagSet, List<Long>> uidsByFlags = new LinkedHashMap<>();
     List<Long> modified = new ArrayList<>();
-    List<Passage> passages = new ArrayList<>();
+    List<VisibilityChange> passages = new ArrayList<>();
     long modseq = state.highestModseq() + 1;
     OptionalLong next = OptionalLong.empty();
     int changed = 0;
@@ -175,14 +176,15 @@ final class MailboxDecisions {
         uidsByFlags.computeIfAbsent(after, f -> new ArrayList<>()).add(message.uid());
         if (isSeen(after.system()) != isSeen(message.flags())) {
           passages.add(
-              new Passage(modseq, message.uid(), message.content(), !isSeen(after.system())));
+              new VisibilityChange(
+                  modseq, message.uid(), message.content(), !isSeen(after.system())));
         }
         changed++;
       }
     }
     UidSet left = ascending(modified);
     if (changed == 0) {
-      return Decision.answer(new Stored(state.highestModseq(), left, next));
+      return CommandDecision.answer(new Stored(state.highestModseq(), left, next));
     }
     List<FlagsChanged.Group> groups = new ArrayList<>();
     uidsByFlags.forEach(
@@ -191,13 +193,13 @@ final class MailboxDecisions {
     changes.add(new FlagsChanged(modseq, groups, passages));
     Stored stored = new Stored(modseq, left, next);
     if (command.unchangedSince().isPresent()) {
-      changes.add(new MailboxChange.StoreRemembered(command.operation(), stored));
+      changes.add(new MailboxChange.ConditionalStoreRecorded(command.operation(), stored));
     }
-    return Decision.answer(stored, changes);
+    return CommandDecision.answer(stored, changes);
   }
 
   /** RFC 9051 6.4.3 and 6.4.9. */
-  static Decision<MailboxChange, Expunged> expunge(
+  static CommandDecision<MailboxChange, Expunged> expunge(
       MailboxState state, MailboxCommand.Expunge command, MailboxLimits limits) {
     requireOpen(state);
     MessageTable table = state.messages();
@@ -205,22 +207,22 @@ final class MailboxDecisions {
     if (command.which() instanceof Mailboxes.Expunge.Exactly exactly) {
       uids = table.sequenceNumbers(exactly.uids()).mapToLong(table::uid);
     } else {
-      UidSet among = among(command.which());
-      uids = table.uidsWithFlags(Flags.DELETED).filter(among::contains);
+      UidSet among = expungeCandidates(command.which());
+      uids = table.uidsWithFlags(SystemFlags.DELETED).filter(among::contains);
     }
     long[] first = uids.limit(limits.removed() + 1L).toArray();
     boolean isWhole = first.length <= limits.removed();
     UidSet taken = UidSet.ofAscending(LongStream.of(first).limit(limits.removed()));
     if (taken.isEmpty()) {
-      return Decision.answer(new Expunged(state.highestModseq(), taken, true));
+      return CommandDecision.answer(new Expunged(state.highestModseq(), taken, true));
     }
     long modseq = state.highestModseq() + 1;
-    return Decision.answer(
+    return CommandDecision.answer(
         new Expunged(modseq, taken, isWhole), List.of(expunged(modseq, table, taken)));
   }
 
   /** The messages that an expunge looks at. */
-  static UidSet among(Mailboxes.Expunge which) {
+  static UidSet expungeCandidates(Mailboxes.Expunge which) {
     if (which instanceof Mailboxes.Expunge.DeletedAmong among) {
       return among.uids();
     }
@@ -228,29 +230,29 @@ final class MailboxDecisions {
   }
 
   /** The source's side of RFC 9051 6.4.8: notes what is to go where, before anything goes. */
-  static Decision<MailboxChange, Transfer> move(
+  static CommandDecision<MailboxChange, TransferResult> move(
       MailboxState state, MailboxCommand.Move command, MailboxLimits limits) {
     requireOpen(state);
-    Optional<Transfer> before = state.transfers().find(command.operation());
+    Optional<TransferResult> before = state.transfers().find(command.operation());
     if (before.isPresent()) {
-      return Decision.answer(before.get());
+      return CommandDecision.answer(before.get());
     }
     if (state.moves().containsKey(command.operation())) {
-      return Decision.later(List.of());
+      return CommandDecision.later(List.of());
     }
     MessageTable table = state.messages();
     UidSet uids =
         UidSet.ofAscending(
             table.sequenceNumbers(command.uids()).limit(limits.removed()).mapToLong(table::uid));
     if (uids.isEmpty()) {
-      return Decision.answer(Transfer.none(state));
+      return CommandDecision.answer(TransferResult.none(state));
     }
-    return Decision.later(
+    return CommandDecision.later(
         List.of(new MailboxChange.MoveStarted(command.operation(), uids, command.target())));
   }
 
   /** The source's side of RFC 9051 6.4.7: the target answers. */
-  static Decision<MailboxChange, Transfer> copy(
+  static CommandDecision<MailboxChange, TransferResult> copy(
       MailboxState state, MailboxCommand.Copy command, MailboxLimits limits) {
     requireOpen(state);
     long count =
@@ -258,30 +260,30 @@ final class MailboxDecisions {
     if (count > limits.copied()) {
       throw new Refusal(Refusal.Code.LIMIT, tooManyToCopy(limits));
     }
-    return Decision.later(List.of());
+    return CommandDecision.later(List.of());
   }
 
   /** The target has the messages, or will not have them. */
-  static Decision<MailboxChange, Transfer> moveAnswered(
+  static CommandDecision<MailboxChange, TransferResult> moveAnswered(
       MailboxState state, MailboxCommand.MoveAnswered command) {
     MailboxState.Move move = state.moves().get(command.operation());
     if (move == null) {
-      return Decision.later(List.of());
+      return CommandDecision.later(List.of());
     }
-    if (command.answer() instanceof Answer.Refused<Transfer> refused) {
-      return new Decision<>(
+    if (command.answer() instanceof EntityReply.Refused<TransferResult> refused) {
+      return new CommandDecision<>(
           List.of(new MailboxChange.MoveAbandoned(command.operation())), Optional.of(refused));
     }
-    Transfer there = command.answer().orRefuse();
+    TransferResult there = command.answer().orElseThrow();
     long modseq = state.highestModseq() + 1;
-    Transfer transfer =
-        new Transfer(
+    TransferResult transfer =
+        new TransferResult(
             move.uids(),
             there.targetUidValidity(),
             there.targetFirstUid(),
             modseq,
             there.targetModseq());
-    return Decision.answer(
+    return CommandDecision.answer(
         transfer,
         List.of(
             new MailboxChange.MoveFinished(
@@ -295,43 +297,45 @@ final class MailboxDecisions {
                 gone(modseq, state.messages(), move.uids()))));
   }
 
-  static Decision<MailboxChange, Done> takeRecent(MailboxState state) {
+  static CommandDecision<MailboxChange, Done> takeRecent(MailboxState state) {
     return state.stage() != Stage.OPEN || state.recentFrom() == state.uidNext()
-        ? Decision.answer(Done.getInstance())
-        : Decision.answer(
+        ? CommandDecision.answer(Done.getInstance())
+        : CommandDecision.answer(
             Done.getInstance(), List.of(new MailboxChange.RecentTaken(state.uidNext())));
   }
 
-  static Decision<MailboxChange, Done> delete(MailboxState state, MailboxCommand.Delete command) {
+  static CommandDecision<MailboxChange, Done> delete(
+      MailboxState state, MailboxCommand.Delete command) {
     boolean isOther = state.uidValidity() > command.uidValidity();
     if (state.stage() == Stage.ABSENT || isOther) {
-      return Decision.answer(Done.getInstance());
+      return CommandDecision.answer(Done.getInstance());
     }
     if (state.stage() == Stage.DELETED) {
       return state.messages().isEmpty()
-          ? Decision.answer(Done.getInstance())
-          : Decision.later(List.of());
+          ? CommandDecision.answer(Done.getInstance())
+          : CommandDecision.later(List.of());
     }
     return state.messages().isEmpty()
-        ? Decision.answer(Done.getInstance(), List.of(new MailboxChange.Deleted()))
-        : Decision.later(List.of(new MailboxChange.Deleted()));
+        ? CommandDecision.answer(Done.getInstance(), List.of(new MailboxChange.Deleted()))
+        : CommandDecision.later(List.of(new MailboxChange.Deleted()));
   }
 
   /** What has \Deleted is no mail to who asks (RFC 8621 2.5), and goes with the mailbox. */
-  static Decision<MailboxChange, Boolean> deleteEmpty(MailboxState state) {
+  static CommandDecision<MailboxChange, Boolean> deleteEmpty(MailboxState state) {
     requireOpen(state);
-    return state.messages().countWithout(Flags.DELETED) > 0
-        ? Decision.answer(false)
-        : Decision.answer(true, List.of(new MailboxChange.Deleted()));
+    return state.messages().countWithout(SystemFlags.DELETED) > 0
+        ? CommandDecision.answer(false)
+        : CommandDecision.answer(true, List.of(new MailboxChange.Deleted()));
   }
 
   /**
    * Messages on their way elsewhere stay until they are there, or cannot go: nobody deleted them.
    */
-  static Decision<MailboxChange, Done> letGo(MailboxState state, MailboxLimits limits) {
+  static CommandDecision<MailboxChange, Done> purgeNextBatch(
+      MailboxState state, MailboxLimits limits) {
     MessageTable table = state.messages();
     if (state.stage() != Stage.DELETED || table.isEmpty()) {
-      return Decision.answer(Done.getInstance());
+      return CommandDecision.answer(Done.getInstance());
     }
     UidSet uids =
         UidSet.ofAscending(
@@ -340,12 +344,12 @@ final class MailboxDecisions {
                 .filter(uid -> !state.isMoving(uid))
                 .limit(limits.removed()));
     if (uids.isEmpty()) {
-      return Decision.later(List.of());
+      return CommandDecision.later(List.of());
     }
     MailboxChange change = expunged(state.highestModseq() + 1, table, uids);
     return uids.size() == table.size()
-        ? Decision.answer(Done.getInstance(), List.of(change))
-        : Decision.later(List.of(change));
+        ? CommandDecision.answer(Done.getInstance(), List.of(change))
+        : CommandDecision.later(List.of(change));
   }
 
   /** A copy is all or none, so it must be small enough for one write. */
@@ -376,22 +380,22 @@ final class MailboxDecisions {
   }
 
   /** What has \Deleted is out of sight already. */
-  private static List<Passage> gone(long modseq, MessageTable table, UidSet uids) {
+  private static List<VisibilityChange> gone(long modseq, MessageTable table, UidSet uids) {
     return table.stream(uids)
         .filter(message -> isSeen(message.flags()))
-        .map(message -> new Passage(modseq, message.uid(), message.content(), true))
+        .map(message -> new VisibilityChange(modseq, message.uid(), message.content(), true))
         .toList();
   }
 
   private static boolean isSeen(long flags) {
-    return (flags & Flags.DELETED) == 0;
+    return (flags & SystemFlags.DELETED) == 0;
   }
 
   private static long size(MessageTable table, UidSet uids) {
     return table.stream(uids).mapToLong(Message::size).sum();
   }
 
-  private static List<Reference> references(MessageTable table, UidSet uids) {
+  private static List<ContentReference> references(MessageTable table, UidSet uids) {
     return table.stream(uids).map(MailboxChange::reference).toList();
   }
 

@@ -1,7 +1,7 @@
 package dev.staffetta.mailbox;
 
 import dev.staffetta.mailbox.proto.MailboxProto;
-import dev.staffetta.ports.MessageSegment;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.sharding.VersionedSerializer;
 
 /** Serializes a mailbox's events and snapshots as defined in {@code mailbox.proto}. */
@@ -11,13 +11,13 @@ public final class MailboxSerializer extends VersionedSerializer {
   /** Made by Pekko. */
   public MailboxSerializer() {
     super(IDENTIFIER);
-    form(
+    registerCodec(
         "created.1",
         MailboxChange.Created.class,
-        MailboxEncoding::created,
+        MailboxChangeCodec::created,
         MailboxProto.Created.parser(),
-        MailboxEncoding::created);
-    form(
+        MailboxChangeCodec::created);
+    registerCodec(
         "renewed.1",
         MailboxChange.Renewed.class,
         change ->
@@ -30,85 +30,85 @@ public final class MailboxSerializer extends VersionedSerializer {
         change ->
             new MailboxChange.Renewed(
                 change.getEpoch(), change.getUidValidity(), change.getUidNext()));
-    form(
+    registerCodec(
         "keywords-added.1",
         MailboxChange.KeywordsAdded.class,
-        MailboxEncoding::keywordsAdded,
+        MailboxChangeCodec::keywordsAdded,
         MailboxProto.KeywordsAdded.parser(),
-        MailboxEncoding::keywordsAdded);
-    form(
+        MailboxChangeCodec::keywordsAdded);
+    registerCodec(
         "appended.1",
         MailboxChange.Appended.class,
-        MailboxEncoding::appended,
+        MailboxChangeCodec::appended,
         MailboxProto.Appended.parser(),
-        MailboxEncoding::appended);
-    form(
+        MailboxChangeCodec::appended);
+    registerCodec(
         "copied.1",
         MailboxChange.Copied.class,
-        MailboxEncoding::copied,
+        MailboxChangeCodec::copied,
         MailboxProto.Copied.parser(),
-        MailboxEncoding::copied);
-    form(
+        MailboxChangeCodec::copied);
+    registerCodec(
         "flags-changed.1",
         MailboxChange.FlagsChanged.class,
-        MailboxEncoding::flagsChanged,
+        MailboxChangeCodec::flagsChanged,
         MailboxProto.FlagsChanged.parser(),
-        MailboxEncoding::flagsChanged);
-    form(
+        MailboxChangeCodec::flagsChanged);
+    registerCodec(
         "store-remembered.1",
-        MailboxChange.StoreRemembered.class,
-        change -> MailboxEncoding.storeRemembered(change.operation(), change.answer()),
+        MailboxChange.ConditionalStoreRecorded.class,
+        change -> MailboxChangeCodec.storeRemembered(change.operation(), change.answer()),
         MailboxProto.StoreRemembered.parser(),
         change ->
-            new MailboxChange.StoreRemembered(
-                MailboxEncoding.id(change.getOperation()), MailboxEncoding.stored(change)));
-    form(
+            new MailboxChange.ConditionalStoreRecorded(
+                MailboxChangeCodec.id(change.getOperation()), MailboxChangeCodec.stored(change)));
+    registerCodec(
         "expunged.1",
         MailboxChange.Expunged.class,
-        MailboxEncoding::expunged,
+        MailboxChangeCodec::expunged,
         MailboxProto.Expunged.parser(),
-        MailboxEncoding::expunged);
-    form(
+        MailboxChangeCodec::expunged);
+    registerCodec(
         "move-started.1",
         MailboxChange.MoveStarted.class,
-        MailboxEncoding::moveStarted,
+        MailboxChangeCodec::moveStarted,
         MailboxProto.MoveStarted.parser(),
-        MailboxEncoding::moveStarted);
-    form(
+        MailboxChangeCodec::moveStarted);
+    registerCodec(
         "move-finished.1",
         MailboxChange.MoveFinished.class,
-        MailboxEncoding::moveFinished,
+        MailboxChangeCodec::moveFinished,
         MailboxProto.MoveFinished.parser(),
-        MailboxEncoding::moveFinished);
-    form(
+        MailboxChangeCodec::moveFinished);
+    registerCodec(
         "move-abandoned.1",
         MailboxChange.MoveAbandoned.class,
-        MailboxEncoding::moveAbandoned,
+        MailboxChangeCodec::moveAbandoned,
         MailboxProto.MoveAbandoned.parser(),
-        MailboxEncoding::moveAbandoned);
-    form(
+        MailboxChangeCodec::moveAbandoned);
+    registerCodec(
         "recent-taken.1",
         MailboxChange.RecentTaken.class,
-        MailboxEncoding::recentTaken,
+        MailboxChangeCodec::recentTaken,
         MailboxProto.RecentTaken.parser(),
-        MailboxEncoding::recentTaken);
-    form(
+        MailboxChangeCodec::recentTaken);
+    registerCodec(
         "deleted.1",
         MailboxChange.Deleted.class,
         change -> MailboxProto.Deleted.getDefaultInstance(),
         MailboxProto.Deleted.parser(),
         change -> new MailboxChange.Deleted());
-    form(
+    registerCodec(
         "snapshot-root.1",
-        SnapshotRoot.class,
-        SnapshotEncoding::head,
+        MailboxSnapshotRoot.class,
+        MailboxSnapshotCodec::head,
         MailboxProto.Head.parser(),
-        SnapshotEncoding::head);
-    form(
+        MailboxSnapshotCodec::head);
+    registerCodec(
         "segment.1",
         MessageSegment.class,
-        SnapshotEncoding::segment,
+        MailboxSnapshotCodec::segment,
         MailboxProto.Segment.parser(),
-        SnapshotEncoding::segment);
+        MailboxSnapshotCodec::segment);
   }
 }

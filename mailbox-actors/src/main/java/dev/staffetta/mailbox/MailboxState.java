@@ -2,14 +2,14 @@ package dev.staffetta.mailbox;
 
 import dev.staffetta.journal.SegmentedSnapshot;
 import dev.staffetta.mailbox.MailboxCommand.Stored;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageSegment;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Operations;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.sharding.IdempotencyLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -41,16 +41,17 @@ record MailboxState(
     long recentFrom,
     List<String> keywords,
     MessageTable messages,
-    RecentIds placed,
-    Operations<Transfer> transfers,
+    AppendDeduplicationIndex placed,
+    IdempotencyLog<TransferResult> transfers,
     Map<ContentId, Move> moves,
-    Operations<Stored> stores,
+    IdempotencyLog<Stored> stores,
     long epoch)
     implements SegmentedSnapshot {
   /** A client may have many copies and moves under way, each of which may be asked for again. */
-  static final Operations<Transfer> NO_TRANSFERS = Operations.none(1024);
+  static final IdempotencyLog<TransferResult> NO_TRANSFERS = IdempotencyLog.none(1024);
 
-  static final Operations<Stored> NO_STORES = Operations.none(Operations.FEW);
+  static final IdempotencyLog<Stored> NO_STORES =
+      IdempotencyLog.none(IdempotencyLog.SMALL_CAPACITY);
 
   /**
    * UIDs that are skipped after a rollback. The new UIDVALIDITY is what makes it safe; this is for
@@ -90,7 +91,7 @@ record MailboxState(
         1,
         List.of(),
         MessageTable.EMPTY,
-        RecentIds.NONE,
+        AppendDeduplicationIndex.NONE,
         NO_TRANSFERS,
         Map.of(),
         NO_STORES,
@@ -98,8 +99,8 @@ record MailboxState(
   }
 
   @Override
-  public SnapshotRoot root() {
-    return new SnapshotRoot(withMessages(MessageTable.EMPTY, highestModseq));
+  public MailboxSnapshotRoot root() {
+    return new MailboxSnapshotRoot(withMessages(MessageTable.EMPTY, highestModseq));
   }
 
   @Override
@@ -175,7 +176,7 @@ record MailboxState(
           copy.recentFrom = 1;
           copy.keywords = List.of();
           copy.messages = MessageTable.EMPTY;
-          copy.placed = RecentIds.NONE;
+          copy.placed = AppendDeduplicationIndex.NONE;
           copy.transfers = NO_TRANSFERS;
           copy.moves = Map.of();
           copy.stores = NO_STORES;
@@ -204,7 +205,7 @@ record MailboxState(
         copy -> {
           copy.uidNext = next;
           copy.highestModseq = modseq;
-          copy.messages = messages.append(FormerKeywords.named(added, keywords));
+          copy.messages = messages.append(LegacyKeywordConverter.named(added, keywords));
         });
   }
 
@@ -220,7 +221,8 @@ record MailboxState(
     return copy(copy -> copy.recentFrom = uid);
   }
 
-  MailboxState remembering(RecentIds newPlaced, Operations<Transfer> newTransfers) {
+  MailboxState withRecordedResults(
+      AppendDeduplicationIndex newPlaced, IdempotencyLog<TransferResult> newTransfers) {
     return copy(
         copy -> {
           copy.placed = newPlaced;
@@ -240,22 +242,22 @@ record MailboxState(
     return copy(copy -> copy.moves = result);
   }
 
-  MailboxState remembering(ContentId operation, Stored answer) {
+  MailboxState withRecordedResults(ContentId operation, Stored answer) {
     return copy(copy -> copy.stores = stores.plus(operation, answer));
   }
 
   /** This state with something else in it. */
-  private MailboxState copy(Consumer<Copy> change) {
-    Copy copy = new Copy(this);
+  private MailboxState copy(Consumer<Builder> change) {
+    Builder copy = new Builder(this);
     change.accept(copy);
-    return copy.made();
+    return copy.build();
   }
 
   /**
    * A state in the making, the one place where all of it is copied. Changed only by the method that
    * makes it, before anybody else sees it.
    */
-  private static final class Copy {
+  private static final class Builder {
     private final MailboxId id;
     private Stage stage;
     private long uidValidity;
@@ -264,13 +266,13 @@ record MailboxState(
     private long recentFrom;
     private List<String> keywords;
     private MessageTable messages;
-    private RecentIds placed;
-    private Operations<Transfer> transfers;
+    private AppendDeduplicationIndex placed;
+    private IdempotencyLog<TransferResult> transfers;
     private Map<ContentId, Move> moves;
-    private Operations<Stored> stores;
+    private IdempotencyLog<Stored> stores;
     private long epoch;
 
-    Copy(MailboxState from) {
+    Builder(MailboxState from) {
       id = from.id;
       stage = from.stage;
       uidValidity = from.uidValidity;
@@ -286,7 +288,7 @@ record MailboxState(
       epoch = from.epoch;
     }
 
-    MailboxState made() {
+    MailboxState build() {
       return new MailboxState(
           id,
           stage,

@@ -1,13 +1,13 @@
 package dev.staffetta.mailbox;
 
-import dev.staffetta.mailbox.MailboxCommand.Known;
-import dev.staffetta.mailbox.MailboxCommand.Standing;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxView;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageSegment;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.mailbox.MailboxCommand.InitialState;
+import dev.staffetta.mailbox.MailboxCommand.SessionPosition;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,21 +16,21 @@ import java.util.stream.LongStream;
 /** Computes the changes that a session has missed since it last saw a mailbox. */
 final class MissedChanges {
   /** Of so many changed messages the whole view is hardly dearer. */
-  private static final int MANY = 100_000;
+  private static final int FULL_VIEW_THRESHOLD = 100_000;
 
   private MissedChanges() {}
 
   /** How to tell a session that knows this much how a mailbox stands. */
-  static Standing standing(MailboxView view, Optional<Known> known) {
+  static InitialState initialState(MailboxView view, Optional<SessionPosition> known) {
     if (known.isEmpty()
         || known.get().uidValidity() != view.uidValidity()
         || known.get().modseq() > view.highestModseq()) {
-      return new Standing.Whole(view);
+      return new InitialState.FullView(view);
     }
     List<Message> changed = changedSince(view.messages(), known.get().modseq());
-    return changed.size() > MANY
-        ? new Standing.Whole(view)
-        : new Standing.Missed(
+    return changed.size() > FULL_VIEW_THRESHOLD
+        ? new InitialState.FullView(view)
+        : new InitialState.Delta(
             new MailboxEvent.Missed(
                 known.get().modseq(),
                 known.get().uidNext(),
@@ -58,7 +58,7 @@ final class MissedChanges {
    * Which of the messages that the session knows are left. A message that went never comes back, so
    * as many as it knows are the same.
    */
-  private static Optional<UidSet> left(MessageTable table, Known known) {
+  private static Optional<UidSet> left(MessageTable table, SessionPosition known) {
     int count = table.countBelow(known.uidNext());
     return count == known.count()
         ? Optional.empty()

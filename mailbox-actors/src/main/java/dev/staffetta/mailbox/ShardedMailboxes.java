@@ -8,22 +8,22 @@ import dev.staffetta.mailbox.MailboxCommand.GetStatus;
 import dev.staffetta.mailbox.MailboxCommand.GetView;
 import dev.staffetta.mailbox.MailboxCommand.Move;
 import dev.staffetta.mailbox.MailboxCommand.StoreFlags;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxStatus;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Shards;
-import dev.staffetta.store.content.StoredContents;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.content.StoredContentStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,9 +46,9 @@ public final class ShardedMailboxes implements Mailboxes {
       EntityTypeKey.create(MailboxCommand.class, "Mailbox");
 
   private final ActorSystem<?> system;
-  private final Shards shards;
-  private final Shards.Patience patience;
-  private final StoredContents contents;
+  private final EntitySharding shards;
+  private final EntitySharding.Timeouts patience;
+  private final StoredContentStore contents;
   private final Duration renewAfter;
 
   /**
@@ -56,9 +56,9 @@ public final class ShardedMailboxes implements Mailboxes {
    */
   public ShardedMailboxes(
       ActorSystem<?> system,
-      Shards shards,
-      Shards.Patience patience,
-      StoredContents contents,
+      EntitySharding shards,
+      EntitySharding.Timeouts patience,
+      StoredContentStore contents,
       Duration renewAfter) {
     this.system = system;
     this.shards = shards;
@@ -73,8 +73,8 @@ public final class ShardedMailboxes implements Mailboxes {
     CompletableFuture<OpenMailbox> opened = new CompletableFuture<>();
     EntityRef<MailboxCommand> mailbox = entity(id);
     system.systemActorOf(
-        Subscription.create(
-            mailbox, shards.leadOf(mailbox), access, listener, opened, patience, renewAfter),
+        MailboxSubscription.create(
+            mailbox, shards.leaderWatch(mailbox), access, listener, opened, patience, renewAfter),
         "subscription-" + UUID.randomUUID(),
         Props.empty());
     return opened;
@@ -201,7 +201,7 @@ public final class ShardedMailboxes implements Mailboxes {
               message.internalDate(),
               message.content()));
     }
-    CompletionStage<Transfer> transfer =
+    CompletionStage<TransferResult> transfer =
         shards.ask(
             entity(id),
             replyTo -> new MailboxCommand.Receive(operation, false, 0, numbered, replyTo));
@@ -299,7 +299,7 @@ public final class ShardedMailboxes implements Mailboxes {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.LIMIT, "too many messages to be copied at a time"));
     }
-    CompletionStage<Transfer> copied =
+    CompletionStage<TransferResult> copied =
         shards.ask(entity(from), replyTo -> new Copy(operation, uids, to.number(), replyTo));
     return copied.thenApply(transfer -> copied(List.of(transfer)));
   }
@@ -312,13 +312,13 @@ public final class ShardedMailboxes implements Mailboxes {
   }
 
   private CompletionStage<Copied> move(
-      MailboxId from, UidSet uids, MailboxId to, ContentId operation, List<Transfer> before) {
+      MailboxId from, UidSet uids, MailboxId to, ContentId operation, List<TransferResult> before) {
     UidSet part = UidSets.first(uids);
-    CompletionStage<Transfer> first =
+    CompletionStage<TransferResult> first =
         shards.ask(entity(from), replyTo -> new Move(operation, part, to.number(), replyTo));
     return first.thenCompose(
         transfer -> {
-          List<Transfer> all = new ArrayList<>(before);
+          List<TransferResult> all = new ArrayList<>(before);
           all.add(transfer);
           UidSet rest =
               transfer.source().isEmpty()
@@ -335,13 +335,13 @@ public final class ShardedMailboxes implements Mailboxes {
     return new ContentId(operation.high(), operation.low() + 1);
   }
 
-  private static Copied copied(List<Transfer> transfers) {
+  private static Copied copied(List<TransferResult> transfers) {
     List<Long> source = new ArrayList<>();
     List<Long> target = new ArrayList<>();
     long uidValidity = 0;
     long sourceModseq = 0;
     long targetModseq = 0;
-    for (Transfer transfer : transfers) {
+    for (TransferResult transfer : transfers) {
       transfer.source().stream().forEach(source::add);
       transfer.target().forEach(target::add);
       uidValidity = Math.max(uidValidity, transfer.targetUidValidity());

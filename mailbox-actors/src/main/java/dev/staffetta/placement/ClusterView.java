@@ -17,7 +17,7 @@ import java.util.TreeMap;
 public record ClusterView(
     SortedMap<String, NodeView> nodes,
     List<PartitionView> partitions,
-    Set<Step> running,
+    Set<PlacementStep> running,
     boolean mayEven) {
   public ClusterView {
     nodes = new TreeMap<>(nodes);
@@ -39,7 +39,7 @@ public record ClusterView(
    */
   public record NodeView(
       String name,
-      NodeState state,
+      DesiredNodeState state,
       boolean isForced,
       boolean isAlive,
       boolean hasRoom,
@@ -54,7 +54,7 @@ public record ClusterView(
     }
 
     boolean takesReplicas() {
-      return state == NodeState.JOINED && isAlive && hasRoom;
+      return state == DesiredNodeState.JOINED && isAlive && hasRoom;
     }
 
     boolean takesLeaders() {
@@ -86,7 +86,7 @@ public record ClusterView(
   }
 
   /** Whether a replica is there: its node lives and has it. */
-  boolean lives(PartitionView partition, String node) {
+  boolean isReplicaAlive(PartitionView partition, String node) {
     NodeView there = nodes.get(node);
     return there != null && there.isAlive() && there.holds().containsKey(partition.number());
   }
@@ -98,14 +98,15 @@ public record ClusterView(
   }
 
   /** Whether more than half of some nodes have a replica that is there. */
-  boolean hasMajority(PartitionView partition, List<String> members) {
-    return members.stream().filter(node -> lives(partition, node)).count() * 2 > members.size();
+  boolean hasQuorum(PartitionView partition, List<String> members) {
+    return members.stream().filter(node -> isReplicaAlive(partition, node)).count() * 2
+        > members.size();
   }
 
   /** What the administrator wants of a node; one that has not been heard of stays. */
-  NodeState state(String node) {
+  DesiredNodeState state(String node) {
     NodeView there = nodes.get(node);
-    return there == null ? NodeState.JOINED : there.state();
+    return there == null ? DesiredNodeState.JOINED : there.state();
   }
 
   boolean isAlive(String node) {

@@ -1,6 +1,6 @@
 package dev.staffetta.placement;
 
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.store.api.StorePeer;
 
 /**
  * The cluster's record of a node.
@@ -11,14 +11,14 @@ import dev.staffetta.store.StorePeer;
  *     this one had, and is another node of the same name. Empty: an earlier version made it
  */
 public record NodeRecord(
-    String node, NodeState state, boolean isForced, StorePeer peer, String directory) {
+    String node, DesiredNodeState state, boolean isForced, StorePeer peer, String directory) {
   /** One whose directory an earlier version made. */
-  public NodeRecord(String node, NodeState state, boolean isForced, StorePeer peer) {
+  public NodeRecord(String node, DesiredNodeState state, boolean isForced, StorePeer peer) {
     this(node, state, isForced, peer, "");
   }
 
   /** Whether a report is of this node, and not of one that has taken its name. */
-  boolean isOf(NodeReport report) {
+  boolean isOf(NodeStatusReport report) {
     return directory.equals(report.directory());
   }
 }

@@ -1,28 +1,28 @@
 package dev.staffetta.placement;
 
-import dev.staffetta.journal.MakesRoom;
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.journal.SpaceFreeingEvent;
+import dev.staffetta.store.api.StorePeer;
 import org.pcollections.TreePMap;
 
 /**
  * A persisted event about the cluster's nodes. It is at most a few dozen bytes, so it is written
  * even on a full disk.
  */
-public sealed interface PlacementChange extends MakesRoom {
+public sealed interface PlacementChange extends SpaceFreeingEvent {
   /** The nodes after this. */
-  Nodes applyTo(Nodes nodes);
+  NodeRegistry applyTo(NodeRegistry nodes);
 
   @Override
-  default boolean makesRoom() {
+  default boolean freesSpace() {
     return true;
   }
 
   /** All nodes that were ever there, by name. */
-  record Nodes(TreePMap<String, NodeRecord> byName) {
-    static final Nodes NONE = new Nodes(TreePMap.empty());
+  record NodeRegistry(TreePMap<String, NodeRecord> byName) {
+    static final NodeRegistry NONE = new NodeRegistry(TreePMap.empty());
 
-    Nodes with(NodeRecord node) {
-      return new Nodes(byName.plus(node.node(), node));
+    NodeRegistry with(NodeRecord node) {
+      return new NodeRegistry(byName.plus(node.node(), node));
     }
   }
 
@@ -32,20 +32,20 @@ public sealed interface PlacementChange extends MakesRoom {
    */
   record NodeJoined(StorePeer peer, String directory) implements PlacementChange {
     @Override
-    public Nodes applyTo(Nodes nodes) {
+    public NodeRegistry applyTo(NodeRegistry nodes) {
       NodeRecord before = nodes.byName().get(peer.node());
       return nodes.with(
           before == null || !before.directory().equals(directory)
-              ? new NodeRecord(peer.node(), NodeState.JOINED, false, peer, directory)
+              ? new NodeRecord(peer.node(), DesiredNodeState.JOINED, false, peer, directory)
               : new NodeRecord(peer.node(), before.state(), before.isForced(), peer, directory));
     }
   }
 
   /** An administrator wants something else of a node, or what he wanted is done. */
-  record NodeStateChanged(String node, NodeState state, boolean isForced)
+  record NodeStateChanged(String node, DesiredNodeState state, boolean isForced)
       implements PlacementChange {
     @Override
-    public Nodes applyTo(Nodes nodes) {
+    public NodeRegistry applyTo(NodeRegistry nodes) {
       NodeRecord before = nodes.byName().get(node);
       return nodes.with(new NodeRecord(node, state, isForced, before.peer(), before.directory()));
     }

@@ -1,34 +1,38 @@
 package dev.staffetta.placement;
 
-import dev.staffetta.sharding.Answer;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.sharding.EntityMessage;
-import dev.staffetta.sharding.Question;
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.store.api.StorePeer;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A command or query for the placement coordinator. */
 public sealed interface PlacementCommand extends EntityMessage {
   /** How a node stands; answered with what it is to do. */
-  record Report(NodeReport report, ActorRef<NodeAgent.Message> replyTo)
+  record Report(NodeStatusReport report, ActorRef<PlacementAgent.AgentCommand> replyTo)
       implements PlacementCommand {}
 
   /** What a node is to do. Nobody asked for it who would miss it: it comes again. */
-  record Orders(long number, NodeState state, List<Step> steps, List<StorePeer> peers)
-      implements EntityMessage, NodeAgent.Message {
-    public Orders {
+  @JsonTypeName("PlacementCommand.Orders")
+  record AssignedSteps(
+      long number, DesiredNodeState state, List<PlacementStep> steps, List<StorePeer> peers)
+      implements EntityMessage, PlacementAgent.AgentCommand {
+    public AssignedSteps {
       steps = List.copyOf(steps);
       peers = List.copyOf(peers);
     }
   }
 
   /** An administrator wants something else of a node; answered with what is being done. */
-  record ChangeNode(String node, NodeState state, boolean force, ActorRef<Answer<String>> replyTo)
-      implements PlacementCommand, Question<String> {}
+  record ChangeNode(
+      String node, DesiredNodeState state, boolean force, ActorRef<EntityReply<String>> replyTo)
+      implements PlacementCommand, EntityRequest<String> {}
 
   /** Which nodes there are, and what is wanted of them. */
-  record GetNodes(ActorRef<Answer<KnownNodes>> replyTo)
-      implements PlacementCommand, Question<KnownNodes> {}
+  record GetNodes(ActorRef<EntityReply<KnownNodes>> replyTo)
+      implements PlacementCommand, EntityRequest<KnownNodes> {}
 
   /** All of them. */
   record KnownNodes(List<NodeRecord> nodes) implements EntityMessage {
@@ -38,7 +42,7 @@ public sealed interface PlacementCommand extends EntityMessage {
   }
 
   /** To itself. */
-  enum Signal implements PlacementCommand, ToItself {
+  enum Signal implements PlacementCommand, LocalOnly {
     /** Look whether something has come to its end, or somebody is silent. */
     TICK,
     /** Leave. */

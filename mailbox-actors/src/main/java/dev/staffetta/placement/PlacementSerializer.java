@@ -2,7 +2,7 @@ package dev.staffetta.placement;
 
 import dev.staffetta.placement.proto.PlacementProto;
 import dev.staffetta.sharding.VersionedSerializer;
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.store.api.StorePeer;
 import org.pcollections.TreePMap;
 
 /** Serializes the stored placement data as defined in {@code placement.proto}. */
@@ -12,7 +12,7 @@ public final class PlacementSerializer extends VersionedSerializer {
   /** Made by Pekko. */
   public PlacementSerializer() {
     super(IDENTIFIER);
-    form(
+    registerCodec(
         "node-joined.1",
         PlacementChange.NodeJoined.class,
         change ->
@@ -27,7 +27,7 @@ public final class PlacementSerializer extends VersionedSerializer {
             new PlacementChange.NodeJoined(
                 new StorePeer(change.getNode(), change.getHost(), change.getPort()),
                 change.getDirectory()));
-    form(
+    registerCodec(
         "node-state-changed.1",
         PlacementChange.NodeStateChanged.class,
         change ->
@@ -40,26 +40,26 @@ public final class PlacementSerializer extends VersionedSerializer {
         change ->
             new PlacementChange.NodeStateChanged(
                 change.getNode(), state(change.getState()), change.getForced()));
-    form(
+    registerCodec(
         "nodes.1",
-        PlacementChange.Nodes.class,
+        PlacementChange.NodeRegistry.class,
         PlacementSerializer::nodes,
         PlacementProto.Nodes.parser(),
         PlacementSerializer::nodes);
   }
 
-  private static PlacementProto.Nodes nodes(PlacementChange.Nodes nodes) {
+  private static PlacementProto.Nodes nodes(PlacementChange.NodeRegistry nodes) {
     PlacementProto.Nodes.Builder message = PlacementProto.Nodes.newBuilder();
     nodes.byName().values().forEach(node -> message.addNodes(record(node)));
     return message.build();
   }
 
-  private static PlacementChange.Nodes nodes(PlacementProto.Nodes message) {
+  private static PlacementChange.NodeRegistry nodes(PlacementProto.Nodes message) {
     TreePMap<String, NodeRecord> byName = TreePMap.empty();
     for (PlacementProto.NodeRecord node : message.getNodesList()) {
       byName = byName.plus(node.getNode(), record(node));
     }
-    return new PlacementChange.Nodes(byName);
+    return new PlacementChange.NodeRegistry(byName);
   }
 
   static PlacementProto.NodeRecord record(NodeRecord node) {
@@ -83,7 +83,7 @@ public final class PlacementSerializer extends VersionedSerializer {
   }
 
   /** Numbers that are stored: never to be given another meaning. */
-  static int state(NodeState state) {
+  static int state(DesiredNodeState state) {
     return switch (state) {
       case JOINED -> 1;
       case DRAINING -> 2;
@@ -92,12 +92,12 @@ public final class PlacementSerializer extends VersionedSerializer {
     };
   }
 
-  static NodeState state(int number) {
+  static DesiredNodeState state(int number) {
     return switch (number) {
-      case 2 -> NodeState.DRAINING;
-      case 3 -> NodeState.REMOVING;
-      case 4 -> NodeState.REMOVED;
-      default -> NodeState.JOINED;
+      case 2 -> DesiredNodeState.DRAINING;
+      case 3 -> DesiredNodeState.REMOVING;
+      case 4 -> DesiredNodeState.REMOVED;
+      default -> DesiredNodeState.JOINED;
     };
   }
 }

@@ -1,9 +1,9 @@
 /**
  * Replica and leader placement: which nodes hold replicas of which partitions, and which node leads
- * each. A pure planner ({@link dev.staffetta.placement.Planner}) repeatedly computes steps from the
- * current state, a single entity runs it ({@link dev.staffetta.placement.Placement}), and an agent
- * on each node reports its status and executes the steps ({@link
- * dev.staffetta.placement.NodeAgent}).
+ * each. A pure planner ({@link dev.staffetta.placement.PlacementPlanner}) repeatedly computes steps
+ * from the current state, a single entity runs it ({@link
+ * dev.staffetta.placement.PlacementCoordinator}), and an agent on each node reports its status and
+ * executes the steps ({@link dev.staffetta.placement.PlacementAgent}).
  *
  * <p>Each partition's Raft group is the only source of truth for its membership. Changing a group
  * is implemented in {@code dev.staffetta.store}.

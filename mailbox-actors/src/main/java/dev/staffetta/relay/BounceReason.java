@@ -34,7 +34,7 @@ enum BounceReason {
   /** Of a recipient whose stage is {@link Stage#FAILED}. */
   static BounceReason of(RecipientState failed) {
     String status = failed.reply().status();
-    if (failed.reply().equals(RelayProgress.TAKEN_OUT)) {
+    if (failed.reply().equals(QueueItemTransitions.REMOVED_BY_ADMIN)) {
       return ADMINISTRATOR;
     }
     if (failed.reply().isTemporary()) {

@@ -1,9 +1,9 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.journal.ContentReferences;
-import dev.staffetta.journal.KeyChanges;
+import dev.staffetta.journal.ContentReferencingEvent;
+import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.sharding.StateChange;
-import dev.staffetta.store.content.Reference;
+import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.SmallContent;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,11 +18,11 @@ import java.util.Optional;
 record QueueChange(
     List<KeyChange> keys,
     List<SmallContent> contents,
-    List<Reference> starts,
-    List<Reference> stops)
-    implements StateChange<QueueState>, KeyChanges, ContentReferences {
+    List<ContentReference> starts,
+    List<ContentReference> stops)
+    implements StateChange<QueueState>, KeyChangingEvent, ContentReferencingEvent {
   /** As it is read from the journal. */
-  static final QueueChange PAST = new QueueChange(List.of(), List.of(), List.of(), List.of());
+  static final QueueChange REPLAYED = new QueueChange(List.of(), List.of(), List.of(), List.of());
 
   @Override
   public QueueState applyTo(QueueState state) {
@@ -31,8 +31,8 @@ record QueueChange(
 
   /** Only what is accepted takes room. */
   @Override
-  public boolean makesRoom() {
-    return ContentReferences.super.makesRoom();
+  public boolean freesSpace() {
+    return ContentReferencingEvent.super.freesSpace();
   }
 
   @Override
@@ -60,15 +60,15 @@ record QueueChange(
     }
     keys.add(KeyChange.delete(QueueKeys.item(after.id())));
     keys.add(KeyChange.delete(ofDestination(after)));
-    keys.add(KeyChange.put(QueueKeys.finished(after.id()), ItemEncoding.bytes(after)));
+    keys.add(KeyChange.put(QueueKeys.finished(after.id()), QueueItemCodec.bytes(after)));
     keys.add(KeyChange.put(QueueKeys.finishedAt(now, after.id()), new byte[0]));
     return new QueueChange(keys, List.of(), List.of(), List.of(reference(after)));
   }
 
   /** What was known of items that were finished long ago goes. */
-  static QueueChange forgotten(List<Forgotten> items) {
+  static QueueChange forgotten(List<ExpiredItem> items) {
     List<KeyChange> keys = new ArrayList<>();
-    for (Forgotten forgotten : items) {
+    for (ExpiredItem forgotten : items) {
       keys.add(KeyChange.delete(forgotten.finishedAt()));
       forgotten
           .item()
@@ -85,10 +85,10 @@ record QueueChange(
 
   /** An item to be forgotten, and the key that told its age. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Forgotten(byte[] finishedAt, Optional<QueueItem> item) {}
+  record ExpiredItem(byte[] finishedAt, Optional<QueueItem> item) {}
 
   private static void put(List<KeyChange> keys, QueueItem item) {
-    keys.add(KeyChange.put(QueueKeys.item(item.id()), ItemEncoding.bytes(item)));
+    keys.add(KeyChange.put(QueueKeys.item(item.id()), QueueItemCodec.bytes(item)));
     keys.add(
         KeyChange.put(
             dueKey(item),
@@ -123,7 +123,7 @@ record QueueChange(
         : List.of(item.content().toString(), item.messageId());
   }
 
-  private static Reference reference(QueueItem item) {
-    return new Reference(item.content(), item.id().high());
+  private static ContentReference reference(QueueItem item) {
+    return new ContentReference(item.content(), item.id().high());
   }
 }

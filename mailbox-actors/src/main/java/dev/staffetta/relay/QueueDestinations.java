@@ -12,28 +12,28 @@ import java.util.Optional;
 final class QueueDestinations {
   private static final long RECENT_BYTES = 1024 * 1024;
 
-  private final QueueWork work;
-  private final Map<String, Destination> byName = new LinkedHashMap<>();
-  private final RecentContents recent = new RecentContents(RECENT_BYTES);
+  private final QueueContext work;
+  private final Map<String, DestinationState> byName = new LinkedHashMap<>();
+  private final RecentContentCache recent = new RecentContentCache(RECENT_BYTES);
   private boolean isPumpDue;
 
-  QueueDestinations(QueueWork work) {
+  QueueDestinations(QueueContext work) {
     this.work = work;
   }
 
-  Destination get(String name) {
+  DestinationState get(String name) {
     return byName.computeIfAbsent(name, this::fresh);
   }
 
-  private Destination fresh(String name) {
+  private DestinationState fresh(String name) {
     int messagesPerMinute = work.means().delivery().settings().of(name).messagesPerMinute();
-    return new Destination(name, new SendingRate(messagesPerMinute));
+    return new DestinationState(name, new DestinationRateLimiter(messagesPerMinute));
   }
 
   /** All that are not as good as new. */
-  Collection<Destination> all() {
+  Collection<DestinationState> all() {
     long now = work.millis();
-    byName.values().removeIf(to -> to.isForgettable(now));
+    byName.values().removeIf(to -> to.isEvictable(now));
     return byName.values();
   }
 
@@ -47,10 +47,10 @@ final class QueueDestinations {
    * loaded with them.
    */
   void accepted(QueueItem item, Optional<SmallContent> content) {
-    Destination to = get(item.mail().destination());
-    if (to.takes(item, work.millis())) {
+    DestinationState to = get(item.mail().destination());
+    if (to.offer(item, work.millis())) {
       content.ifPresent(small -> recent.keep(item, small));
-      pumpSoon();
+      scheduleDispatch();
     } else {
       due(item);
     }
@@ -64,9 +64,9 @@ final class QueueDestinations {
 
   /** An item that is not loaded waits until its time. */
   void due(QueueItem item) {
-    Destination to = get(item.mail().destination());
+    DestinationState to = get(item.mail().destination());
     to.nextDueMillis = Math.min(to.nextDueMillis, QueueChange.dueMillis(item));
-    pumpSoon();
+    scheduleDispatch();
   }
 
   /** Nobody works on an item any more. */
@@ -78,21 +78,21 @@ final class QueueDestinations {
   }
 
   /** There may be something to do. */
-  void pumpSoon() {
+  void scheduleDispatch() {
     if (!isPumpDue) {
       isPumpDue = true;
       work.context().getSelf().tell(Signal.PUMP);
     }
   }
 
-  void pumping() {
+  void dispatchStarted() {
     isPumpDue = false;
   }
 
   /** The queue ends, and with it its connections. */
-  void giveBackConnections() {
+  void releaseConnections() {
     byName.values().stream()
         .flatMap(to -> to.connections.values().stream())
-        .forEach(c -> work.means().delivery().limits().giveBack(c.standing()));
+        .forEach(c -> work.means().delivery().limits().release(c.standing()));
   }
 }

@@ -1,6 +1,6 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.relay.RelayQueueCommand.Size;
+import dev.staffetta.relay.RelayQueueCommand.DestinationSize;
 import dev.staffetta.relay.RelayQueueCommand.Sizes;
 import dev.staffetta.store.Store;
 import io.micrometer.core.instrument.Gauge;
@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 final class QueueGauges {
   private static final Logger log = LoggerFactory.getLogger(QueueGauges.class);
-  private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration MIN_REFRESH_INTERVAL = Duration.ofSeconds(5);
 
   /** So many times as long as the reading took is the pause after it. */
-  private static final int PAUSES_A_READING = 20;
+  private static final int INTERVAL_TO_READ_TIME_RATIO = 20;
 
   private final ActorSystem<?> system;
   private final Store store;
@@ -49,9 +49,9 @@ final class QueueGauges {
     this.store = store;
     this.clock = clock;
     this.busiest = busiest;
-    gauge(registry, "messages", "Messages that wait", Size::waiting);
-    gauge(registry, "recipients", "Recipients that wait", Size::recipients);
-    gauge(registry, "held", "Messages that an administrator holds", Size::held);
+    gauge(registry, "messages", "Messages that wait", DestinationSize::waiting);
+    gauge(registry, "recipients", "Recipients that wait", DestinationSize::recipients);
+    gauge(registry, "held", "Messages that an administrator holds", DestinationSize::held);
     Gauge.builder("staffetta.relay.queue.destinations", this, QueueGauges::destinations)
         .description("Destinations that mail waits for")
         .register(registry);
@@ -81,14 +81,17 @@ final class QueueGauges {
   }
 
   private void gauge(
-      MeterRegistry registry, String name, String description, ToLongFunction<Size> value) {
+      MeterRegistry registry,
+      String name,
+      String description,
+      ToLongFunction<DestinationSize> value) {
     Gauge.builder(
             "staffetta.relay.queue." + name, this, all -> all.all().stream().mapToLong(value).sum())
         .description(description)
         .register(registry);
   }
 
-  private List<Size> all() {
+  private List<DestinationSize> all() {
     return sizes.values().stream().map(Sizes::all).toList();
   }
 
@@ -96,7 +99,7 @@ final class QueueGauges {
     return sizes.values().stream().mapToLong(Sizes::destinations).sum();
   }
 
-  private double age(List<Size> all) {
+  private double age(List<DestinationSize> all) {
     long now = clock.millis();
     return all.stream()
             .filter(size -> size.waiting() > 0)
@@ -116,7 +119,7 @@ final class QueueGauges {
       if (store.leads(partition)) {
         reading =
             reading
-                .thenCompose(done -> store.read(partition, r -> new WaitingMail(r).sizes(busiest)))
+                .thenCompose(done -> store.read(partition, r -> new QueueReader(r).sizes(busiest)))
                 .handle(
                     (read, failure) -> {
                       if (failure == null) {
@@ -133,11 +136,11 @@ final class QueueGauges {
             (done, failure) -> {
               show(found);
               Duration took = Duration.ofNanos(System.nanoTime() - begin);
-              Duration pause = took.multipliedBy(PAUSES_A_READING);
+              Duration pause = took.multipliedBy(INTERVAL_TO_READ_TIME_RATIO);
               system
                   .scheduler()
                   .scheduleOnce(
-                      pause.compareTo(SHORTEST_PAUSE) < 0 ? SHORTEST_PAUSE : pause,
+                      pause.compareTo(MIN_REFRESH_INTERVAL) < 0 ? MIN_REFRESH_INTERVAL : pause,
                       this::read,
                       system.executionContext());
             });
@@ -145,10 +148,10 @@ final class QueueGauges {
 
   private void show(Map<Integer, Sizes> found) {
     sizes = Map.copyOf(found);
-    List<Size> most = new ArrayList<>();
+    List<DestinationSize> most = new ArrayList<>();
     found.values().forEach(of -> most.addAll(of.sizes()));
-    most.sort(Comparator.comparingLong(Size::waiting).reversed());
-    List<Size> named = most.subList(0, Math.min(busiest, most.size()));
+    most.sort(Comparator.comparingLong(DestinationSize::waiting).reversed());
+    List<DestinationSize> named = most.subList(0, Math.min(busiest, most.size()));
     messagesByDestination.register(
         named.stream()
             .map(

@@ -1,7 +1,7 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.smtp.client.OneLine;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.smtp.client.LineTruncator;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +26,7 @@ record QueueItem(
     ContentId content,
     long size,
     String messageId,
-    Outbound mail,
+    OutboundEnvelope mail,
     List<RecipientState> recipients,
     int failures,
     Instant nextAttempt,
@@ -35,20 +35,20 @@ record QueueItem(
     boolean waitsForDestination,
     List<Attempt> attempts,
     List<String> putOffBy) {
-  private static final int MOST_ATTEMPTS = 60;
-  private static final int MOST_SERVERS = 16;
+  private static final int MAX_ATTEMPTS = 60;
+  private static final int MAX_SERVERS = 16;
 
   QueueItem {
     recipients = List.copyOf(recipients);
     attempts =
         List.copyOf(
-            attempts.size() > MOST_ATTEMPTS
-                ? attempts.subList(attempts.size() - MOST_ATTEMPTS, attempts.size())
+            attempts.size() > MAX_ATTEMPTS
+                ? attempts.subList(attempts.size() - MAX_ATTEMPTS, attempts.size())
                 : attempts);
     putOffBy =
         List.copyOf(
-            putOffBy.size() > MOST_SERVERS
-                ? putOffBy.subList(putOffBy.size() - MOST_SERVERS, putOffBy.size())
+            putOffBy.size() > MAX_SERVERS
+                ? putOffBy.subList(putOffBy.size() - MAX_SERVERS, putOffBy.size())
                 : putOffBy);
   }
 
@@ -65,11 +65,11 @@ record QueueItem(
   }
 
   /** A field of a header may have many KB, and stands in the item at each of its changes. */
-  static QueueItem accepted(ContentId content, long size, String messageId, Outbound mail) {
+  static QueueItem accepted(ContentId content, long size, String messageId, OutboundEnvelope mail) {
     return new QueueItem(
         content,
         size,
-        OneLine.cut(messageId),
+        LineTruncator.truncate(messageId),
         mail,
         mail.recipients().stream()
             .map(recipient -> RecipientState.waiting(recipient, mail.accepted()))
@@ -88,7 +88,7 @@ record QueueItem(
   }
 
   boolean hasReportsDue() {
-    return recipients.stream().anyMatch(r -> r.due() != RecipientState.Told.NOTHING);
+    return recipients.stream().anyMatch(r -> r.due() != RecipientState.PendingDsn.NOTHING);
   }
 
   /** Nothing is left to be done for it. */
@@ -160,7 +160,7 @@ record QueueItem(
         putOffBy);
   }
 
-  QueueItem withPutOffBy(List<String> servers) {
+  QueueItem withDeferringServers(List<String> servers) {
     return new QueueItem(
         content,
         size,

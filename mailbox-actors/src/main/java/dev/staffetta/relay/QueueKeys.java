@@ -1,6 +1,6 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.store.keys.KeyRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

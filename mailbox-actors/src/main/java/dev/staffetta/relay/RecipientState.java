@@ -1,6 +1,6 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.Optional;
 record RecipientState(
     MailAddress address,
     Stage stage,
-    Told due,
+    PendingDsn due,
     RemoteReply reply,
     Optional<String> host,
     Instant lastAttempt,
@@ -31,7 +31,7 @@ record RecipientState(
   }
 
   /** What has to be told. */
-  enum Told {
+  enum PendingDsn {
     NOTHING,
     FAILURE,
     DELAY,
@@ -40,7 +40,7 @@ record RecipientState(
 
   static RecipientState waiting(MailAddress address, Instant accepted) {
     return new RecipientState(
-        address, Stage.WAITING, Told.NOTHING, NOT_TRIED, Optional.empty(), accepted, false);
+        address, Stage.WAITING, PendingDsn.NOTHING, NOT_TRIED, Optional.empty(), accepted, false);
   }
 
   boolean isWaiting() {
@@ -48,11 +48,16 @@ record RecipientState(
   }
 
   RecipientState with(
-      Stage next, Told report, RemoteReply said, Optional<String> by, Instant at, boolean relayed) {
+      Stage next,
+      PendingDsn report,
+      RemoteReply said,
+      Optional<String> by,
+      Instant at,
+      boolean relayed) {
     return new RecipientState(address, next, report, said, by, at, relayed);
   }
 
-  RecipientState told(Told report) {
+  RecipientState withPendingDsn(PendingDsn report) {
     return new RecipientState(address, stage, report, reply, host, lastAttempt, isRelayed);
   }
 }

@@ -21,17 +21,17 @@ final class RelayMeters {
   private static final String TRANSACTION = "staffetta.relay.transaction";
 
   /** From a write on a quick disk to the longest that a write may take. */
-  private static final Duration[] OF_A_WRITE =
+  private static final Duration[] WRITE_LATENCY_BUCKETS =
       millis(1, 2, 5, 10, 20, 50, 100, 250, 500, 1000, 2500, 10_000);
 
   /** From a neighbour to the patience of RFC 5321 4.5.3.2. */
-  private static final Duration[] OF_A_SERVER =
+  private static final Duration[] REMOTE_LATENCY_BUCKETS =
       millis(10, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, 30_000, 60_000, 300_000);
 
   private final Counter delivered;
   private final Counter deferred;
   private final Map<BounceReason, Counter> bounced = new EnumMap<>(BounceReason.class);
-  private final Map<Report.Kind, Counter> reports = new EnumMap<>(Report.Kind.class);
+  private final Map<DsnRequest.Kind, Counter> reports = new EnumMap<>(DsnRequest.Kind.class);
   private final Counter accepted;
   private final Counter reportsFailed;
   private final Timer connected;
@@ -39,7 +39,7 @@ final class RelayMeters {
   private final Timer answered;
   private final Timer lost;
   private final Timer window;
-  private final BusiestDestinations destinations;
+  private final TopDestinationMetrics destinations;
 
   /**
    * @param busiest destinations that are counted by name
@@ -58,7 +58,7 @@ final class RelayMeters {
               "reason",
               reason.label()));
     }
-    for (Report.Kind kind : Report.Kind.values()) {
+    for (DsnRequest.Kind kind : DsnRequest.Kind.values()) {
       reports.put(
           kind,
           counter(
@@ -77,17 +77,17 @@ final class RelayMeters {
             .description("Messages taken into the queues, once for each destination")
             .register(registry);
     String connect = "From the search for a way to a connection that takes mail, or none";
-    this.connected = timer(registry, CONNECT, connect, "opened", OF_A_SERVER);
-    this.notConnected = timer(registry, CONNECT, connect, "failed", OF_A_SERVER);
+    this.connected = timer(registry, CONNECT, connect, "opened", REMOTE_LATENCY_BUCKETS);
+    this.notConnected = timer(registry, CONNECT, connect, "failed", REMOTE_LATENCY_BUCKETS);
     String transaction = "One message over an open connection, to the last answer";
-    this.answered = timer(registry, TRANSACTION, transaction, "answered", OF_A_SERVER);
-    this.lost = timer(registry, TRANSACTION, transaction, "lost", OF_A_SERVER);
+    this.answered = timer(registry, TRANSACTION, transaction, "answered", REMOTE_LATENCY_BUCKETS);
+    this.lost = timer(registry, TRANSACTION, transaction, "lost", REMOTE_LATENCY_BUCKETS);
     this.window =
         Timer.builder("staffetta.relay.duplicate.window")
             .description("From a destination's 250 to its durable record (RFC 1047)")
-            .serviceLevelObjectives(OF_A_WRITE)
+            .serviceLevelObjectives(WRITE_LATENCY_BUCKETS)
             .register(registry);
-    this.destinations = new BusiestDestinations(registry, busiest);
+    this.destinations = new TopDestinationMetrics(registry, busiest);
   }
 
   private static Counter counter(
@@ -109,19 +109,21 @@ final class RelayMeters {
   }
 
   /** Of the connections of a node. */
-  static void connections(MeterRegistry registry, RelayConnections limits) {
-    for (RelayConnections.Standing standing : RelayConnections.Standing.values()) {
+  static void connections(MeterRegistry registry, OutboundConnectionLimiter limits) {
+    for (OutboundConnectionLimiter.DestinationHealth standing :
+        OutboundConnectionLimiter.DestinationHealth.values()) {
       Gauge.builder("staffetta.relay.connections", limits, all -> all.open(standing))
           .description("Connections to other servers, open or being opened")
           .tag("destination", standing.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
-    Gauge.builder("staffetta.relay.connections.max", limits, RelayConnections::most)
+    Gauge.builder(
+            "staffetta.relay.connections.max", limits, OutboundConnectionLimiter::maxConnections)
         .description("Connections to other servers that there may be")
         .register(registry);
   }
 
-  BusiestDestinations destinations() {
+  TopDestinationMetrics destinations() {
     return destinations;
   }
 
@@ -131,7 +133,7 @@ final class RelayMeters {
   }
 
   /** What was {@code before} is {@code after}, durably. */
-  void changed(QueueItem before, QueueItem after, Destination to) {
+  void changed(QueueItem before, QueueItem after, DestinationState to) {
     List<RecipientState> was = before.recipients();
     List<RecipientState> is = after.recipients();
     for (int i = 0; i < was.size(); i++) {
@@ -141,7 +143,7 @@ final class RelayMeters {
     }
   }
 
-  private void changed(RecipientState was, RecipientState is, Destination to) {
+  private void changed(RecipientState was, RecipientState is, DestinationState to) {
     switch (is.stage()) {
       case DELIVERED -> {
         delivered.increment();
@@ -162,18 +164,18 @@ final class RelayMeters {
   }
 
   /** It is found anew when it is stale only. */
-  private DestinationTally tally(Destination to) {
-    Optional<DestinationTally> kept = to.tally.filter(tally -> !tally.isStale());
+  private DestinationStats tally(DestinationState to) {
+    Optional<DestinationStats> kept = to.tally.filter(tally -> !tally.isStale());
     if (kept.isPresent()) {
       return kept.get();
     }
-    DestinationTally found = destinations.of(to.name);
+    DestinationStats found = destinations.of(to.name);
     to.tally = Optional.of(found);
     return found;
   }
 
   /** A report was sent. */
-  void reported(Report.Kind kind) {
+  void reported(DsnRequest.Kind kind) {
     reports.get(kind).increment();
   }
 
@@ -193,7 +195,7 @@ final class RelayMeters {
   }
 
   /** What was answered is durable. */
-  void recorded(AttemptedSend attempt) {
+  void recorded(DeliveryAttempt attempt) {
     if (attempt.hasDelivered()) {
       window.record(Duration.ofNanos(System.nanoTime() - attempt.readAtNanos()));
     }

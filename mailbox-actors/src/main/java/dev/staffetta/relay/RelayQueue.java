@@ -1,40 +1,40 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.relay.RelayQueueCommand.Accept;
-import dev.staffetta.relay.RelayQueueCommand.Checked;
-import dev.staffetta.relay.RelayQueueCommand.Crowded;
-import dev.staffetta.relay.RelayQueueCommand.Ended;
+import dev.staffetta.relay.RelayQueueCommand.ApplyOperation;
+import dev.staffetta.relay.RelayQueueCommand.AttemptCompleted;
+import dev.staffetta.relay.RelayQueueCommand.ConnectFailed;
+import dev.staffetta.relay.RelayQueueCommand.ConnectionEnded;
+import dev.staffetta.relay.RelayQueueCommand.ConnectionIdle;
+import dev.staffetta.relay.RelayQueueCommand.ConnectionLimitReached;
+import dev.staffetta.relay.RelayQueueCommand.ConnectionReady;
+import dev.staffetta.relay.RelayQueueCommand.Drain;
+import dev.staffetta.relay.RelayQueueCommand.DsnCompleted;
+import dev.staffetta.relay.RelayQueueCommand.DueItemsLoaded;
+import dev.staffetta.relay.RelayQueueCommand.DuplicateChecked;
+import dev.staffetta.relay.RelayQueueCommand.ExpiredItemsLoaded;
 import dev.staffetta.relay.RelayQueueCommand.GetSizes;
-import dev.staffetta.relay.RelayQueueCommand.Idle;
+import dev.staffetta.relay.RelayQueueCommand.InitialScanCompleted;
 import dev.staffetta.relay.RelayQueueCommand.ListItems;
-import dev.staffetta.relay.RelayQueueCommand.Loaded;
-import dev.staffetta.relay.RelayQueueCommand.NoWay;
-import dev.staffetta.relay.RelayQueueCommand.NotFound;
-import dev.staffetta.relay.RelayQueueCommand.Old;
-import dev.staffetta.relay.RelayQueueCommand.Operate;
-import dev.staffetta.relay.RelayQueueCommand.Ready;
-import dev.staffetta.relay.RelayQueueCommand.ReportAgain;
-import dev.staffetta.relay.RelayQueueCommand.Reported;
-import dev.staffetta.relay.RelayQueueCommand.Sent;
-import dev.staffetta.relay.RelayQueueCommand.Settle;
+import dev.staffetta.relay.RelayQueueCommand.NotAttempted;
+import dev.staffetta.relay.RelayQueueCommand.OperationItemsLoaded;
+import dev.staffetta.relay.RelayQueueCommand.ReadFailed;
+import dev.staffetta.relay.RelayQueueCommand.RetryDsn;
 import dev.staffetta.relay.RelayQueueCommand.Signal;
-import dev.staffetta.relay.RelayQueueCommand.StoreSaid;
-import dev.staffetta.relay.RelayQueueCommand.Surveyed;
-import dev.staffetta.relay.RelayQueueCommand.ToChange;
+import dev.staffetta.relay.RelayQueueCommand.StoreChecked;
 import dev.staffetta.relay.RelayQueueCommand.Trace;
-import dev.staffetta.relay.RelayQueueCommand.Untouched;
 import dev.staffetta.relay.RelayQueueCommand.Wake;
 import dev.staffetta.relay.RelayQueueCommand.Write;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Batch;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.Place;
-import dev.staffetta.sharding.Question;
+import dev.staffetta.sharding.CommandBatch;
+import dev.staffetta.sharding.EntityBacklogLimiter;
+import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.EntityHost;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntityRequest;
 import dev.staffetta.sharding.StoredEntity;
-import dev.staffetta.sharding.WaitingRoom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,37 +62,37 @@ import org.slf4j.LoggerFactory;
 final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, QueueState, Instant> {
   private static final Logger log = LoggerFactory.getLogger(RelayQueue.class);
 
-  private static final int OLD_AT_ONCE = 50;
+  private static final int SWEEP_BATCH_SIZE = 50;
   private static final int SNAPSHOT_EVERY = 500;
   private static final int BATCH_BYTES = 512 * 1024;
-  private static final Duration SURVEY_PAUSE = Duration.ofSeconds(1);
+  private static final Duration INITIAL_SCAN_RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(10);
 
-  private final Place<RelayQueueCommand> place;
+  private final EntityHost<RelayQueueCommand> place;
 
   // What follows is this incarnation's alone and is used on the actor's thread only.
 
-  private final QueueWork work;
-  private final QueueWriting writing;
+  private final QueueContext work;
+  private final QueueWriter writing;
   private final QueueDestinations destinations;
-  private final DueReports reports;
-  private final QueueConnections connections;
-  private final QueueRound round;
-  private final QueueAdministration administration;
+  private final DsnDispatcher reports;
+  private final QueueConnectionManager connections;
+  private final QueueScheduler round;
+  private final QueueAdminHandler administration;
   private final Map<ContentId, List<Accept>> accepting = new HashMap<>();
 
   /** For what is being accepted. */
-  private final WaitingRoom room = new WaitingRoom();
+  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
 
-  private final List<Question<?>> beforeSurvey = new ArrayList<>();
+  private final List<EntityRequest<?>> beforeSurvey = new ArrayList<>();
   private boolean isSurveyed;
-  private NewContents newContents = NewContents.unknown();
+  private DuplicateContentFilter newContents = DuplicateContentFilter.unknown();
 
   private final CommandHandler<RelayQueueCommand, QueueChange, QueueState> others;
 
   /** The queue of a partition, whose id is {@code #} and its number. */
   static Behavior<RelayQueueCommand> create(
-      String id, QueueWork.Means means, Place<RelayQueueCommand> place) {
+      String id, QueueContext.Dependencies means, EntityHost<RelayQueueCommand> place) {
     return start(RelayQueueCommand.class, start -> new RelayQueue(id, means, place, start));
   }
 
@@ -103,30 +103,31 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   private RelayQueue(
       String id,
-      QueueWork.Means means,
-      Place<RelayQueueCommand> place,
-      Start<RelayQueueCommand> start) {
+      QueueContext.Dependencies means,
+      EntityHost<RelayQueueCommand> place,
+      StartContext<RelayQueueCommand> start) {
     super(
         "RelayQueue|" + id,
         start,
         place,
-        new OwnWords<>(StoreSaid::new, Signal.FLUSH, Signal.STOP),
+        new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
         SNAPSHOT_EVERY);
     this.place = place;
     this.work =
-        new QueueWork(
+        new QueueContext(
             id,
             owner(id),
             means,
             start.context(),
             start.timers(),
-            new RelayProgress(means.schedule(), () -> ThreadLocalRandom.current().nextDouble()));
-    this.writing = new QueueWriting(start.context(), start.timers(), this::gather);
+            new QueueItemTransitions(
+                means.schedule(), () -> ThreadLocalRandom.current().nextDouble()));
+    this.writing = new QueueWriter(start.context(), start.timers(), this::enqueue);
     this.destinations = new QueueDestinations(work);
-    this.reports = new DueReports(work, writing, destinations);
-    this.connections = new QueueConnections(work, writing, destinations, reports);
-    this.round = new QueueRound(work, destinations, connections, reports);
-    this.administration = new QueueAdministration(work, writing, destinations, reports);
+    this.reports = new DsnDispatcher(work, writing, destinations);
+    this.connections = new QueueConnectionManager(work, writing, destinations, reports);
+    this.round = new QueueScheduler(work, destinations, connections, reports);
+    this.administration = new QueueAdminHandler(work, writing, destinations, reports);
     this.others = others();
   }
 
@@ -136,7 +137,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
   }
 
   @Override
-  protected Instant circumstances(long lastChange) {
+  protected Instant decisionContext(long lastChange) {
     return work.now();
   }
 
@@ -148,14 +149,15 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   @Override
   protected void decide(
-      Batch<QueueState, QueueChange, Instant> batch,
-      DecidedCommand<QueueState, QueueChange, Instant, ?> command) {
-    boolean isRefused = batch.take(command).filter(Answer.Refused.class::isInstance).isPresent();
+      CommandBatch<QueueState, QueueChange, Instant> batch,
+      EntityCommand<QueueState, QueueChange, Instant, ?> command) {
+    boolean isRefused =
+        batch.take(command).filter(EntityReply.Refused.class::isInstance).isPresent();
     if (command instanceof Write<?> write) {
       if (isRefused) {
         write.refused().run();
       } else {
-        batch.afterwards(write.then());
+        batch.afterWrite(write.then());
       }
     }
   }
@@ -169,27 +171,31 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
     return newCommandHandlerBuilder()
         .forAnyState()
         .onCommand(Accept.class, command -> did(() -> onAccept(command)))
-        .onCommand(Checked.class, command -> did(() -> onChecked(command)))
-        .onCommand(Wake.class, command -> did(destinations::pumpSoon))
-        .onCommand(Surveyed.class, command -> did(() -> onSurveyed(command)))
-        .onCommand(Loaded.class, command -> did(() -> round.onLoaded(command)))
-        .onCommand(Ready.class, command -> did(() -> connections.onReady(command)))
-        .onCommand(Sent.class, command -> did(() -> connections.onSent(command)))
-        .onCommand(Settle.class, command -> did(() -> connections.onSettle(command)))
-        .onCommand(Untouched.class, command -> did(() -> connections.onUntouched(command)))
-        .onCommand(Idle.class, command -> did(() -> connections.onIdle(command)))
-        .onCommand(NoWay.class, command -> did(() -> connections.onNoWay(command)))
-        .onCommand(Crowded.class, command -> did(() -> connections.onCrowded(command)))
-        .onCommand(Ended.class, command -> did(() -> connections.onEnded(command)))
-        .onCommand(Reported.class, command -> did(() -> reports.onReported(command)))
-        .onCommand(ReportAgain.class, command -> did(() -> reports.send(command.item())))
-        .onCommand(Old.class, command -> did(() -> onOld(command)))
+        .onCommand(DuplicateChecked.class, command -> did(() -> onChecked(command)))
+        .onCommand(Wake.class, command -> did(destinations::scheduleDispatch))
+        .onCommand(InitialScanCompleted.class, command -> did(() -> onSurveyed(command)))
+        .onCommand(DueItemsLoaded.class, command -> did(() -> round.onLoaded(command)))
+        .onCommand(ConnectionReady.class, command -> did(() -> connections.onReady(command)))
+        .onCommand(AttemptCompleted.class, command -> did(() -> connections.onSent(command)))
+        .onCommand(Drain.class, command -> did(() -> connections.onDrain(command)))
+        .onCommand(NotAttempted.class, command -> did(() -> connections.onNotAttempted(command)))
+        .onCommand(ConnectionIdle.class, command -> did(() -> connections.onIdle(command)))
+        .onCommand(ConnectFailed.class, command -> did(() -> connections.onConnectFailed(command)))
+        .onCommand(
+            ConnectionLimitReached.class,
+            command -> did(() -> connections.onConnectionLimitReached(command)))
+        .onCommand(ConnectionEnded.class, command -> did(() -> connections.onEnded(command)))
+        .onCommand(DsnCompleted.class, command -> did(() -> reports.onReported(command)))
+        .onCommand(RetryDsn.class, command -> did(() -> reports.send(command.item())))
+        .onCommand(ExpiredItemsLoaded.class, command -> did(() -> onOld(command)))
         .onCommand(ListItems.class, command -> did(() -> administration.onList(command)))
         .onCommand(Trace.class, command -> did(() -> administration.onTrace(command)))
-        .onCommand(NotFound.class, command -> did(() -> refuse(command.question())))
+        .onCommand(ReadFailed.class, command -> did(() -> refuse(command.question())))
         .onCommand(GetSizes.class, command -> did(() -> administration.onSizes(command)))
-        .onCommand(Operate.class, command -> did(() -> onOperate(command)))
-        .onCommand(ToChange.class, command -> did(() -> administration.onToChange(command)))
+        .onCommand(ApplyOperation.class, command -> did(() -> onOperate(command)))
+        .onCommand(
+            OperationItemsLoaded.class,
+            command -> did(() -> administration.onOperationItemsLoaded(command)))
         .onCommand(Signal.class, signal -> did(() -> onSignal(signal)))
         .build();
   }
@@ -211,8 +217,8 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
       case SWEEP -> sweep();
       case SURVEY -> survey();
       case SURVEY_AGAIN ->
-          work.timers().startSingleTimer(Signal.SURVEY, Signal.SURVEY, SURVEY_PAUSE);
-      case WRITE -> writing.onPatienceEnded();
+          work.timers().startSingleTimer(Signal.SURVEY, Signal.SURVEY, INITIAL_SCAN_RETRY_DELAY);
+      case WRITE -> writing.onWriteDelayElapsed();
       case FLUSH, STOP -> throw new IllegalStateException("every entity's own: " + signal);
     }
   }
@@ -226,57 +232,57 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
     Instant now = work.now();
     work.context()
         .pipeToSelf(
-            work.read(mail -> new Surveyed(mail.firstDue(), mail.newContents(now))),
+            work.read(mail -> new InitialScanCompleted(mail.firstDue(), mail.duplicateFilter(now))),
             (found, failure) -> failure == null ? found : Signal.SURVEY_AGAIN);
   }
 
-  private void onSurveyed(Surveyed found) {
+  private void onSurveyed(InitialScanCompleted found) {
     newContents = found.contents();
     found.firstDue().forEach((name, millis) -> start(destinations.get(name), millis));
     if (!found.firstDue().isEmpty()) {
       log.info("{}: messages wait for {} destinations", work.id(), found.firstDue().size());
     }
     isSurveyed = true;
-    for (Question<?> question : beforeSurvey) {
+    for (EntityRequest<?> question : beforeSurvey) {
       if (question instanceof Accept accept) {
         take(accept);
-      } else if (question instanceof Operate operate) {
+      } else if (question instanceof ApplyOperation operate) {
         onOperate(operate);
       }
     }
     beforeSurvey.clear();
-    destinations.pumpSoon();
+    destinations.scheduleDispatch();
   }
 
   /** Its failures were known to an earlier incarnation only: it may be back. */
-  private void start(Destination to, long nextDueMillis) {
+  private void start(DestinationState to, long nextDueMillis) {
     to.nextDueMillis = nextDueMillis;
-    to.probeAtMillis = work.millis() + work.progress().look(to.name).toMillis();
+    to.probeAtMillis = work.millis() + work.progress().probeDelay(to.name).toMillis();
   }
 
   private void pump() {
-    destinations.pumping();
+    destinations.dispatchStarted();
     if (isSurveyed) {
-      round.pump();
+      round.dispatch();
     }
   }
 
   @Override
   protected void ended() {
     work.means().running().ended(work.id(), work.context().getSelf());
-    destinations.giveBackConnections();
+    destinations.releaseConnections();
     beforeSurvey.forEach(RelayQueue::refuse);
     accepting.values().forEach(all -> all.forEach(RelayQueue::refuse));
   }
 
-  static void refuse(Question<?> question) {
+  static void refuse(EntityRequest<?> question) {
     question.refuse(Refusal.Code.UNAVAILABLE, "temporarily unavailable, try again later");
   }
 
   // Accepting.
 
   private void onAccept(Accept accept) {
-    if (room.enter(accept)) {
+    if (room.tryAdmit(accept)) {
       if (isSurveyed) {
         take(accept);
       } else {
@@ -287,7 +293,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
 
   private void take(Accept accept) {
     if (!place.hasRoom()) {
-      room.leave(accept);
+      room.release(accept);
       accept.refuse(Refusal.Code.UNAVAILABLE, "the disk is nearly full");
       return;
     }
@@ -299,17 +305,18 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
     }
     accepting.put(item, new ArrayList<>(List.of(accept)));
     if (newContents.offer(accept.item().content())) {
-      onChecked(new Checked(accept, false, false));
+      onChecked(new DuplicateChecked(accept, false, false));
       return;
     }
     work.context()
         .pipeToSelf(
             work.read(mail -> mail.isKnown(item)),
-            (isKnown, failure) -> new Checked(accept, failure == null && isKnown, failure != null));
+            (isKnown, failure) ->
+                new DuplicateChecked(accept, failure == null && isKnown, failure != null));
   }
 
   /** Not before, since nothing may change while it is surveyed. */
-  private void onOperate(Operate operate) {
+  private void onOperate(ApplyOperation operate) {
     if (isSurveyed) {
       administration.onOperate(operate);
     } else {
@@ -317,7 +324,7 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
     }
   }
 
-  private void onChecked(Checked checked) {
+  private void onChecked(DuplicateChecked checked) {
     QueueItem item = checked.accept().item();
     if (checked.isFailed()) {
       accepting.remove(item.id()).forEach(this::refuseAccepting);
@@ -344,14 +351,14 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
   }
 
   private void refuseAccepting(Accept accept) {
-    room.leave(accept);
+    room.release(accept);
     refuse(accept);
   }
 
   private void accepted(ContentId item) {
     for (Accept accept : accepting.remove(item)) {
-      room.leave(accept);
-      accept.replyTo().tell(Answer.done(Done.getInstance()));
+      room.release(accept);
+      accept.replyTo().tell(EntityReply.done(Done.getInstance()));
     }
   }
 
@@ -361,11 +368,11 @@ final class RelayQueue extends StoredEntity<RelayQueueCommand, QueueChange, Queu
     Instant before = work.now().minus(Duration.ofDays(work.means().schedule().traceDays()));
     work.context()
         .pipeToSelf(
-            work.read(mail -> mail.finishedBefore(before, OLD_AT_ONCE)),
-            (old, failure) -> new Old(failure == null ? old : List.of()));
+            work.read(mail -> mail.finishedBefore(before, SWEEP_BATCH_SIZE)),
+            (old, failure) -> new ExpiredItemsLoaded(failure == null ? old : List.of()));
   }
 
-  private void onOld(Old old) {
+  private void onOld(ExpiredItemsLoaded old) {
     if (!old.items().isEmpty()) {
       writing.write(QueueChange.forgotten(old.items()), this::sweep);
     }

@@ -1,14 +1,15 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.relay.route.TlsDemand;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.Decision;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.relay.route.TlsRequirement;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityMessage;
-import dev.staffetta.sharding.Parcel;
-import dev.staffetta.sharding.Question;
-import dev.staffetta.sharding.StateQuestion;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntityRequest;
+import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import dev.staffetta.smtp.client.RemoteReply;
 import dev.staffetta.store.content.SmallContent;
@@ -28,8 +29,8 @@ sealed interface RelayQueueCommand extends EntityMessage {
    *
    * @param small its content, unless it is stored already
    */
-  record Accept(QueueItem item, Optional<SmallContent> small, ActorRef<Answer<Done>> replyTo)
-      implements RelayQueueCommand, Question<Done> {
+  record Accept(QueueItem item, Optional<SmallContent> small, ActorRef<EntityReply<Done>> replyTo)
+      implements RelayQueueCommand, EntityRequest<Done> {
     @Override
     public int weightInBytes() {
       return 2048 + small.map(content -> content.bytes().size()).orElse(0);
@@ -45,20 +46,20 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * @param domain only those for it; empty text: all
    * @param after only those whose id is greater, 32 hexadecimal digits; empty text: from the first
    */
-  record ListItems(String domain, String after, int limit, ActorRef<Answer<Items>> replyTo)
-      implements RelayQueueCommand, Question<Items> {}
+  record ListItems(String domain, String after, int limit, ActorRef<EntityReply<Items>> replyTo)
+      implements RelayQueueCommand, EntityRequest<Items> {}
 
   /** All that is known of a message by its Message-ID, content id or item id. */
-  record Trace(String name, ActorRef<Answer<Items>> replyTo)
-      implements RelayQueueCommand, Question<Items> {}
+  record Trace(String name, ActorRef<EntityReply<Items>> replyTo)
+      implements RelayQueueCommand, EntityRequest<Items> {}
 
   /**
    * How much waits.
    *
    * @param limit how many destinations to name, those with most
    */
-  record GetSizes(int limit, ActorRef<Answer<Sizes>> replyTo)
-      implements RelayQueueCommand, Question<Sizes> {}
+  record GetSizes(int limit, ActorRef<EntityReply<Sizes>> replyTo)
+      implements RelayQueueCommand, EntityRequest<Sizes> {}
 
   /**
    * Does something with items that are not being sent right now, some at once: who wants more goes
@@ -70,14 +71,15 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * @param submitter the account that submitted them; empty text: whoever did
    * @param after only those whose id is greater; empty text: from the first
    */
-  record Operate(
+  @JsonTypeName("RelayQueueCommand.Operate")
+  record ApplyOperation(
       String operation,
       String item,
       String domain,
       String submitter,
       String after,
-      ActorRef<Answer<Operated>> replyTo)
-      implements RelayQueueCommand, Question<Operated> {
+      ActorRef<EntityReply<OperationResult>> replyTo)
+      implements RelayQueueCommand, EntityRequest<OperationResult> {
     /** Whether it is for one of the items that it is given. */
     boolean isFor(QueueItem given) {
       return submitter.isEmpty()
@@ -97,7 +99,9 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * @param held items that were not made due, since they are held
    * @param last id of the last item that was looked at; empty text: there are no more
    */
-  record Operated(long changed, long busy, long held, String last) implements EntityMessage {}
+  @JsonTypeName("RelayQueueCommand.Operated")
+  record OperationResult(long changed, long busy, long held, String last)
+      implements EntityMessage {}
 
   /** Some items. */
   record Items(List<QueueItem> items) implements EntityMessage {}
@@ -109,7 +113,8 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * @param destinations how many there are
    * @param sizes of those destinations that have most, the largest first
    */
-  record Sizes(Size all, long destinations, List<Size> sizes) implements EntityMessage {}
+  record Sizes(DestinationSize all, long destinations, List<DestinationSize> sizes)
+      implements EntityMessage {}
 
   /**
    * How much waits for one destination.
@@ -117,21 +122,23 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * @param oldestMillis when the oldest of it was accepted, since 1970; with nothing that waits the
    *     largest there is
    */
-  record Size(String destination, long waiting, long recipients, long held, long oldestMillis)
+  @JsonTypeName("RelayQueueCommand.Size")
+  record DestinationSize(
+      String destination, long waiting, long recipients, long held, long oldestMillis)
       implements EntityMessage {}
 
   // To itself, and from its connections, which are on its node.
 
-  record Checked(Accept accept, boolean isKnown, boolean isFailed)
-      implements RelayQueueCommand, ToItself {}
+  record DuplicateChecked(Accept accept, boolean isKnown, boolean isFailed)
+      implements RelayQueueCommand, LocalOnly {}
 
   /**
    * What a queue has to know of its keys to begin.
    *
    * @param firstDue when the first item of each destination is due, in milliseconds
    */
-  record Surveyed(Map<String, Long> firstDue, NewContents contents)
-      implements RelayQueueCommand, ToItself {}
+  record InitialScanCompleted(Map<String, Long> firstDue, DuplicateContentFilter contents)
+      implements RelayQueueCommand, LocalOnly {}
 
   /**
    * Some items of a destination that are due.
@@ -139,19 +146,19 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * @param nextDueMillis of those that were passed over
    * @param last key that was looked at; empty: there are no more
    */
-  record Loaded(
+  record DueItemsLoaded(
       String destination,
       List<QueueItem> items,
       long nextDueMillis,
       Optional<byte[]> last,
       boolean isFailed)
-      implements RelayQueueCommand, ToItself {}
+      implements RelayQueueCommand, LocalOnly {}
 
-  record ToChange(Operate operate, List<QueueItem> items, boolean isFailed)
-      implements RelayQueueCommand, ToItself {}
+  record OperationItemsLoaded(ApplyOperation operate, List<QueueItem> items, boolean isFailed)
+      implements RelayQueueCommand, LocalOnly {}
 
   /**
-   * Writes something, see {@link QueueWriting}.
+   * Writes something, see {@link QueueWriter}.
    *
    * @param answer for who asked, if anybody did
    * @param then is run when it is durable
@@ -160,16 +167,16 @@ sealed interface RelayQueueCommand extends EntityMessage {
   record Write<R>(
       List<QueueChange> changes,
       R answer,
-      ActorRef<Answer<R>> replyTo,
+      ActorRef<EntityReply<R>> replyTo,
       Runnable then,
       Runnable refused)
-      implements RelayQueueCommand, ToItself, DecidedCommand<QueueState, QueueChange, Instant, R> {
+      implements RelayQueueCommand, LocalOnly, EntityCommand<QueueState, QueueChange, Instant, R> {
     /** More than nearly all take beside their contents. */
-    private static final int BYTES_A_CHANGE = 8192;
+    private static final int BYTES_PER_CHANGE = 8192;
 
     @Override
-    public Decision<QueueChange, R> decide(QueueState state, Instant now) {
-      return Decision.answer(answer, changes);
+    public CommandDecision<QueueChange, R> decide(QueueState state, Instant now) {
+      return CommandDecision.answer(answer, changes);
     }
 
     @Override
@@ -177,15 +184,15 @@ sealed interface RelayQueueCommand extends EntityMessage {
       return changes.stream()
           .flatMap(change -> change.contents().stream())
           .mapToInt(content -> content.bytes().size())
-          .reduce(BYTES_A_CHANGE, Integer::sum);
+          .reduce(BYTES_PER_CHANGE, Integer::sum);
     }
   }
 
   /** What was read for somebody who asked; he is told once it is sure that it is still so. */
-  record Found<R>(Question<R> question, R answer)
-      implements RelayQueueCommand, ToItself, StateQuestion<QueueState, Instant, R> {
+  record ReadCompleted<R>(EntityRequest<R> question, R answer)
+      implements RelayQueueCommand, LocalOnly, StateQuery<QueueState, Instant, R> {
     @Override
-    public ActorRef<Answer<R>> replyTo() {
+    public ActorRef<EntityReply<R>> replyTo() {
       return question.replyTo();
     }
 
@@ -196,42 +203,43 @@ sealed interface RelayQueueCommand extends EntityMessage {
 
     @Override
     @SuppressWarnings("unchecked") // The parcel of items is one of the items that are the answer.
-    public Optional<Parcel<R>> divided(R found, QueueState state) {
+    public Optional<ChunkedReply<R>> chunked(R found, QueueState state) {
       return found instanceof Items items
-          ? Optional.of((Parcel<R>) new ItemsParcel(items.items()))
+          ? Optional.of((ChunkedReply<R>) new QueueItemsChunkedReply(items.items()))
           : Optional.empty();
     }
   }
 
   /** It could not be read. */
-  record NotFound(Question<?> question) implements RelayQueueCommand, ToItself {}
+  record ReadFailed(EntityRequest<?> question) implements RelayQueueCommand, LocalOnly {}
 
-  /** What the store has of this queue, see {@link StoredEntity.StoreWord}. */
-  record StoreSaid(OptionalLong sequenceNumber)
-      implements RelayQueueCommand, StoredEntity.StoreWord {}
+  /** What the store has of this queue, see {@link StoredEntity.StoreCheckResult}. */
+  record StoreChecked(OptionalLong sequenceNumber)
+      implements RelayQueueCommand, StoredEntity.StoreCheckResult {}
 
-  record Old(List<QueueChange.Forgotten> items) implements RelayQueueCommand, ToItself {}
+  record ExpiredItemsLoaded(List<QueueChange.ExpiredItem> items)
+      implements RelayQueueCommand, LocalOnly {}
 
   /** A report could not be sent before. */
-  record ReportAgain(QueueItem item) implements RelayQueueCommand, ToItself {}
+  record RetryDsn(QueueItem item) implements RelayQueueCommand, LocalOnly {}
 
-  record Reported(QueueItem item, boolean isDone) implements RelayQueueCommand, ToItself {}
+  record DsnCompleted(QueueItem item, boolean isDone) implements RelayQueueCommand, LocalOnly {}
 
   /** A connection is open, or has finished with a message, and takes the next one. */
-  record Ready(String destination, ActorRef<Delivery.Command> connection)
-      implements RelayQueueCommand, ToItself {}
+  record ConnectionReady(String destination, ActorRef<DeliveryConnection.Command> connection)
+      implements RelayQueueCommand, LocalOnly {}
 
   /**
    * What became of a message.
    *
    * @param isLast the connection takes no other
    */
-  record Sent(
+  record AttemptCompleted(
       String destination,
-      ActorRef<Delivery.Command> connection,
-      AttemptedSend attempt,
+      ActorRef<DeliveryConnection.Command> connection,
+      DeliveryAttempt attempt,
       boolean isLast)
-      implements RelayQueueCommand, ToItself {}
+      implements RelayQueueCommand, LocalOnly {}
 
   /**
    * The queue is about to move, or its node to stop: it begins nothing for a while.
@@ -239,35 +247,36 @@ sealed interface RelayQueueCommand extends EntityMessage {
    * @param isLast the node stops: it begins nothing any more
    * @param settled to be completed when what it sends has an answer, and that is written
    */
-  record Settle(boolean isLast, CompletableFuture<Void> settled)
-      implements RelayQueueCommand, ToItself {}
+  record Drain(boolean isLast, CompletableFuture<Void> settled)
+      implements RelayQueueCommand, LocalOnly {}
 
   /** A connection that had worked was closed already when it was given an item. */
-  record Untouched(String destination, ActorRef<Delivery.Command> connection, QueueItem item)
-      implements RelayQueueCommand, ToItself {}
+  record NotAttempted(
+      String destination, ActorRef<DeliveryConnection.Command> connection, QueueItem item)
+      implements RelayQueueCommand, LocalOnly {}
 
   /** A connection has had nothing to do for a while, or its place is wanted. */
-  record Idle(String destination, ActorRef<Delivery.Command> connection)
-      implements RelayQueueCommand, ToItself {}
+  record ConnectionIdle(String destination, ActorRef<DeliveryConnection.Command> connection)
+      implements RelayQueueCommand, LocalOnly {}
 
   /** No connection came about. */
-  record NoWay(
+  record ConnectFailed(
       String destination,
-      ActorRef<Delivery.Command> connection,
-      TlsDemand demand,
+      ActorRef<DeliveryConnection.Command> connection,
+      TlsRequirement demand,
       RemoteReply reply,
       String host)
-      implements RelayQueueCommand, ToItself {}
+      implements RelayQueueCommand, LocalOnly {}
 
   /** There is no room for another connection to these hosts now. */
-  record Crowded(String destination, ActorRef<Delivery.Command> connection)
-      implements RelayQueueCommand, ToItself {}
+  record ConnectionLimitReached(String destination, ActorRef<DeliveryConnection.Command> connection)
+      implements RelayQueueCommand, LocalOnly {}
 
-  record Ended(String destination, ActorRef<Delivery.Command> connection)
-      implements RelayQueueCommand, ToItself {}
+  record ConnectionEnded(String destination, ActorRef<DeliveryConnection.Command> connection)
+      implements RelayQueueCommand, LocalOnly {}
 
   /** To itself. */
-  enum Signal implements RelayQueueCommand, ToItself {
+  enum Signal implements RelayQueueCommand, LocalOnly {
     FLUSH,
     PUMP,
     SWEEP,

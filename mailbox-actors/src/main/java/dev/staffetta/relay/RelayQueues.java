@@ -9,5 +9,5 @@ public interface RelayQueues {
    * Accepts a message for one destination; completes when it is durable on a majority. A repeat
    * with the same content id and destination does nothing.
    */
-  CompletionStage<Void> accept(Outbound mail, SpooledMessage message);
+  CompletionStage<Void> accept(OutboundEnvelope mail, SpooledMessage message);
 }

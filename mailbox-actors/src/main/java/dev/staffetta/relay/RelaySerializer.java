@@ -10,13 +10,13 @@ public final class RelaySerializer extends VersionedSerializer {
   /** Made by Pekko. */
   public RelaySerializer() {
     super(IDENTIFIER);
-    form(
+    registerCodec(
         "changed.1",
         QueueChange.class,
         change -> RelayProto.Changed.getDefaultInstance(),
         RelayProto.Changed.parser(),
-        change -> QueueChange.PAST);
-    form(
+        change -> QueueChange.REPLAYED);
+    registerCodec(
         "state.1",
         QueueState.class,
         state -> RelayProto.State.newBuilder().setChanges(state.changes()).build(),

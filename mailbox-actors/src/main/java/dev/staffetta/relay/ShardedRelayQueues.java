@@ -1,16 +1,16 @@
 package dev.staffetta.relay;
 
 import dev.staffetta.config.RelaySettings;
-import dev.staffetta.ports.Queues;
+import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.RelayQueueCommand.Accept;
 import dev.staffetta.relay.RelayQueueCommand.Wake;
-import dev.staffetta.relay.route.Routes;
-import dev.staffetta.sharding.Places;
-import dev.staffetta.sharding.Shards;
+import dev.staffetta.relay.route.RouteResolver;
+import dev.staffetta.sharding.EntityHostFactory;
+import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.content.StoredContents;
+import dev.staffetta.store.content.StoredContentStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,13 +31,14 @@ public final class ShardedRelayQueues implements RelayQueues {
   /** How often it is looked which destinations are the busiest. */
   private static final Duration REVIEW_INTERVAL = Duration.ofMinutes(1);
 
-  private final Shards shards;
+  private final EntitySharding shards;
   private final Store store;
-  private final StoredContents contents;
-  private final RunningQueues running;
+  private final StoredContentStore contents;
+  private final LocalQueueRegistry running;
 
   /** What mail is sent by. */
-  public record Outside(Routes routes, MailTransport transport, SenderReports reports) {}
+  public record ExternalServices(
+      RouteResolver routes, MailTransport transport, DsnSender reports) {}
 
   /**
    * Where a node tells what it does.
@@ -47,7 +48,7 @@ public final class ShardedRelayQueues implements RelayQueues {
   public record Metering(MeterRegistry registry, int destinations) {}
 
   private ShardedRelayQueues(
-      Shards shards, Store store, StoredContents contents, RunningQueues running) {
+      EntitySharding shards, Store store, StoredContentStore contents, LocalQueueRegistry running) {
     this.running = running;
     this.shards = shards;
     this.store = store;
@@ -62,26 +63,27 @@ public final class ShardedRelayQueues implements RelayQueues {
    */
   public static ShardedRelayQueues start(
       ActorSystem<?> system,
-      Shards shards,
+      EntitySharding shards,
       Store store,
-      StoredContents contents,
+      StoredContentStore contents,
       RelaySettings settings,
-      Outside outside,
+      ExternalServices outside,
       Clock clock,
-      Places places,
+      EntityHostFactory places,
       Metering metering) {
-    RunningQueues running = new RunningQueues();
-    store.beforeTransfer(partition -> running.settle("#" + partition));
-    RelayConnections limits = new RelayConnections(settings.limits(), System::nanoTime);
+    LocalQueueRegistry running = new LocalQueueRegistry();
+    store.beforeTransfer(partition -> running.drain("#" + partition));
+    OutboundConnectionLimiter limits =
+        new OutboundConnectionLimiter(settings.limits(), System::nanoTime);
     RelayMeters meters = new RelayMeters(metering.registry(), metering.destinations());
     RelayMeters.connections(metering.registry(), limits);
-    Delivery.Means delivery =
-        new Delivery.Means(
+    DeliveryConnection.Dependencies delivery =
+        new DeliveryConnection.Dependencies(
             outside.routes(),
             outside.transport(),
             contents,
             limits,
-            new IllServers(System::nanoTime),
+            new HostHealth(System::nanoTime),
             settings.limits(),
             meters);
     shards.start(
@@ -90,11 +92,11 @@ public final class ShardedRelayQueues implements RelayQueues {
         entity ->
             RelayQueue.create(
                 entity.getEntityId(),
-                new QueueWork.Means(
+                new QueueContext.Dependencies(
                     reading ->
                         store.read(
                             partition(entity.getEntityId()),
-                            reader -> reading.apply(new WaitingMail(reader))),
+                            reader -> reading.apply(new QueueReader(reader))),
                     delivery,
                     outside.reports(),
                     settings.schedule(),
@@ -121,8 +123,8 @@ public final class ShardedRelayQueues implements RelayQueues {
    * Has the queues of this node send nothing more, since it stops; completes when what is under way
    * has its answer, or too late. Never fails.
    */
-  public CompletionStage<Void> settle() {
-    return running.settleAll();
+  public CompletionStage<Void> drain() {
+    return running.drainAll();
   }
 
   /** An entity lives while it is spoken to once: mail waits even where nobody speaks. */
@@ -135,7 +137,7 @@ public final class ShardedRelayQueues implements RelayQueues {
   }
 
   @Override
-  public CompletionStage<Void> accept(Outbound mail, SpooledMessage message) {
+  public CompletionStage<Void> accept(OutboundEnvelope mail, SpooledMessage message) {
     int partition = store.partitionOf(mail.destination());
     QueueItem item =
         QueueItem.accepted(
@@ -153,15 +155,15 @@ public final class ShardedRelayQueues implements RelayQueues {
   }
 
   /** The queues as an administrator sees them. */
-  public Queues administration() {
-    return new ShardedQueues(shards, store);
+  public QueueAdmin administration() {
+    return new ShardedQueueAdmin(shards, store);
   }
 
   private EntityRef<RelayQueueCommand> queue(int partition) {
     return queue(shards, partition);
   }
 
-  static EntityRef<RelayQueueCommand> queue(Shards shards, int partition) {
+  static EntityRef<RelayQueueCommand> queue(EntitySharding shards, int partition) {
     return shards.entity(TYPE, "#" + partition);
   }
 

@@ -1,8 +1,9 @@
 /**
  * Sieve filtering and vacation auto-replies for an account's inbound mail. The rules are stored as
- * an account note ({@link dev.staffetta.rules.KeptRules}, behind the ports {@code SieveScriptStore}
- * and {@code VacationSettingsStore}) and run on each message ({@link
- * dev.staffetta.rules.MailRules}); {@link dev.staffetta.rules.AnswerDesk} sends the auto-replies.
+ * an account note ({@link dev.staffetta.rules.FilterSettingsStore}, behind the ports {@code
+ * SieveScriptStore} and {@code VacationSettingsStore}) and run on each message ({@link
+ * dev.staffetta.rules.SieveFilterRunner}); {@link dev.staffetta.rules.VacationReplySender} sends
+ * the auto-replies.
  *
  * <p>{@code dev.staffetta.sieve} interprets scripts, {@code dev.staffetta.delivery} carries out
  * their actions, and {@code dev.staffetta.domain} records whether an account has rules at all.

@@ -1,11 +1,11 @@
 package dev.staffetta.sharding;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 
 /**
  * A message to or from an entity: an immutable record of values and actor references. Between
- * nodes, {@link MessageSerializer} serializes it from its components, so it must be listed in
- * {@code dev.staffetta.messages} (application.conf), unless it is {@link ToItself}.
+ * nodes, {@link EntityMessageSerializer} serializes it from its components, so it must be listed in
+ * {@code dev.staffetta.messages} (application.conf), unless it is {@link LocalOnly}.
  */
 public interface EntityMessage {
   /** Tells whoever asked that the answer is no; nothing where nobody waits. */
@@ -17,5 +17,5 @@ public interface EntityMessage {
   }
 
   /** What an entity tells itself, or is told by its shard: it never leaves its node. */
-  interface ToItself extends EntityMessage {}
+  interface LocalOnly extends EntityMessage {}
 }

@@ -1,6 +1,6 @@
 package dev.staffetta.sharding;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,9 +21,9 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * The base class of entities whose state is in the store. Commands ({@link DecidedCommand}) that
+ * The base class of entities whose state is in the store. Commands ({@link EntityCommand}) that
  * arrive during a write are decided together, each on the state that the previous ones produced,
- * and persisted in one write. Queries ({@link StateQuestion}), and commands that turn out to change
+ * and persisted in one write. Queries ({@link StateQuery}), and commands that turn out to change
  * nothing, are answered once the state is confirmed to be current. A crash leaves only the changes
  * of complete writes; waiting callers are told to retry.
  *
@@ -38,48 +38,48 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     extends EventSourcedBehavior<M, C, S> {
   private static final int BATCH_BYTES = 256 * 1024;
 
-  private final Start<M> start;
-  private final Place<M> place;
-  private final OwnWords<M> own;
+  private final StartContext<M> start;
+  private final EntityHost<M> place;
+  private final InternalMessages<M> own;
   private final int snapshotEvery;
 
   // What follows is this incarnation's alone and is used on the actor's thread only.
 
-  private final ConfirmedQuestions<StateQuestion<S, X, ?>> questions;
-  private final Queue<DecidedCommand<S, C, X, ?>> gathered = new ArrayDeque<>();
-  private final WaitingRoom room = new WaitingRoom();
-  private Optional<Batch<S, C, X>> writing = Optional.empty();
+  private final ConsistentReadQueue<StateQuery<S, X, ?>> questions;
+  private final Queue<EntityCommand<S, C, X, ?>> gathered = new ArrayDeque<>();
+  private final EntityBacklogLimiter room = new EntityBacklogLimiter();
+  private Optional<CommandBatch<S, C, X>> writing = Optional.empty();
   private boolean isFlushDue;
 
   /** What an entity's actor begins with. */
-  public record Start<M extends EntityMessage>(
-      Arrivals<M> arrivals, ActorContext<M> context, TimerScheduler<M> timers) {}
+  public record StartContext<M extends EntityMessage>(
+      PendingCommandTracker<M> arrivals, ActorContext<M> context, TimerScheduler<M> timers) {}
 
   /**
    * What an entity tells itself, among the messages of its kind.
    *
-   * @param storeSaid what the store has, see {@link StoreWord}
+   * @param storeSaid what the store has, see {@link StoreCheckResult}
    * @param flush write what has gathered
    * @param stop leave; its shard says so too
    */
-  public record OwnWords<M>(Function<OptionalLong, M> storeSaid, M flush, M stop) {}
+  public record InternalMessages<M>(Function<OptionalLong, M> storeSaid, M flush, M stop) {}
 
   /** What the store has of the entity, read after it was sure that its node leads. */
-  public interface StoreWord extends EntityMessage.ToItself {
+  public interface StoreCheckResult extends EntityMessage.LocalOnly {
     /** Of the last change; empty: nobody can say. */
     OptionalLong sequenceNumber();
   }
 
   /** An entity's actor. */
   public static <M extends EntityMessage> Behavior<M> start(
-      Class<M> type, Function<Start<M>, Behavior<M>> entity) {
-    return Arrivals.of(
+      Class<M> type, Function<StartContext<M>, Behavior<M>> entity) {
+    return PendingCommandTracker.of(
         type,
         arrivals ->
             Behaviors.setup(
                 context ->
                     Behaviors.withTimers(
-                        timers -> entity.apply(new Start<>(arrivals, context, timers)))));
+                        timers -> entity.apply(new StartContext<>(arrivals, context, timers)))));
   }
 
   /**
@@ -89,13 +89,17 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
    * @param snapshotEvery so many changes
    */
   protected StoredEntity(
-      String persistenceId, Start<M> start, Place<M> place, OwnWords<M> own, int snapshotEvery) {
+      String persistenceId,
+      StartContext<M> start,
+      EntityHost<M> place,
+      InternalMessages<M> own,
+      int snapshotEvery) {
     super(PersistenceId.ofUniqueId(persistenceId));
     this.start = start;
     this.place = place;
     this.own = own;
     this.snapshotEvery = snapshotEvery;
-    this.questions = new ConfirmedQuestions<>(start.context(), place, own.storeSaid());
+    this.questions = new ConsistentReadQueue<>(start.context(), place, own.storeSaid());
   }
 
   /**
@@ -103,7 +107,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
    *
    * @param lastChange sequence number of the entity's last change; 0: it has none
    */
-  protected abstract X circumstances(long lastChange);
+  protected abstract X decisionContext(long lastChange);
 
   /** Does what one of its own messages is for. */
   protected abstract Effect<C, S> onOther(S state, M message);
@@ -114,7 +118,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   }
 
   /** Decides a command; an entity may note what else follows from it, or have it wait. */
-  protected void decide(Batch<S, C, X> batch, DecidedCommand<S, C, X, ?> command) {
+  protected void decide(CommandBatch<S, C, X> batch, EntityCommand<S, C, X, ?> command) {
     batch.take(command);
   }
 
@@ -142,13 +146,13 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   @SuppressWarnings("unchecked") // Its messages are about its own state.
   private Effect<C, S> onMessage(S state, M message) {
-    if (message instanceof DecidedCommand<?, ?, ?, ?> command) {
-      gather((DecidedCommand<S, C, X, ?>) command);
+    if (message instanceof EntityCommand<?, ?, ?, ?> command) {
+      enqueue((EntityCommand<S, C, X, ?>) command);
       return Effect().none();
-    } else if (message instanceof StateQuestion<?, ?, ?> question) {
-      questions.add((StateQuestion<S, X, ?>) question);
+    } else if (message instanceof StateQuery<?, ?, ?> question) {
+      questions.add((StateQuery<S, X, ?>) question);
       return Effect().none();
-    } else if (message instanceof StoreWord said) {
+    } else if (message instanceof StoreCheckResult said) {
       onStoreSaid(state, said);
       return Effect().none();
     } else if (message.equals(own.flush())) {
@@ -163,7 +167,8 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
    */
   @Override
   public final EventHandler<S, C> eventHandler() {
-    return (state, change) -> writing.map(Batch::state).orElseGet(() -> change.applyTo(state));
+    return (state, change) ->
+        writing.map(CommandBatch::state).orElseGet(() -> change.applyTo(state));
   }
 
   @Override
@@ -182,8 +187,8 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   // Commands: gather, decide, write, answer.
 
   /** Has a command decided and written with the next ones, if there is room for it. */
-  protected final void gather(DecidedCommand<S, C, X, ?> command) {
-    if (room.enter(command)) {
+  protected final void enqueue(EntityCommand<S, C, X, ?> command) {
+    if (room.tryAdmit(command)) {
       gathered.add(command);
       flushSoon();
     }
@@ -199,17 +204,17 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   private Effect<C, S> flush(S state) {
     isFlushDue = false;
-    Batch<S, C, X> batch =
-        new Batch<>(
+    CommandBatch<S, C, X> batch =
+        new CommandBatch<>(
             state,
-            circumstances(lastSequenceNumber(start.context())),
+            decisionContext(lastSequenceNumber(start.context())),
             place::hasRoom,
             this::changed);
     while (!gathered.isEmpty()
         && batch.weightInBytes() < batchBytes()
         && (batch.changes().isEmpty() || !gathered.peek().beginsWrite())) {
-      DecidedCommand<S, C, X, ?> next = gathered.poll();
-      room.leave(next);
+      EntityCommand<S, C, X, ?> next = gathered.poll();
+      room.release(next);
       decide(batch, next);
     }
     if (!gathered.isEmpty()) {
@@ -234,29 +239,29 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   // Questions: nothing is told that may be old.
 
-  private void onStoreSaid(S state, StoreWord said) {
+  private void onStoreSaid(S state, StoreCheckResult said) {
     long lastChange = lastSequenceNumber(start.context());
     boolean isCurrent =
-        questions.storeSaid(
+        questions.onStoreChecked(
             said.sequenceNumber(),
             lastChange,
-            question -> answer(question, state, circumstances(lastChange)));
+            question -> answer(question, state, decisionContext(lastChange)));
     if (isCurrent) {
       confirmed(state);
     } else {
-      leave();
+      requestPassivation();
     }
   }
 
   /** Answers a question; an entity may note what else follows from it, or have it wait. */
-  protected <R> void answer(StateQuestion<S, X, R> question, S state, X context) {
+  protected <R> void answer(StateQuery<S, X, R> question, S state, X context) {
     try {
       R answer = question.answer(state, context);
       question
-          .divided(answer, state)
+          .chunked(answer, state)
           .ifPresentOrElse(
-              parcel -> ParcelKeeper.answer(start.context(), question.replyTo(), parcel),
-              () -> question.replyTo().tell(Answer.done(answer)));
+              parcel -> ChunkedReplySender.answer(start.context(), question.replyTo(), parcel),
+              () -> question.replyTo().tell(EntityReply.done(answer)));
     } catch (Refusal refusal) {
       question.refuse(refusal.code(), refusal.getMessage());
     }
@@ -270,13 +275,13 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   }
 
   /** Asks its shard to let it go, losing no message. */
-  protected final void leave() {
+  protected final void requestPassivation() {
     place.passivate(start.context().getSelf());
   }
 
   private void refuseAll() {
-    writing.ifPresent(Batch::refuse);
-    gathered.forEach(Batch::refuse);
+    writing.ifPresent(CommandBatch::refuse);
+    gathered.forEach(CommandBatch::refuse);
     questions.refuseAll();
     ended();
   }

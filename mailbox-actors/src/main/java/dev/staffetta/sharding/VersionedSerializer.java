@@ -17,8 +17,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  */
 public abstract class VersionedSerializer extends SerializerWithStringManifest {
   private final int identifier;
-  private final Map<Class<?>, Form<?, ?>> byClass = new LinkedHashMap<>();
-  private final Map<String, Form<?, ?>> byManifest = new LinkedHashMap<>();
+  private final Map<Class<?>, VersionedCodec<?, ?>> byClass = new LinkedHashMap<>();
+  private final Map<String, VersionedCodec<?, ?>> byManifest = new LinkedHashMap<>();
 
   /**
    * @param identifier written beside the bytes: never to be changed
@@ -28,7 +28,7 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
   }
 
   /** How one class is written and read. */
-  private record Form<T, P extends MessageLite>(
+  private record VersionedCodec<T, P extends MessageLite>(
       String manifest, Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
     byte[] bytes(Object value) {
       return write.apply(type.cast(value)).toByteArray();
@@ -40,9 +40,9 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
   }
 
   /** Adds a form; of two for one class the later is written. */
-  protected final <T, P extends MessageLite> void form(
+  protected final <T, P extends MessageLite> void registerCodec(
       String manifest, Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
-    Form<T, P> form = new Form<>(manifest, type, write, parser, read);
+    VersionedCodec<T, P> form = new VersionedCodec<>(manifest, type, write, parser, read);
     byClass.put(type, form);
     byManifest.put(manifest, form);
   }
@@ -59,17 +59,17 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
 
   @Override
   public final String manifest(Object value) {
-    return form(value).manifest();
+    return registerCodec(value).manifest();
   }
 
   @Override
   public final byte[] toBinary(Object value) {
-    return form(value).bytes(value);
+    return registerCodec(value).bytes(value);
   }
 
   @Override
   public final Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
-    Form<?, ?> form = byManifest.get(manifest);
+    VersionedCodec<?, ?> form = byManifest.get(manifest);
     if (form == null) {
       throw new NotSerializableException(
           "'" + manifest + "' is not of this version, which knows " + byManifest.keySet());
@@ -81,8 +81,8 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
     }
   }
 
-  private Form<?, ?> form(Object value) {
-    Form<?, ?> form = byClass.get(value.getClass());
+  private VersionedCodec<?, ?> registerCodec(Object value) {
+    VersionedCodec<?, ?> form = byClass.get(value.getClass());
     if (form == null) {
       throw new IllegalArgumentException(
           getClass().getSimpleName() + " does not write " + value.getClass());

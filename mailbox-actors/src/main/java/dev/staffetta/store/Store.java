@@ -1,18 +1,24 @@
 package dev.staffetta.store;
 
 import dev.staffetta.config.StoreSettings;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.store.disk.DiskWatch;
-import dev.staffetta.store.identity.ClusterHistory;
-import dev.staffetta.store.identity.SoleSurvivor;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.api.StoreTraffic;
+import dev.staffetta.store.disk.DiskSpaceMonitor;
+import dev.staffetta.store.identity.ClusterLineage;
+import dev.staffetta.store.identity.SingleNodeRecovery;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.PartitionHash;
-import dev.staffetta.store.keys.Reader;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.leader.LastHeard;
+import dev.staffetta.store.leader.LastContactTracker;
 import dev.staffetta.store.replica.Partition;
-import dev.staffetta.store.replica.Replicas;
+import dev.staffetta.store.replica.ReplicaManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,41 +50,42 @@ import org.slf4j.LoggerFactory;
 public final class Store implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);
 
-  private static final Duration LIFE_CHECK = Duration.ofSeconds(1);
-  private static final Duration MEASURE = Duration.ofSeconds(10);
+  private static final Duration LIVENESS_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration DISK_USAGE_INTERVAL = Duration.ofSeconds(10);
 
   private final StoreIdentity identity;
   private final long recoveryEpoch;
   private final StoreListener listener;
   private final List<Partition> partitions;
-  private final Replicas replicas;
+  private final ReplicaManager replicas;
   private final ScheduledExecutorService timer;
   private final Executor readers;
-  private final DiskWatch disk;
-  private final LastHeard lastHeard;
+  private final DiskSpaceMonitor disk;
+  private final LastContactTracker lastHeard;
 
   /** Why it takes no more writes; empty: it does. */
   private final AtomicReference<String> failure = new AtomicReference<>("");
 
-  private Store(StoreBuilder setup, StoreIdentity identity, Replicas replicas) {
+  private Store(StoreBuilder setup, StoreIdentity identity, ReplicaManager replicas) {
     this.identity = identity;
-    this.recoveryEpoch = ClusterHistory.of(identity.cluster()).epoch();
+    this.recoveryEpoch = ClusterLineage.of(identity.cluster()).epoch();
     this.listener = setup.listener();
     this.partitions = replicas.partitions();
     this.replicas = replicas;
     this.timer = replicas.timer();
     this.readers = setup.readers();
-    this.disk = new DiskWatch(setup.settings().disk(), setup.freeBytes(), this::onDisk);
-    this.lastHeard = LastHeard.in(setup.directory());
-    guarded("disk space", disk::look).run();
-    repeat(setup.settings().disk().checkInterval(), guarded("disk space", disk::look));
-    repeat(LIFE_CHECK, guarded("partitions", () -> replicas.checkLife(this::fail)));
-    Runnable measure = guarded("sizes", replicas::measure);
+    this.disk = new DiskSpaceMonitor(setup.settings().disk(), setup.freeBytes(), this::onDisk);
+    this.lastHeard = LastContactTracker.in(setup.directory());
+    guarded("disk space", disk::check).run();
+    repeat(setup.settings().disk().checkInterval(), guarded("disk space", disk::check));
+    repeat(
+        LIVENESS_CHECK_INTERVAL, guarded("partitions", () -> replicas.checkLiveness(this::fail)));
+    Runnable measure = guarded("sizes", replicas::measureDiskUsage);
     Runnable listen =
-        guarded("other nodes", () -> lastHeard.look(replicas.routes(), Instant.now()));
+        guarded("other nodes", () -> lastHeard.update(replicas.routes(), Instant.now()));
     readers.execute(measure);
-    repeat(MEASURE, () -> readers.execute(measure));
-    repeat(MEASURE, () -> readers.execute(listen));
+    repeat(DISK_USAGE_INTERVAL, () -> readers.execute(measure));
+    repeat(DISK_USAGE_INTERVAL, () -> readers.execute(listen));
   }
 
   private void repeat(Duration pause, Runnable check) {
@@ -105,15 +112,15 @@ public final class Store implements AutoCloseable {
         throw new StoreException(
             directory
                 + " has only "
-                + DiskWatch.mebibytes(free)
+                + DiskSpaceMonitor.mebibytes(free)
                 + " free, less than store.disk.stop-below-bytes ("
-                + DiskWatch.mebibytes(settings.disk().stopBelowBytes())
+                + DiskSpaceMonitor.mebibytes(settings.disk().stopBelowBytes())
                 + ")");
       }
-      SoleSurvivor.finish(directory);
+      SingleNodeRecovery.finish(directory);
       StoreIdentity identity =
           StoreIdentity.of(directory, setup.cluster(), setup.node(), settings.partitions());
-      Replicas replicas = Replicas.open(setup.replicas(), identity);
+      ReplicaManager replicas = ReplicaManager.open(setup.replicas(), identity);
       try {
         return new Store(setup, identity, replicas);
       } catch (RuntimeException | Error e) {
@@ -130,7 +137,7 @@ public final class Store implements AutoCloseable {
     return identity.cluster();
   }
 
-  /** See {@link ClusterHistory#epoch}; the same on all nodes, and for as long as it is open. */
+  /** See {@link ClusterLineage#epoch}; the same on all nodes, and for as long as it is open. */
   public long recoveryEpoch() {
     return recoveryEpoch;
   }
@@ -170,8 +177,8 @@ public final class Store implements AutoCloseable {
    * Whether the store of another node has said anything to this one within this time. Those that
    * have a partition in common say something several times a second, on threads of their own.
    */
-  public boolean hasHeardOf(String node, Duration within) {
-    return replicas.routes().hasHeardOf(node, within);
+  public boolean hasHeardFrom(String node, Duration within) {
+    return replicas.routes().hasHeardFrom(node, within);
   }
 
   /** When each of the other nodes was last heard of, as far as it is known, by its name. */
@@ -191,7 +198,7 @@ public final class Store implements AutoCloseable {
 
   /** Whether this node has a replica of a partition, and it runs. */
   public boolean hasReplica(int partition) {
-    return partitions.get(partition).isHere();
+    return partitions.get(partition).hasRunningReplica();
   }
 
   /**
@@ -260,8 +267,8 @@ public final class Store implements AutoCloseable {
    * no replica here. To be told before this node gets its first replica, and whenever there are
    * others.
    */
-  public void know(List<StorePeer> nodes) {
-    replicas.routes().know(nodes);
+  public void updateNodeAddresses(List<StorePeer> nodes) {
+    replicas.routes().updateNodeAddresses(nodes);
   }
 
   /**
@@ -295,8 +302,8 @@ public final class Store implements AutoCloseable {
   }
 
   /** There is room on the disk for so many bytes of partitions that are to come. */
-  public long roomBytes() {
-    return replicas.roomBytes();
+  public long availableBytes() {
+    return replicas.availableBytes();
   }
 
   /** How much room there is. */
@@ -314,7 +321,7 @@ public final class Store implements AutoCloseable {
    *     it may or may not have been applied
    */
   public CompletionStage<Void> write(int partition, WriteBatch batch) {
-    if (disk.state() != DiskState.ROOMY && !batch.makesRoom()) {
+    if (disk.state() != DiskState.ROOMY && !batch.freesSpace()) {
       return CompletableFuture.failedFuture(
           new Refusal(Refusal.Code.UNAVAILABLE, "the disk is nearly full"));
     }
@@ -342,12 +349,12 @@ public final class Store implements AutoCloseable {
   }
 
   /** Reads that block the caller; for threads that may be blocked. */
-  public Reader reader(int partition) {
+  public ReplicaReader reader(int partition) {
     return partitions.get(partition);
   }
 
   /** Runs {@code reading} where it may block. */
-  public <T> CompletionStage<T> read(int partition, Function<Reader, T> reading) {
+  public <T> CompletionStage<T> read(int partition, Function<ReplicaReader, T> reading) {
     try {
       return CompletableFuture.supplyAsync(() -> reading.apply(partitions.get(partition)), readers);
     } catch (RejectedExecutionException e) {
@@ -369,11 +376,11 @@ public final class Store implements AutoCloseable {
   }
 
   private void onDisk(DiskState state) {
-    listener.disk(state);
+    listener.onDiskState(state);
     partitions.forEach(p -> p.setHasRoom(state == DiskState.ROOMY));
     switch (state) {
       case ROOMY -> {}
-      case NEARLY_FULL -> replicas.makeRoom();
+      case NEARLY_FULL -> replicas.freeDiskSpace();
       case FULL -> fail("the disk is full");
     }
   }

@@ -1,8 +1,9 @@
 package dev.staffetta.store;
 
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.api.StoreListener;
 import dev.staffetta.store.link.TransportSecurity;
-import dev.staffetta.store.replica.Replicas;
+import dev.staffetta.store.replica.ReplicaManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ public final class StoreBuilder {
    * as its only peer. Otherwise, and in a directory that was founded once, what is missing stays
    * missing until {@link Store#addReplica}.
    */
-  public StoreBuilder founds(boolean isFirst) {
+  public StoreBuilder bootstrap(boolean isFirst) {
     this.founds = isFirst;
     return this;
   }
@@ -75,7 +76,7 @@ public final class StoreBuilder {
    * Opens the store: returns when the replicas on this disk run, and when this node leads those
    * that it is alone with, which is a second or two. With other peers, who leads is seen later.
    *
-   * @throws StoreException when it cannot be, with one line that says why
+   * @throws dev.staffetta.store.api.StoreException when it cannot be, with one line that says why
    */
   public Store open() {
     return Store.open(this);
@@ -97,8 +98,9 @@ public final class StoreBuilder {
     return cluster;
   }
 
-  Replicas.Setup replicas() {
-    return new Replicas.Setup(directory, settings, founds, transport, freeBytes, readers, listener);
+  ReplicaManager.Setup replicas() {
+    return new ReplicaManager.Setup(
+        directory, settings, founds, transport, freeBytes, readers, listener);
   }
 
   StoreListener listener() {

@@ -1,45 +1,45 @@
 package dev.staffetta.system;
 
-import dev.staffetta.certificate.CommonPapers;
+import dev.staffetta.certificate.CertificateStore;
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.RelayTlsSettings;
-import dev.staffetta.incoming.learning.JunkReasons;
-import dev.staffetta.incoming.learning.TaughtMailboxes;
-import dev.staffetta.incoming.reports.Reports;
-import dev.staffetta.placement.Nodes;
-import dev.staffetta.ports.Absence;
+import dev.staffetta.incoming.learning.SpamTrainingMailboxes;
+import dev.staffetta.incoming.learning.SpamVerdictExplainer;
+import dev.staffetta.incoming.reports.DmarcReportService;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.Examiner;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailProtocol;
+import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.Names;
-import dev.staffetta.ports.Notes;
-import dev.staffetta.ports.PageLogins;
-import dev.staffetta.ports.Queues;
-import dev.staffetta.ports.Scripts;
-import dev.staffetta.ports.SecondFactors;
-import dev.staffetta.ports.Signatures;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.relay.ShardedRelayQueues;
-import dev.staffetta.relay.route.MxRoutes;
-import dev.staffetta.relay.route.Routes;
-import dev.staffetta.relay.tlsrpt.CountedTransport;
+import dev.staffetta.relay.route.MxRouteResolver;
+import dev.staffetta.relay.route.RouteResolver;
+import dev.staffetta.relay.tlsrpt.TlsCountingTransport;
 import dev.staffetta.relay.tlsrpt.TlsReporter;
-import dev.staffetta.relay.tlsrpt.TlsResults;
+import dev.staffetta.relay.tlsrpt.TlsResultCollector;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.SmtpTransport;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.content.StoredContents;
+import dev.staffetta.store.content.StoredContentStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -54,7 +54,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * itself), and the store be installed in it ({@code StoreExtension}).
  */
 public final class MailSystem implements AutoCloseable {
-  private final MailSystemParts parts;
+  private final MailSystemWiring parts;
 
   /**
    * The settings of what is started here.
@@ -76,9 +76,10 @@ public final class MailSystem implements AutoCloseable {
    * @param transport sends it
    * @param names what checks of incoming mail ask of DNS
    */
-  public record Outside(Routes routes, MailTransport transport, Names names, Clock clock) {}
+  public record ExternalServices(
+      RouteResolver routes, MailTransport transport, DnsResolver names, Clock clock) {}
 
-  private MailSystem(MailSystemParts parts) {
+  private MailSystem(MailSystemWiring parts) {
     this.parts = parts;
   }
 
@@ -93,16 +94,18 @@ public final class MailSystem implements AutoCloseable {
       ActorSystem<?> system,
       Settings settings,
       Store store,
-      StoredContents contents,
+      StoredContentStore contents,
       Path spoolDirectory,
       ShardedRelayQueues.Metering metering)
       throws IOException {
     Optional<RelayTlsSettings.Report> report = settings.relay().tls().report();
     Clock clock = Clock.systemUTC();
-    TlsResults results = report.isPresent() ? TlsResults.gathering(clock) : TlsResults.none();
-    MxRoutes.OfNode way = MxRoutes.start(system, settings.relay(), settings.hostName(), results);
+    TlsResultCollector results =
+        report.isPresent() ? TlsResultCollector.collecting(clock) : TlsResultCollector.none();
+    MxRouteResolver.NodeResolvers way =
+        MxRouteResolver.start(system, settings.relay(), settings.hostName(), results);
     MailTransport transport =
-        new CountedTransport(
+        new TlsCountingTransport(
             new SmtpTransport(system, settings.hostName(), settings.relay().client()), results);
     MailSystem mail =
         start(
@@ -111,13 +114,13 @@ public final class MailSystem implements AutoCloseable {
             store,
             contents,
             spoolDirectory,
-            new Outside(way.routes(), transport, way.names(), clock),
+            new ExternalServices(way.routes(), transport, way.names(), clock),
             metering);
     report.ifPresent(
         to ->
             TlsReporter.start(
                 system,
-                new TlsReporter.Means(
+                new TlsReporter.Dependencies(
                     to,
                     results,
                     way.reports(),
@@ -134,13 +137,13 @@ public final class MailSystem implements AutoCloseable {
       ActorSystem<?> system,
       Settings settings,
       Store store,
-      StoredContents contents,
+      StoredContentStore contents,
       Path spoolDirectory,
-      Outside outside,
+      ExternalServices outside,
       ShardedRelayQueues.Metering metering)
       throws IOException {
     return new MailSystem(
-        new MailSystemParts(system, settings, store, contents, spoolDirectory, outside, metering));
+        new MailSystemWiring(system, settings, store, contents, spoolDirectory, outside, metering));
   }
 
   /** Who may log in by a protocol. */
@@ -152,16 +155,16 @@ public final class MailSystem implements AutoCloseable {
     return parts.logins.appPasswords();
   }
 
-  public PageLogins pageLogins() {
-    return parts.logins.pageLogins();
+  public BrowserSessions browserSessions() {
+    return parts.logins.browserSessions();
   }
 
-  public SecondFactors secondFactors() {
-    return parts.logins.secondFactors();
+  public TwoFactorAuth twoFactorAuth() {
+    return parts.logins.twoFactorAuth();
   }
 
   /** Who judges mail from other servers; empty: it is taken as it is. */
-  public Optional<Examiner> examiner() {
+  public Optional<InboundChecker> inboundChecker() {
     return parts.examiner;
   }
 
@@ -171,34 +174,34 @@ public final class MailSystem implements AutoCloseable {
 
   /** Those of people, who teach by what they do with their mail. */
   public Mailboxes mailboxes() {
-    return new TaughtMailboxes(parts.mailboxes, parts.folders, parts.readers);
+    return new SpamTrainingMailboxes(parts.mailboxes, parts.folders, parts.readers);
   }
 
   /** The mails of an account, over all its mailboxes. */
-  public Mails mails() {
+  public EmailIndex emailIndex() {
     return parts.mails;
   }
 
-  public Contents contents() {
+  public ContentStore contents() {
     return parts.contents;
   }
 
   /** What is remembered for accounts beside their mail. */
-  public Notes notes() {
+  public AccountNoteStore notes() {
     return parts.notes;
   }
 
   /** Rules by which accounts have their mail sorted. */
-  public Scripts scripts() {
+  public SieveScriptStore scripts() {
     return parts.rules.scripts();
   }
 
   /** What is answered for who is away. */
-  public Absence absence() {
-    return parts.rules.absence();
+  public VacationSettingsStore vacationSettings() {
+    return parts.rules.vacationSettings();
   }
 
-  public Deliveries deliveries() {
+  public DeliveryService deliveries() {
     return parts.deliveries;
   }
 
@@ -211,37 +214,37 @@ public final class MailSystem implements AutoCloseable {
   }
 
   /** With the keys of the domains. */
-  public Signatures signatures() {
+  public DkimSigningService signatures() {
     return parts.signatures;
   }
 
   /** Finishes what is on its way to other servers; completes then, or after some seconds. */
-  public CompletionStage<Void> settle() {
-    return parts.relay.settle();
+  public CompletionStage<Void> drain() {
+    return parts.relay.drain();
   }
 
   /** The mail that waits for other servers. */
-  public Queues queues() {
+  public QueueAdmin queues() {
     return parts.queues;
   }
 
   /** What domains are told of their mail, and tell ours. */
-  public Reports reports() {
+  public DmarcReportService reports() {
     return parts.reports;
   }
 
   /** Why mail is taken for junk. */
-  public JunkReasons junkReasons() {
+  public SpamVerdictExplainer spamReasons() {
     return parts.junkReasons;
   }
 
   /** Certificates and what belongs to them, which all nodes have in common. */
-  public CommonPapers papers() {
+  public CertificateStore certificateStore() {
     return parts.papers;
   }
 
   /** The nodes of the cluster. */
-  public Nodes nodes() {
+  public ClusterNodeService nodes() {
     return parts.nodes;
   }
 

@@ -3,13 +3,13 @@ package dev.staffetta.account;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.account.AccountCommand.Create;
 import dev.staffetta.config.AccountSettings;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.FakePlace;
-import dev.staffetta.system.SetClock;
+import dev.staffetta.system.ManualClock;
 import java.time.Instant;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ abstract class AccountFixture {
   }
 
   /** Mailboxes that answer when the test says so. */
-  static final class FakeNeighbours implements AccountNeighbours {
+  static final class FakeNeighbours implements AccountCollaborators {
     final FakePlace<AccountCommand> place = new FakePlace<>();
     final Queue<CompletableFuture<Done>> asked = new ConcurrentLinkedQueue<>();
     final Queue<MailboxId> mailboxes = new ConcurrentLinkedQueue<>();
@@ -95,13 +95,13 @@ abstract class AccountFixture {
     }
   }
 
-  SetClock clock;
+  ManualClock clock;
   FakeNeighbours neighbours;
   EventSourcedBehaviorTestKit<AccountCommand, AccountChange, AccountState> account;
 
   @BeforeEach
   void start() {
-    clock = new SetClock(Instant.parse("2026-01-02T03:04:05Z"));
+    clock = new ManualClock(Instant.parse("2026-01-02T03:04:05Z"));
     neighbours = new FakeNeighbours();
     account =
         EventSourcedBehaviorTestKit.create(
@@ -124,12 +124,13 @@ abstract class AccountFixture {
 
   boolean create() {
     return account
-        .<Answer<Boolean>>runCommand(replyTo -> new Create(ContentId.random(), "hash", replyTo))
+        .<EntityReply<Boolean>>runCommand(
+            replyTo -> new Create(ContentId.random(), "hash", replyTo))
         .reply()
-        .orRefuse();
+        .orElseThrow();
   }
 
-  static Refusal.Code refusal(Answer<?> answer) {
-    return ((Answer.Refused<?>) answer).code();
+  static Refusal.Code refusal(EntityReply<?> answer) {
+    return ((EntityReply.Refused<?>) answer).code();
   }
 }

@@ -3,19 +3,19 @@ package dev.staffetta.account;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.account.AccountChange.NewFolder;
-import dev.staffetta.account.AccountState.Chore;
 import dev.staffetta.account.AccountState.Folder;
 import dev.staffetta.account.AccountState.Mailbox;
+import dev.staffetta.account.AccountState.MailboxTask;
 import dev.staffetta.account.AccountState.Stage;
-import dev.staffetta.account.Logins.KeptAppPassword;
-import dev.staffetta.account.Logins.Page;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.account.LoginState.StoredAppPassword;
+import dev.staffetta.account.LoginState.StoredBrowserSession;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.AppPasswords.AppPassword;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.SpecialUse;
 import dev.staffetta.sharding.GoldenFiles;
-import dev.staffetta.sharding.Operations;
+import dev.staffetta.sharding.IdempotencyLog;
 import java.io.NotSerializableException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -54,32 +54,32 @@ class AccountSerializerTest {
           new TreeSet<>(List.of("INBOX", "gone")),
           12,
           1_790_000_009L,
-          List.of(new Chore.MoveInbox(11), new Chore.DeleteMailbox(new Mailbox(3, 7))),
+          List.of(new MailboxTask.MoveInbox(11), new MailboxTask.DeleteMailbox(new Mailbox(3, 7))),
           Optional.empty(),
-          Operations.none(Operations.FEW),
-          SubmittedRecipients.NONE,
-          Logins.NONE,
+          IdempotencyLog.none(IdempotencyLog.SMALL_CAPACITY),
+          SentRecipientCounts.NONE,
+          LoginState.NONE,
           0);
 
-  private static final Logins LOGINS =
-      new Logins(
+  private static final LoginState LOGINS =
+      new LoginState(
           List.of(
-              new KeptAppPassword(
+              new StoredAppPassword(
                   new AppPassword(
                       "Mia's phone",
                       Set.of(MailProtocol.IMAP, MailProtocol.SMTP),
                       Instant.ofEpochSecond(1_790_000_000L),
                       Optional.of(LocalDate.of(2026, 9, 21))),
                   "digest"),
-              new KeptAppPassword(
+              new StoredAppPassword(
                   new AppPassword(
                       "backup",
                       Set.of(MailProtocol.JMAP),
                       Instant.ofEpochSecond(1_790_000_001L),
                       Optional.empty()),
                   "other digest")),
-          List.of(new Page("token", Instant.ofEpochSecond(1_791_000_000L))),
-          Optional.of(new SecondFactor("GEZDGNBV", true, 59_666_666, List.of("a", "b"))),
+          List.of(new StoredBrowserSession("token", Instant.ofEpochSecond(1_791_000_000L))),
+          Optional.of(new TotpEnrollment("GEZDGNBV", true, 59_666_666, List.of("a", "b"))),
           Optional.empty(),
           Optional.empty());
 
@@ -103,7 +103,7 @@ class AccountSerializerTest {
           Map.entry("unsubscribed.1", new AccountChange.Unsubscribed("y")),
           Map.entry(
               "chore-done.1",
-              new AccountChange.ChoreDone(new Chore.DeleteMailbox(new Mailbox(1, 6)))),
+              new AccountChange.TaskDone(new MailboxTask.DeleteMailbox(new Mailbox(1, 6)))),
           Map.entry("logins-changed.1", new AccountChange.LoginsChanged(LOGINS)),
           Map.entry("maildrop-locked.1", new AccountChange.MaildropLocked(new ContentId(1, 2))),
           Map.entry("maildrop-unlocked.1", new AccountChange.MaildropUnlocked()),
@@ -137,11 +137,11 @@ class AccountSerializerTest {
             .withFolder(FOLDER)
             .renewed(1_790_000_100L, 1_790_086_500L)
             .arranged(FOLDER.name(), Optional.of(SpecialUse.JUNK), OptionalInt.of(17))
-            .remembering(new ContentId(3, 4), 5)
-            .remembering(new ContentId(6, 7), 0)
+            .withOperation(new ContentId(3, 4), 5)
+            .withOperation(new ContentId(6, 7), 0)
             .withSubmitted(2_980_000, 25)
             .withSubmitted(2_980_001, 3)
-            .with(LOGINS.after(MailProtocol.POP3, Optional.empty(), Instant.EPOCH));
+            .with(LOGINS.afterLogin(MailProtocol.POP3, Optional.empty(), Instant.EPOCH));
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
   }
 }

@@ -8,14 +8,17 @@ import dev.staffetta.account.AccountCommand.DeleteFolder;
 import dev.staffetta.account.AccountCommand.FindMailbox;
 import dev.staffetta.account.AccountCommand.GetPasswordHash;
 import dev.staffetta.account.AccountCommand.RenameFolder;
+import dev.staffetta.account.LoginCommand.BrowserLoginResult;
 import dev.staffetta.account.LoginCommand.ConfirmSecondFactor;
 import dev.staffetta.account.LoginCommand.EnrolSecondFactor;
-import dev.staffetta.account.LoginCommand.OpenPage;
-import dev.staffetta.account.LoginCommand.PageAnswer;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.account.LoginCommand.OpenBrowserSession;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.account.password.Totp;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntityReply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,9 +32,9 @@ import org.junit.jupiter.api.Test;
  * exist.
  */
 class AccountTest extends AccountFixture {
-  private Answer<Done> count() {
+  private EntityReply<Done> count() {
     return account
-        .<Answer<Done>>runCommand(replyTo -> new AccountCommand.CountRecipients(1, replyTo))
+        .<EntityReply<Done>>runCommand(replyTo -> new AccountCommand.CountRecipients(1, replyTo))
         .reply();
   }
 
@@ -40,29 +43,29 @@ class AccountTest extends AccountFixture {
     assertThat(refusal(count())).isEqualTo(Refusal.Code.NONEXISTENT);
     create();
     for (int i = 0; i < 10; i++) {
-      count().orRefuse();
+      count().orElseThrow();
     }
     assertThat(refusal(count())).isEqualTo(Refusal.Code.LIMIT);
     clock.pass(Duration.ofMinutes(70));
     for (int i = 0; i < 5; i++) {
-      count().orRefuse();
+      count().orElseThrow();
     }
     assertThat(refusal(count())).isEqualTo(Refusal.Code.LIMIT);
     clock.pass(Duration.ofMinutes(70));
     assertThat(refusal(count())).isEqualTo(Refusal.Code.LIMIT);
     clock.pass(Duration.ofHours(24));
-    count().orRefuse();
+    count().orElseThrow();
   }
 
   @Test
   void aCrashForgetsFewRecipients() {
     create();
     for (int i = 0; i < 10; i++) {
-      count().orRefuse();
+      count().orElseThrow();
     }
     account.restart();
-    count().orRefuse();
-    count().orRefuse();
+    count().orElseThrow();
+    count().orElseThrow();
     assertThat(refusal(count())).isEqualTo(Refusal.Code.LIMIT);
   }
 
@@ -81,17 +84,17 @@ class AccountTest extends AccountFixture {
 
   @Test
   void whatHadAQuickHashIsWrittenAnewWithoutIt() {
-    String quick = PasswordHash.quick("secret").toString();
+    String quick = PasswordHash.weak("secret").toString();
     account
-        .<Answer<Boolean>>runCommand(replyTo -> new Create(ContentId.random(), quick, replyTo))
+        .<EntityReply<Boolean>>runCommand(replyTo -> new Create(ContentId.random(), quick, replyTo))
         .reply()
-        .orRefuse();
+        .orElseThrow();
     AccountState before = account.getState();
     changePassword("late", Optional.of("another"));
     assertThat(passwordHash()).isEqualTo(quick);
     assertThat(
             account
-                .<Answer<Done>>runCommand(
+                .<EntityReply<Done>>runCommand(
                     replyTo -> new ChangePassword("wrapped", Optional.of(quick), replyTo))
                 .events())
         .containsExactly(new AccountChange.Rewritten(before.withPassword("wrapped"), 1, 2));
@@ -99,41 +102,41 @@ class AccountTest extends AccountFixture {
     assertThat(account.getState()).isEqualTo(before.withPassword("wrapped"));
     assertThat(
             account
-                .<Answer<Done>>runCommand(
+                .<EntityReply<Done>>runCommand(
                     replyTo -> new ChangePassword("chosen", Optional.empty(), replyTo))
                 .event())
         .isEqualTo(new AccountChange.PasswordChanged("chosen"));
   }
 
   private String passwordHash() {
-    return account.<Answer<String>>runCommand(GetPasswordHash::new).reply().orRefuse();
+    return account.<EntityReply<String>>runCommand(GetPasswordHash::new).reply().orElseThrow();
   }
 
   private void changePassword(String hash, Optional<String> insteadOf) {
     account
-        .<Answer<Done>>runCommand(replyTo -> new ChangePassword(hash, insteadOf, replyTo))
+        .<EntityReply<Done>>runCommand(replyTo -> new ChangePassword(hash, insteadOf, replyTo))
         .reply()
-        .orRefuse();
+        .orElseThrow();
   }
 
   @Test
   void accountThatIsNotThereSaysSoAndLeaves() {
-    assertThat(refusal(account.<Answer<String>>runCommand(GetPasswordHash::new).reply()))
+    assertThat(refusal(account.<EntityReply<String>>runCommand(GetPasswordHash::new).reply()))
         .isEqualTo(Refusal.Code.NONEXISTENT);
     assertThat(
             account
-                .<Answer<OptionalLong>>runCommand(replyTo -> new FindMailbox(1, replyTo))
+                .<EntityReply<OptionalLong>>runCommand(replyTo -> new FindMailbox(1, replyTo))
                 .reply()
-                .orRefuse())
+                .orElseThrow())
         .isEmpty();
     neighbours.place.awaitPassivations(2);
     assertThat(create()).isTrue();
     assertThat(create()).isFalse();
     assertThat(
             account
-                .<Answer<OptionalLong>>runCommand(replyTo -> new FindMailbox(1, replyTo))
+                .<EntityReply<OptionalLong>>runCommand(replyTo -> new FindMailbox(1, replyTo))
                 .reply()
-                .orRefuse())
+                .orElseThrow())
         .isPresent();
     neighbours.place.awaitPassivations(2);
   }
@@ -144,42 +147,43 @@ class AccountTest extends AccountFixture {
     for (int i = 0; i < 2; i++) {
       assertThat(
               account
-                  .<Answer<Boolean>>runCommand(r -> new Create(operation, "hash", r))
+                  .<EntityReply<Boolean>>runCommand(r -> new Create(operation, "hash", r))
                   .reply()
-                  .orRefuse())
+                  .orElseThrow())
           .isTrue();
     }
     assertThat(create()).isFalse();
     ContentId folder = ContentId.random();
-    MailboxId first = createFolder(folder).orRefuse();
+    MailboxId first = createFolder(folder).orElseThrow();
     account.restart();
-    assertThat(createFolder(folder).orRefuse()).isEqualTo(first);
+    assertThat(createFolder(folder).orElseThrow()).isEqualTo(first);
     assertThat(refusal(createFolder(ContentId.random()))).isEqualTo(Refusal.Code.ALREADYEXISTS);
     ContentId rename = ContentId.random();
     ContentId delete = ContentId.random();
     for (int i = 0; i < 2; i++) {
       account
-          .<Answer<Done>>runCommand(r -> new RenameFolder(rename, "new", "newer", r))
+          .<EntityReply<Done>>runCommand(r -> new RenameFolder(rename, "new", "newer", r))
           .reply()
-          .orRefuse();
+          .orElseThrow();
     }
     for (int i = 0; i < 2; i++) {
       account
-          .<Answer<Done>>runCommand(r -> new DeleteFolder(delete, "newer", r))
+          .<EntityReply<Done>>runCommand(r -> new DeleteFolder(delete, "newer", r))
           .reply()
-          .orRefuse();
+          .orElseThrow();
     }
     assertThat(
             refusal(
                 account
-                    .<Answer<Done>>runCommand(r -> new DeleteFolder(ContentId.random(), "newer", r))
+                    .<EntityReply<Done>>runCommand(
+                        r -> new DeleteFolder(ContentId.random(), "newer", r))
                     .reply()))
         .isEqualTo(Refusal.Code.NONEXISTENT);
   }
 
-  private Answer<MailboxId> createFolder(ContentId operation) {
+  private EntityReply<MailboxId> createFolder(ContentId operation) {
     return account
-        .<Answer<MailboxId>>runCommand(
+        .<EntityReply<MailboxId>>runCommand(
             r -> new AccountCommand.CreateFolder(operation, "new", java.util.Optional.empty(), r))
         .reply();
   }
@@ -189,9 +193,12 @@ class AccountTest extends AccountFixture {
     assertThat(create()).isTrue();
     String secret = Totp.secret();
     String recovery = RandomSecret.letters(4);
-    account.<Answer<Done>>runCommand(r -> new EnrolSecondFactor(secret, r)).reply().orRefuse();
     account
-        .<Answer<Done>>runCommand(
+        .<EntityReply<Done>>runCommand(r -> new EnrolSecondFactor(secret, r))
+        .reply()
+        .orElseThrow();
+    account
+        .<EntityReply<Done>>runCommand(
             r ->
                 new ConfirmSecondFactor(
                     code(secret),
@@ -199,28 +206,28 @@ class AccountTest extends AccountFixture {
                     Optional.empty(),
                     r))
         .reply()
-        .orRefuse();
+        .orElseThrow();
     clock.pass(Duration.ofMinutes(5));
-    assertThat(page("").orRefuse()).isEqualTo(PageAnswer.CODE_WANTED);
+    assertThat(page("").orElseThrow()).isEqualTo(BrowserLoginResult.CODE_WANTED);
     String wrong = code(secret).equals("123456") ? "654321" : "123456";
     for (int i = 0; i < 10; i++) {
-      assertThat(page(wrong).orRefuse()).isEqualTo(PageAnswer.WRONG_CODE);
+      assertThat(page(wrong).orElseThrow()).isEqualTo(BrowserLoginResult.WRONG_CODE);
     }
     assertThat(refusal(page(code(secret)))).isEqualTo(Refusal.Code.LIMIT);
-    assertThat(page(recovery).orRefuse()).isEqualTo(PageAnswer.OPEN);
+    assertThat(page(recovery).orElseThrow()).isEqualTo(BrowserLoginResult.OPEN);
     clock.pass(Duration.ofMinutes(61));
-    assertThat(page(code(secret)).orRefuse()).isEqualTo(PageAnswer.OPEN);
+    assertThat(page(code(secret)).orElseThrow()).isEqualTo(BrowserLoginResult.OPEN);
   }
 
   private String code(String secret) {
     return Totp.code(Totp.bytes(secret), clock.instant().getEpochSecond() / 30);
   }
 
-  private Answer<PageAnswer> page(String code) {
+  private EntityReply<BrowserLoginResult> page(String code) {
     Instant until = clock.instant().plusSeconds(60);
     return account
-        .<Answer<PageAnswer>>runCommand(
-            r -> new OpenPage("hash", code, RandomSecret.token(), until, r))
+        .<EntityReply<BrowserLoginResult>>runCommand(
+            r -> new OpenBrowserSession("hash", code, RandomSecret.token(), until, r))
         .reply();
   }
 }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.AccountSettings;
-import dev.staffetta.mailbox.NoActor;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.mailbox.StubActorRef;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.sharding.CommandDecision;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -37,7 +37,7 @@ class FolderDecisionsTest {
     run(
         AccountDecisions.create(
             account,
-            new AccountCommand.Create(ContentId.random(), "hash", NoActor.ref()),
+            new AccountCommand.Create(ContentId.random(), "hash", StubActorRef.ref()),
             context()));
   }
 
@@ -45,18 +45,18 @@ class FolderDecisionsTest {
     return new AccountContext(Instant.ofEpochSecond(NOW), settings, 2, 0);
   }
 
-  private <R> Optional<R> run(Decision<AccountChange, R> decision) {
+  private <R> Optional<R> run(CommandDecision<AccountChange, R> decision) {
     for (AccountChange change : decision.changes()) {
       account = change.applyTo(account);
     }
-    return decision.answer().map(answer -> answer.orRefuse());
+    return decision.answer().map(answer -> answer.orElseThrow());
   }
 
   private MailboxId create(String name) {
     return run(FolderDecisions.createFolder(
             account,
             new AccountCommand.CreateFolder(
-                ContentId.random(), name, Optional.empty(), NoActor.ref()),
+                ContentId.random(), name, Optional.empty(), StubActorRef.ref()),
             context()))
         .orElseThrow();
   }
@@ -64,21 +64,22 @@ class FolderDecisionsTest {
   private void delete(String name) {
     run(
         FolderDecisions.deleteFolder(
-            account, new AccountCommand.DeleteFolder(ContentId.random(), name, NoActor.ref())));
+            account,
+            new AccountCommand.DeleteFolder(ContentId.random(), name, StubActorRef.ref())));
   }
 
   private void rename(String from, String to) {
     run(
         FolderDecisions.renameFolder(
             account,
-            new AccountCommand.RenameFolder(ContentId.random(), from, to, NoActor.ref()),
+            new AccountCommand.RenameFolder(ContentId.random(), from, to, StubActorRef.ref()),
             context()));
   }
 
   private void subscribe(String name) {
     run(
         FolderDecisions.subscribe(
-            account, new AccountCommand.Subscribe(name, NoActor.ref()), context()));
+            account, new AccountCommand.Subscribe(name, StubActorRef.ref()), context()));
   }
 
   private Optional<MailboxId> mailbox(String name) {
@@ -272,7 +273,8 @@ class FolderDecisionsTest {
     assertThat(mailbox("INBOX")).contains(MailboxId.inboxOf(account.id()));
     assertThat(mailbox("INBOX/sub")).isPresent();
     assertThat(account.chores())
-        .containsExactly(new AccountState.Chore.MoveInbox(mailbox("old").orElseThrow().number()));
+        .containsExactly(
+            new AccountState.MailboxTask.MoveInbox(mailbox("old").orElseThrow().number()));
     assertRefused(Refusal.Code.ALREADYEXISTS, () -> rename("inbox", "old"));
   }
 
@@ -282,13 +284,13 @@ class FolderDecisionsTest {
     run(AccountDecisions.remove(account, context()));
     assertRefused(Refusal.Code.NONEXISTENT, () -> create("a"));
     AccountCommand.Create again =
-        new AccountCommand.Create(ContentId.random(), "hash", NoActor.ref());
+        new AccountCommand.Create(ContentId.random(), "hash", StubActorRef.ref());
     assertRefused(
         Refusal.Code.UNAVAILABLE, () -> AccountDecisions.create(account, again, context()));
-    for (AccountState.Chore chore : account.chores()) {
+    for (AccountState.MailboxTask chore : account.chores()) {
       run(
-          AccountDecisions.finishChore(
-              account, new AccountCommand.FinishChore(chore, NoActor.ref())));
+          AccountDecisions.finishTask(
+              account, new AccountCommand.FinishTask(chore, StubActorRef.ref())));
     }
     run(AccountDecisions.create(account, again, context()));
     assertThat(

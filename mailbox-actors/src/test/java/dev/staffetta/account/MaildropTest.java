@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.account.AccountCommand.LockMaildrop;
 import dev.staffetta.account.AccountCommand.Locked;
 import dev.staffetta.account.AccountCommand.UnlockMaildrop;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntityReply;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -20,13 +20,13 @@ class MaildropTest extends AccountFixture {
   @Test
   void maildropBelongsToOneUntilThatEnds() {
     create();
-    TestProbe<Answer<Locked>> first = kit.createTestProbe();
-    TestProbe<Answer<Locked>> second = kit.createTestProbe();
+    TestProbe<EntityReply<Locked>> first = kit.createTestProbe();
+    TestProbe<EntityReply<Locked>> second = kit.createTestProbe();
     account.runCommand(new LockMaildrop(FIRST, first.getRef()));
-    first.receiveMessage().orRefuse();
+    first.receiveMessage().orElseThrow();
     // Asked again by the same.
     account.runCommand(new LockMaildrop(FIRST, first.getRef()));
-    first.receiveMessage().orRefuse();
+    first.receiveMessage().orElseThrow();
     account.runCommand(new LockMaildrop(SECOND, second.getRef()));
     assertThat(refusal(second.receiveMessage())).isEqualTo(Refusal.Code.INUSE);
     account.runCommand(AccountCommand.Signal.IDLE);
@@ -39,22 +39,22 @@ class MaildropTest extends AccountFixture {
         .untilAsserted(
             () -> {
               account.runCommand(new LockMaildrop(SECOND, second.getRef()));
-              second.receiveMessage().orRefuse();
+              second.receiveMessage().orElseThrow();
             });
   }
 
   @Test
   void maildropIsKeptForItsSessionWhileTheAccountMoves() {
     create();
-    TestProbe<Answer<Locked>> first = kit.createTestProbe();
-    TestProbe<Answer<Locked>> second = kit.createTestProbe();
+    TestProbe<EntityReply<Locked>> first = kit.createTestProbe();
+    TestProbe<EntityReply<Locked>> second = kit.createTestProbe();
     account.runCommand(new LockMaildrop(FIRST, first.getRef()));
-    first.receiveMessage().orRefuse();
+    first.receiveMessage().orElseThrow();
     account.restart();
     account.runCommand(new LockMaildrop(SECOND, second.getRef()));
     assertThat(refusal(second.receiveMessage())).isEqualTo(Refusal.Code.UNAVAILABLE);
     account.runCommand(new LockMaildrop(FIRST, first.getRef()));
-    first.receiveMessage().orRefuse();
+    first.receiveMessage().orElseThrow();
     account.runCommand(new LockMaildrop(SECOND, second.getRef()));
     assertThat(refusal(second.receiveMessage())).isEqualTo(Refusal.Code.INUSE);
     account.restart();
@@ -64,7 +64,7 @@ class MaildropTest extends AccountFixture {
         .untilAsserted(
             () -> {
               account.runCommand(new LockMaildrop(SECOND, second.getRef()));
-              second.receiveMessage().orRefuse();
+              second.receiveMessage().orElseThrow();
             });
   }
 }

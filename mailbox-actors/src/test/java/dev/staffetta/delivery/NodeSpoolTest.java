@@ -106,7 +106,7 @@ class NodeSpoolTest {
     List<ByteString> chunks = new ArrayList<>();
     ByteString text = ByteString.fromString("0123456789".repeat(2000));
     for (int i = 0; i < text.size(); i++) {
-      SpoolWriter.keep(chunks, text.slice(i, i + 1));
+      SpoolWriter.addChunk(chunks, text.slice(i, i + 1));
     }
     assertThat(chunks).hasSizeLessThan(60);
     assertThat(chunks.stream().reduce(ByteString.emptyByteString(), ByteString::concat))

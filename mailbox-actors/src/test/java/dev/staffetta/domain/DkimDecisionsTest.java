@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.dkim.DkimAlgorithm;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +43,9 @@ class DkimDecisionsTest {
   }
 
   private void add(String selector, DkimAlgorithm algorithm) {
-    apply(DkimDecisions.add(state, new DomainKey(selector, algorithm, false, "k", "r")).changes());
+    apply(
+        DkimDecisions.add(state, new DomainDkimKey(selector, algorithm, false, "k", "r"))
+            .changes());
   }
 
   private void apply(List<DomainChange> changes) {
@@ -52,8 +54,8 @@ class DkimDecisionsTest {
 
   private List<String> active() {
     return state.dkimKeys().values().stream()
-        .filter(DomainKey::isActive)
-        .map(DomainKey::selector)
+        .filter(DomainDkimKey::isActive)
+        .map(DomainDkimKey::selector)
         .toList();
   }
 }

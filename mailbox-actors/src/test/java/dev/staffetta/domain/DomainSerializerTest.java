@@ -3,8 +3,8 @@ package dev.staffetta.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dkim.DkimAlgorithm;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.GoldenFiles;
 import java.io.NotSerializableException;
 import java.util.List;
@@ -16,8 +16,8 @@ class DomainSerializerTest {
   private static final List<MailAddress> TARGETS =
       List.of(new MailAddress("a", "example.com"), new MailAddress("b+c", "example.org"));
 
-  private static final DomainKey KEY =
-      new DomainKey("sel", DkimAlgorithm.ED25519_SHA256, true, "cHJpdmF0ZQ==", "v=DKIM1; p=");
+  private static final DomainDkimKey KEY =
+      new DomainDkimKey("sel", DkimAlgorithm.ED25519_SHA256, true, "cHJpdmF0ZQ==", "v=DKIM1; p=");
 
   private static final Map<String, Object> VALUES =
       Map.ofEntries(
@@ -29,8 +29,8 @@ class DomainSerializerTest {
               "account-forwarded.1",
               new DomainChange.AccountForwarded("alice", new AccountForward(TARGETS, true))),
           Map.entry("forward-ended.1", new DomainChange.ForwardEnded("alice")),
-          Map.entry("rules-begun.1", new DomainChange.RulesBegun("alice", 3)),
-          Map.entry("rules-ended.1", new DomainChange.RulesEnded("alice")),
+          Map.entry("rules-begun.1", new DomainChange.FilteringEnabled("alice", 3)),
+          Map.entry("rules-ended.1", new DomainChange.FilteringDisabled("alice")),
           Map.entry("alias-added.1", new DomainChange.AliasAdded("all", TARGETS)),
           Map.entry("alias-removed.1", new DomainChange.AliasRemoved("all")),
           Map.entry("dkim-key-added.1", new DomainChange.DkimKeyAdded(KEY)),
@@ -43,11 +43,11 @@ class DomainSerializerTest {
                   .withAccount("a")
                   .withAccount("x")
                   .withAlias("all", TARGETS)),
-          Map.entry("name-added.1", new DomainNamesChange.Added("example.com")),
-          Map.entry("name-removed.1", new DomainNamesChange.Removed("example.com")),
+          Map.entry("name-added.1", new DomainRegistryChange.Added("example.com")),
+          Map.entry("name-removed.1", new DomainRegistryChange.Removed("example.com")),
           Map.entry(
               "names.1",
-              new DomainNamesChange.Names(
+              new DomainRegistryChange.Names(
                   TreePMap.<String, Boolean>empty()
                       .plus("b.example", true)
                       .plus("a.example", true))));
@@ -88,7 +88,7 @@ class DomainSerializerTest {
 
   @Test
   void snapshotHasWhatWasDone() throws NotSerializableException {
-    DomainState state = DomainState.absent("example.com").remembering(new ContentId(3, 4));
+    DomainState state = DomainState.absent("example.com").withOperation(new ContentId(3, 4));
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
   }
 }

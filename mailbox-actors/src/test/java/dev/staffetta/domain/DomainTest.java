@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.AccountSettings;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.FakePlace;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,23 +43,23 @@ class DomainTest {
     kit.shutdownTestKit();
   }
 
-  private Resolution resolve() {
-    TestProbe<Answer<Resolved>> probe = kit.createTestProbe();
+  private AddressResolution resolve() {
+    TestProbe<EntityReply<ResolveReply>> probe = kit.createTestProbe();
     domain.tell(new DomainCommand.Resolve("alice", probe.getRef()));
-    return probe.receiveMessage().orRefuse().resolution();
+    return probe.receiveMessage().orElseThrow().resolution();
   }
 
   private void create() {
-    TestProbe<Answer<Boolean>> probe = kit.createTestProbe();
+    TestProbe<EntityReply<Boolean>> probe = kit.createTestProbe();
     domain.tell(new DomainCommand.Create(new ContentId(1, 2), probe.getRef()));
-    probe.receiveMessage().orRefuse();
+    probe.receiveMessage().orElseThrow();
   }
 
   @Test
   void oneThatDoesNotExistAnswersMoreThanOnceAndLeavesSoon() {
-    assertThat(resolve()).isInstanceOf(Resolution.NoSuchDomain.class);
+    assertThat(resolve()).isInstanceOf(AddressResolution.NoSuchDomain.class);
     time.timePasses(Duration.ofSeconds(2));
-    assertThat(resolve()).isInstanceOf(Resolution.NoSuchDomain.class);
+    assertThat(resolve()).isInstanceOf(AddressResolution.NoSuchDomain.class);
     time.expectNoMessageFor(Duration.ofSeconds(2), passivated);
     time.timePasses(Duration.ofSeconds(2));
     passivated.expectMessage(domain);
@@ -67,9 +67,9 @@ class DomainTest {
 
   @Test
   void oneThatWasJustMadeStays() {
-    assertThat(resolve()).isInstanceOf(Resolution.NoSuchDomain.class);
+    assertThat(resolve()).isInstanceOf(AddressResolution.NoSuchDomain.class);
     create();
-    assertThat(resolve()).isInstanceOf(Resolution.Unknown.class);
+    assertThat(resolve()).isInstanceOf(AddressResolution.Unknown.class);
     time.expectNoMessageFor(Duration.ofSeconds(30), passivated);
   }
 

@@ -3,11 +3,11 @@ package dev.staffetta.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mime.MessageParser;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.store.Stores;
-import dev.staffetta.store.content.Reference;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.SmallContent;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ class StoreJournalTest {
   private static final int INSTANCE = 7;
 
   @TempDir static Path directory;
-  private static StoreSystem node;
+  private static JournalFixture node;
   private static int entities;
 
   private final TestKit probe = new TestKit(node.system());
@@ -53,7 +53,7 @@ class StoreJournalTest {
 
   @BeforeAll
   static void open() {
-    node = new StoreSystem(directory);
+    node = new JournalFixture(directory);
   }
 
   @AfterAll
@@ -180,14 +180,20 @@ class StoreJournalTest {
   void eventsKeepSerializerManifestWriterTimestampAndMetadata() {
     PersistentRepr event =
         PersistentRepr.apply(
-                FactSerializer.fact("it rains"), 1, id, "adapted", false, Actor.noSender(), WRITER)
+                SampleEventSerializer.fact("it rains"),
+                1,
+                id,
+                "adapted",
+                false,
+                Actor.noSender(),
+                WRITER)
             .withTimestamp(123_456)
             .withMetadata("meta");
     write(List.of(atomic(event)));
     probe.expectMsgClass(Object.class);
     probe.expectMsgClass(WriteMessageSuccess.class);
     PersistentRepr read = replay(1, 1, 1).get(0);
-    assertThat(read.payload()).isEqualTo(FactSerializer.fact("it rains"));
+    assertThat(read.payload()).isEqualTo(SampleEventSerializer.fact("it rains"));
     assertThat(read.manifest()).isEqualTo("adapted");
     assertThat(read.timestamp()).isEqualTo(123_456);
     assertThat(read.metadata().get()).isEqualTo("meta");
@@ -198,13 +204,13 @@ class StoreJournalTest {
 
   @Test
   void anEventOfAnOlderVersionIsStillRead() {
-    write(List.of(atomic(event(1, FactSerializer.fact("x")))));
+    write(List.of(atomic(event(1, SampleEventSerializer.fact("x")))));
     expectSuccess(1, 1);
-    int partition = EntityPartition.of(node.store(), id);
-    byte[] key = Keys.event(id, 1);
+    int partition = EntityPartitioner.of(node.store(), id);
+    byte[] key = StoreKeys.event(id, 1);
     byte[] stored = node.store().reader(partition).get(key).orElseThrow();
     String old = new String(stored, java.nio.charset.StandardCharsets.ISO_8859_1);
-    Stores.await(
+    TestStores.await(
         node.store()
             .write(
                 partition,
@@ -214,7 +220,7 @@ class StoreJournalTest {
                         old.replace("fact-2", "fact-1")
                             .getBytes(java.nio.charset.StandardCharsets.ISO_8859_1))
                     .build()));
-    assertThat(replay(1, 1, 1).get(0).payload()).isEqualTo(FactSerializer.fact("old x"));
+    assertThat(replay(1, 1, 1).get(0).payload()).isEqualTo(SampleEventSerializer.fact("old x"));
   }
 
   @Test
@@ -276,31 +282,35 @@ class StoreJournalTest {
             atomic(
                 event(
                     1,
-                    new Fact(
+                    new SampleEvent(
                         "received",
                         List.of(new SmallContent(content, MessageParser.parse(bytes), bytes)),
-                        List.of(new Reference(content, 42)),
+                        List.of(new ContentReference(content, 42)),
                         List.of())))));
     expectSuccess(1, 1);
-    int partition = EntityPartition.of(node.store(), id);
+    int partition = EntityPartitioner.of(node.store(), id);
     var reader = node.store().reader(partition);
-    assertThat(reader.get(Keys.content(content))).isPresent();
-    assertThat(reader.get(Keys.chunk(content, 0)).orElseThrow()).hasSize(65_536);
-    assertThat(reader.get(Keys.chunk(content, 1)).orElseThrow()).hasSize(bytes.size() - 65_536);
-    assertThat(reader.get(Keys.reference(content, id, 42))).isPresent();
-    assertThat(reader.get(Keys.newestSweep(content))).isEmpty();
-    assertThat(replay(1, 1, 1).get(0).payload()).isEqualTo(FactSerializer.fact("received"));
+    assertThat(reader.get(StoreKeys.content(content))).isPresent();
+    assertThat(reader.get(StoreKeys.chunk(content, 0)).orElseThrow()).hasSize(65_536);
+    assertThat(reader.get(StoreKeys.chunk(content, 1)).orElseThrow())
+        .hasSize(bytes.size() - 65_536);
+    assertThat(reader.get(StoreKeys.reference(content, id, 42))).isPresent();
+    assertThat(reader.get(StoreKeys.newestSweep(content))).isEmpty();
+    assertThat(replay(1, 1, 1).get(0).payload()).isEqualTo(SampleEventSerializer.fact("received"));
 
     write(
         List.of(
             atomic(
                 event(
                     2,
-                    new Fact(
-                        "expunged", List.of(), List.of(), List.of(new Reference(content, 42)))))));
+                    new SampleEvent(
+                        "expunged",
+                        List.of(),
+                        List.of(),
+                        List.of(new ContentReference(content, 42)))))));
     expectSuccess(2, 2);
-    assertThat(reader.get(Keys.reference(content, id, 42))).isEmpty();
-    assertThat(reader.get(Keys.newestSweep(content))).isPresent();
+    assertThat(reader.get(StoreKeys.reference(content, id, 42))).isEmpty();
+    assertThat(reader.get(StoreKeys.newestSweep(content))).isPresent();
   }
 
   @Test
@@ -310,10 +320,10 @@ class StoreJournalTest {
             atomic(
                 event(
                     1,
-                    new Fact(
+                    new SampleEvent(
                         "copied",
                         List.of(),
-                        List.of(new Reference(ContentId.random(), 1)),
+                        List.of(new ContentReference(ContentId.random(), 1)),
                         List.of())))));
     expectFailure(1);
     assertThat(highest()).isZero();

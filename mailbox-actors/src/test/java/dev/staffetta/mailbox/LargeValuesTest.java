@@ -2,21 +2,21 @@ package dev.staffetta.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.mailbox.ViewParcel.ViewPart;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageSegment;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Parcel;
-import dev.staffetta.sharding.ParcelKeeper;
-import dev.staffetta.sharding.TextParcel;
-import dev.staffetta.system.TwoSystems;
+import dev.staffetta.mailbox.MailboxViewChunkedReply.ViewChunk;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.ChunkedReplySender;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.TextChunkedReply;
+import dev.staffetta.system.ActorSystemPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
 /** What is larger than any message crosses in parts, and stays what it is on its own node. */
 class LargeValuesTest {
   private static final Logger log = LoggerFactory.getLogger(LargeValuesTest.class);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private static final TwoSystems SYSTEMS = new TwoSystems();
+  private static final ActorSystemPair SYSTEMS = new ActorSystemPair();
 
   @AfterAll
   static void stop() {
@@ -48,7 +48,7 @@ class LargeValuesTest {
   }
 
   /** An entity that answers everything with one value. */
-  private static <R> ActorRef<Object> entity(Parcel<R> parcel, String name) {
+  private static <R> ActorRef<Object> entity(ChunkedReply<R> parcel, String name) {
     return SYSTEMS
         .there()
         .systemActorOf(
@@ -57,10 +57,10 @@ class LargeValuesTest {
                     Behaviors.receiveMessage(
                         message -> {
                           @SuppressWarnings("unchecked") // It is asked for this value only.
-                          ActorRef<Answer<R>> replyTo =
-                              (ActorRef<Answer<R>>)
+                          ActorRef<EntityReply<R>> replyTo =
+                              (ActorRef<EntityReply<R>>)
                                   (ActorRef<?>) ((MailboxCommand.GetView) message).replyTo();
-                          ParcelKeeper.answer(context, replyTo, parcel);
+                          ChunkedReplySender.answer(context, replyTo, parcel);
                           return Behaviors.same();
                         })),
             name,
@@ -69,19 +69,21 @@ class LargeValuesTest {
 
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The entity's value has it.
   private static <R> R ask(ActorRef<Object> entity, ActorSystem<?> from) throws Exception {
-    Answer<R> answer =
-        AskPattern.<Object, Answer<R>>ask(
+    EntityReply<R> answer =
+        AskPattern.<Object, EntityReply<R>>ask(
                 entity,
                 replyTo ->
                     new MailboxCommand.GetView(
-                        (ActorRef<Answer<MailboxView>>) (ActorRef<?>) replyTo),
-                PATIENCE,
+                        (ActorRef<EntityReply<MailboxView>>) (ActorRef<?>) replyTo),
+                TIMEOUT,
                 from.scheduler())
             .toCompletableFuture()
             .get(60, TimeUnit.SECONDS);
-    return answer instanceof Answer.InParts<R> parcel
-        ? ParcelKeeper.open(parcel, PATIENCE, from).toCompletableFuture().get(3, TimeUnit.MINUTES)
-        : answer.orRefuse();
+    return answer instanceof EntityReply.Chunked<R> parcel
+        ? ChunkedReplySender.assemble(parcel, TIMEOUT, from)
+            .toCompletableFuture()
+            .get(3, TimeUnit.MINUTES)
+        : answer.orElseThrow();
   }
 
   private static MailboxView view(int messages) {
@@ -113,7 +115,7 @@ class LargeValuesTest {
   @Test
   void viewOfAMillionMessagesReachesTheOtherNode() throws Exception {
     MailboxView view = view(1_000_000);
-    ActorRef<Object> entity = entity(new ViewParcel(view), "million");
+    ActorRef<Object> entity = entity(new MailboxViewChunkedReply(view), "million");
     for (int round = 0; round < 3; round++) {
       long start = System.nanoTime();
       MailboxView arrived = ask(SYSTEMS.fromHere(entity), SYSTEMS.here());
@@ -130,19 +132,19 @@ class LargeValuesTest {
 
   @Test
   void noPartIsLargerThanAFrame() {
-    ViewParcel parcel = new ViewParcel(view(20_000));
+    MailboxViewChunkedReply parcel = new MailboxViewChunkedReply(view(20_000));
     int largest =
         IntStream.range(0, parcel.parts())
             .map(
                 n ->
                     SerializationExtension.get(SYSTEMS.here())
-                        .serialize(parcel.part(n))
+                        .serialize(parcel.chunk(n))
                         .get()
                         .length)
             .max()
             .orElseThrow();
     log.warn("the largest part has {} bytes", largest);
-    assertThat(largest).isLessThan(Parcel.PART_BYTES + 50_000);
+    assertThat(largest).isLessThan(ChunkedReply.CHUNK_BYTES + 50_000);
   }
 
   @Test
@@ -162,7 +164,7 @@ class LargeValuesTest {
             .toList();
     assertThat(MessageTable.of(messages).segments().get(0).keywords(1).names())
         .hasSizeBetween(100, 900);
-    ViewPart part = ViewParcel.partOf(MessageTable.of(messages), 0);
+    ViewChunk part = MailboxViewChunkedReply.chunkOf(MessageTable.of(messages), 0);
     assertThat(part.segments()).hasSize(3);
     int size = SerializationExtension.get(SYSTEMS.here()).serialize(part).get().length;
     log.warn("a part full of keywords has {} bytes", size);
@@ -179,7 +181,7 @@ class LargeValuesTest {
   @Test
   void aHundredThousandNamesReachTheOtherNode() throws Exception {
     List<String> names = IntStream.range(0, 100_000).mapToObj(n -> "somebody-" + n).toList();
-    ActorRef<Object> entity = entity(new TextParcel(names), "names");
+    ActorRef<Object> entity = entity(new TextChunkedReply(names), "names");
     assertThat(LargeValuesTest.<List<String>>ask(SYSTEMS.fromHere(entity), SYSTEMS.here()))
         .isEqualTo(names);
   }

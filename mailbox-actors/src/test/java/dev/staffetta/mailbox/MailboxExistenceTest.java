@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.mailbox.MailboxCommand.Delete;
 import dev.staffetta.mailbox.MailboxCommand.DeleteEmpty;
 import dev.staffetta.mailbox.MailboxCommand.GetView;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,8 +40,8 @@ class MailboxExistenceTest extends MailboxFixture {
   @Test
   void accountThatDoesNotAnswerIsAskedAgain() {
     neighbours.answer = Optional.empty();
-    TestProbe<Answer<MailboxView>> asker = kit.createTestProbe();
-    TestProbe<Answer<MailboxView>> second = kit.createTestProbe();
+    TestProbe<EntityReply<MailboxView>> asker = kit.createTestProbe();
+    TestProbe<EntityReply<MailboxView>> second = kit.createTestProbe();
     ActorRef<MailboxCommand> ref = spawn("snapshot-every = 1000");
     ref.tell(new GetView(asker.getRef()));
     kit.createTestProbe()
@@ -53,13 +53,13 @@ class MailboxExistenceTest extends MailboxFixture {
     ref.tell(new GetView(second.getRef()));
     neighbours.answer = Optional.of(OptionalLong.of(UID_VALIDITY));
     neighbours.questions.remove().completeExceptionally(new IllegalStateException("down"));
-    assertThat(asker.receiveMessage().orRefuse().uidValidity()).isEqualTo(UID_VALIDITY);
-    assertThat(second.receiveMessage().orRefuse().uidValidity()).isEqualTo(UID_VALIDITY);
+    assertThat(asker.receiveMessage().orElseThrow().uidValidity()).isEqualTo(UID_VALIDITY);
+    assertThat(second.receiveMessage().orElseThrow().uidValidity()).isEqualTo(UID_VALIDITY);
   }
 
   @Test
   void openMailboxDoesNotLeave() {
-    TestProbe<Notice> session = kit.createTestProbe();
+    TestProbe<MailboxNotification> session = kit.createTestProbe();
     append();
     subscribe(Mailboxes.Access.READ_WRITE, session);
     mailbox.runCommand(MailboxCommand.Signal.IDLE);
@@ -76,13 +76,13 @@ class MailboxExistenceTest extends MailboxFixture {
     for (int i = 0; i < 5; i++) {
       append();
     }
-    TestProbe<Notice> session = kit.createTestProbe();
+    TestProbe<MailboxNotification> session = kit.createTestProbe();
     subscribe(Mailboxes.Access.READ_WRITE, session);
-    session.expectMessageClass(Notice.Told.class).event();
-    Answer<Done> deleted =
-        mailbox.<Answer<Done>>runCommand(replyTo -> new Delete(UID_VALIDITY, replyTo)).reply();
-    deleted.orRefuse();
-    session.expectMessageClass(Notice.Gone.class);
+    session.expectMessageClass(MailboxNotification.EventOccurred.class).event();
+    EntityReply<Done> deleted =
+        mailbox.<EntityReply<Done>>runCommand(replyTo -> new Delete(UID_VALIDITY, replyTo)).reply();
+    deleted.orElseThrow();
+    session.expectMessageClass(MailboxNotification.MailboxDeleted.class);
     session.expectNoMessage(Duration.ofMillis(20));
     assertThat(mailbox.getState().messages().isEmpty()).isTrue();
     neighbours.answer = Optional.of(OptionalLong.empty());
@@ -95,7 +95,7 @@ class MailboxExistenceTest extends MailboxFixture {
   }
 
   private boolean deleteEmpty() {
-    return mailbox.<Answer<Boolean>>runCommand(DeleteEmpty::new).reply().orRefuse();
+    return mailbox.<EntityReply<Boolean>>runCommand(DeleteEmpty::new).reply().orElseThrow();
   }
 
   @Test
@@ -103,7 +103,7 @@ class MailboxExistenceTest extends MailboxFixture {
     append();
     assertThat(deleteEmpty()).isFalse();
     assertThat(view().messages().size()).isEqualTo(1);
-    store(1, "\\Deleted").orRefuse();
+    store(1, "\\Deleted").orElseThrow();
     assertThat(deleteEmpty()).isTrue();
     assertThat(mailbox.getState().stage()).isEqualTo(MailboxState.Stage.DELETED);
   }
@@ -121,9 +121,9 @@ class MailboxExistenceTest extends MailboxFixture {
   void deletionForAnEarlierMailboxOfTheNumberDoesNothing() {
     append();
     mailbox
-        .<Answer<Done>>runCommand(replyTo -> new Delete(UID_VALIDITY - 1, replyTo))
+        .<EntityReply<Done>>runCommand(replyTo -> new Delete(UID_VALIDITY - 1, replyTo))
         .reply()
-        .orRefuse();
+        .orElseThrow();
     assertThat(view().messages().size()).isEqualTo(1);
   }
 }

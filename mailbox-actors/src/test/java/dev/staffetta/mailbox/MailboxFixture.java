@@ -8,15 +8,15 @@ import dev.staffetta.mailbox.MailboxCommand.GetView;
 import dev.staffetta.mailbox.MailboxCommand.StoreFlags;
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.Subscribed;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.FakePlace;
 import java.time.Instant;
 import java.util.Optional;
@@ -68,10 +68,11 @@ abstract class MailboxFixture {
   }
 
   /** An account and a target that say what the test wants. */
-  static final class FakeNeighbours implements MailboxNeighbours {
+  static final class FakeNeighbours implements MailboxCollaborators {
     final FakePlace<MailboxCommand> place = new FakePlace<>();
     final Queue<CompletableFuture<OptionalLong>> questions = new ConcurrentLinkedQueue<>();
-    final Queue<CompletableFuture<Answer<Transfer>>> transfers = new ConcurrentLinkedQueue<>();
+    final Queue<CompletableFuture<EntityReply<TransferResult>>> transfers =
+        new ConcurrentLinkedQueue<>();
     final Queue<MailboxId> deleted = new ConcurrentLinkedQueue<>();
     final Queue<MailboxCommand.Receive> received = new ConcurrentLinkedQueue<>();
     volatile Optional<OptionalLong> answer = Optional.of(OptionalLong.of(UID_VALIDITY));
@@ -90,18 +91,18 @@ abstract class MailboxFixture {
     }
 
     @Override
-    public CompletionStage<Done> deleted(MailboxId mailbox) {
+    public CompletionStage<Done> notifyDeleted(MailboxId mailbox) {
       deleted.add(mailbox);
       return CompletableFuture.completedStage(Done.getInstance());
     }
 
     @Override
-    public CompletionStage<Answer<Transfer>> receive(
-        MailboxId target, Function<ActorRef<Answer<Transfer>>, MailboxCommand> command) {
+    public CompletionStage<EntityReply<TransferResult>> receive(
+        MailboxId target, Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command) {
       // Whoever waits for what is received answers then.
-      CompletableFuture<Answer<Transfer>> transfer = new CompletableFuture<>();
+      CompletableFuture<EntityReply<TransferResult>> transfer = new CompletableFuture<>();
       transfers.add(transfer);
-      received.add((MailboxCommand.Receive) command.apply(NoActor.ref()));
+      received.add((MailboxCommand.Receive) command.apply(StubActorRef.ref()));
       return transfer;
     }
   }
@@ -131,24 +132,24 @@ abstract class MailboxFixture {
   }
 
   Mailboxes.Appended append(String... flags) {
-    return append(ContentId.random(), flags).orRefuse();
+    return append(ContentId.random(), flags).orElseThrow();
   }
 
-  Answer<Mailboxes.Appended> append(ContentId content, String... flags) {
+  EntityReply<Mailboxes.Appended> append(ContentId content, String... flags) {
     return mailbox
-        .<Answer<Mailboxes.Appended>>runCommand(
+        .<EntityReply<Mailboxes.Appended>>runCommand(
             replyTo ->
                 new Append(content, 10, Optional.empty(), Set.of(flags), Instant.EPOCH, 0, replyTo))
         .reply();
   }
 
   MailboxView view() {
-    return mailbox.<Answer<MailboxView>>runCommand(GetView::new).reply().orRefuse();
+    return mailbox.<EntityReply<MailboxView>>runCommand(GetView::new).reply().orElseThrow();
   }
 
-  Answer<MailboxCommand.Stored> store(long uid, String flag) {
+  EntityReply<MailboxCommand.Stored> store(long uid, String flag) {
     return mailbox
-        .<Answer<MailboxCommand.Stored>>runCommand(
+        .<EntityReply<MailboxCommand.Stored>>runCommand(
             replyTo ->
                 new StoreFlags(
                     ContentId.random(),
@@ -160,8 +161,8 @@ abstract class MailboxFixture {
         .reply();
   }
 
-  static Refusal.Code refusal(Answer<?> answer) {
-    return ((Answer.Refused<?>) answer).code();
+  static Refusal.Code refusal(EntityReply<?> answer) {
+    return ((EntityReply.Refused<?>) answer).code();
   }
 
   ActorRef<MailboxCommand> spawn(String settings) {
@@ -169,13 +170,13 @@ abstract class MailboxFixture {
     return kit.spawn(Mailbox.create(ID, settings(settings), neighbours));
   }
 
-  Subscribed subscribe(Mailboxes.Access access, TestProbe<Notice> session) {
+  Subscribed subscribe(Mailboxes.Access access, TestProbe<MailboxNotification> session) {
     Subscribed subscribed =
         mailbox
-            .<Answer<Subscribed>>runCommand(
+            .<EntityReply<Subscribed>>runCommand(
                 replyTo -> new Subscribe(access, Optional.empty(), session.getRef(), replyTo))
             .reply()
-            .orRefuse();
+            .orElseThrow();
     // Whatever it had to write for that is written before the next answer.
     store(1, "\\Seen");
     return subscribed;

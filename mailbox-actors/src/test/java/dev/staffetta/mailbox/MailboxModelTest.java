@@ -8,13 +8,13 @@ import dev.staffetta.mailbox.MailboxCommand.Move;
 import dev.staffetta.mailbox.MailboxCommand.MoveAnswered;
 import dev.staffetta.mailbox.MailboxCommand.Receive;
 import dev.staffetta.mailbox.MailboxCommand.StoreFlags;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Flags;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -193,7 +193,7 @@ class MailboxModelTest {
     UidSet uids = someUids(from);
     Receive command =
         receive(ContentId.random(), from.real.state(), from.real.state().messages().existing(uids));
-    Transfer transfer = answer(to.real.run(command));
+    TransferResult transfer = answer(to.real.run(command));
     to.real.restart();
     assertThat(answer(to.real.run(command)).targetFirstUid()).isEqualTo(transfer.targetFirstUid());
     from.rows.stream()
@@ -206,14 +206,14 @@ class MailboxModelTest {
     UidSet uids = someUids(from);
     ContentId operation = ContentId.random();
     Move command = new Move(operation, uids, to.real.id().number(), nobody());
-    Optional<Answer<Transfer>> first = from.real.run(command);
+    Optional<EntityReply<TransferResult>> first = from.real.run(command);
     if (first.isPresent()) {
       assertThat(from.real.state().messages().existing(uids).isEmpty()).isTrue();
       return;
     }
     crash(from);
     UidSet moving = from.real.state().moves().get(operation).uids();
-    Answer<Transfer> received =
+    EntityReply<TransferResult> received =
         to.real.run(receive(operation, from.real.state(), moving)).orElseThrow();
     if (random.nextBoolean()) {
       // The answer was lost: the source asks again.
@@ -221,7 +221,7 @@ class MailboxModelTest {
       crash(to);
       received = to.real.run(receive(operation, from.real.state(), moving)).orElseThrow();
     }
-    Transfer done = answer(from.real.run(new MoveAnswered(operation, received, nobody())));
+    TransferResult done = answer(from.real.run(new MoveAnswered(operation, received, nobody())));
     crash(from);
     assertThat(from.real.run(new MoveAnswered(operation, received, nobody()))).isEmpty();
     assertThat(answer(from.real.run(command))).isEqualTo(done);
@@ -268,9 +268,9 @@ class MailboxModelTest {
   private static Set<String> names(Message message) {
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     names.addAll(message.keywords().names());
-    for (int i = 0; i < Flags.SYSTEM_FLAGS; i++) {
+    for (int i = 0; i < SystemFlags.SYSTEM_FLAGS; i++) {
       if ((message.flags() & (1L << i)) != 0) {
-        names.add(Flags.SYSTEM_NAMES.get(i));
+        names.add(SystemFlags.SYSTEM_NAMES.get(i));
       }
     }
     return names;
@@ -292,12 +292,12 @@ class MailboxModelTest {
             random.longs(random.nextInt(12), 1, model.uidNext + 2).sorted().distinct());
   }
 
-  private static <R> R answer(Optional<Answer<R>> answer) {
-    return answer.orElseThrow().orRefuse();
+  private static <R> R answer(Optional<EntityReply<R>> answer) {
+    return answer.orElseThrow().orElseThrow();
   }
 
   /** Nothing is told in these tests: answers are what decisions return. */
   private static <R> ActorRef<R> nobody() {
-    return NoActor.ref();
+    return StubActorRef.ref();
   }
 }

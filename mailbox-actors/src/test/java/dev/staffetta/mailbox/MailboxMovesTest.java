@@ -3,12 +3,12 @@ package dev.staffetta.mailbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mailbox.MailboxCommand.Move;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.Done;
@@ -21,7 +21,7 @@ class MailboxMovesTest extends MailboxFixture {
   void startedMoveIsCarriedOnAfterACrashAndWhatTouchesItWaits() {
     append("\\Flagged");
     append();
-    TestProbe<Answer<Transfer>> mover = kit.createTestProbe();
+    TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
     ContentId operation = ContentId.random();
     mailbox.runCommand(new Move(operation, UidSet.of(1), 9, mover.getRef()));
     kit.createTestProbe()
@@ -31,7 +31,7 @@ class MailboxMovesTest extends MailboxFixture {
               return null;
             });
     mailbox.restart();
-    assertThat(mover.receiveMessage()).isInstanceOf(Answer.Refused.class);
+    assertThat(mover.receiveMessage()).isInstanceOf(EntityReply.Refused.class);
     kit.createTestProbe()
         .awaitAssert(
             () -> {
@@ -44,19 +44,19 @@ class MailboxMovesTest extends MailboxFixture {
               assertThat(received.operation()).isEqualTo(operation);
               assertThat(received.messages()).extracting(m -> m.uid()).containsExactly(1L);
             });
-    TestProbe<Answer<MailboxCommand.Expunged>> expunger = kit.createTestProbe();
+    TestProbe<EntityReply<MailboxCommand.Expunged>> expunger = kit.createTestProbe();
     mailbox.runCommand(
         new MailboxCommand.Expunge(
             new Mailboxes.Expunge.Exactly(UidSet.of(1, 2)), expunger.getRef()));
     mailbox.runCommand(new Move(operation, UidSet.of(1), 9, mover.getRef()));
     store(2, "\\Seen");
     expunger.expectNoMessage(Duration.ofMillis(50));
-    Transfer there = new Transfer(UidSet.of(1), 55, 10, 3, 4);
-    neighbours.transfers.forEach(transfer -> transfer.complete(Answer.done(there)));
-    Transfer done = mover.receiveMessage().orRefuse();
+    TransferResult there = new TransferResult(UidSet.of(1), 55, 10, 3, 4);
+    neighbours.transfers.forEach(transfer -> transfer.complete(EntityReply.done(there)));
+    TransferResult done = mover.receiveMessage().orElseThrow();
     assertThat(done.source()).isEqualTo(UidSet.of(1));
     assertThat(done.targetFirstUid()).isEqualTo(10);
-    assertThat(expunger.receiveMessage().orRefuse().uids()).isEqualTo(UidSet.of(2));
+    assertThat(expunger.receiveMessage().orElseThrow().uids()).isEqualTo(UidSet.of(2));
     assertThat(view().messages().isEmpty()).isTrue();
   }
 
@@ -64,30 +64,33 @@ class MailboxMovesTest extends MailboxFixture {
   void whatIsOnItsWayElsewhereIsNotDeletedWithTheMailbox() {
     append();
     append();
-    TestProbe<Answer<Transfer>> mover = kit.createTestProbe();
+    TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
     mailbox.runCommand(new Move(ContentId.random(), UidSet.of(1), 9, mover.getRef()));
     awaitOffers(1);
-    TestProbe<Answer<Done>> deleter = kit.createTestProbe();
+    TestProbe<EntityReply<Done>> deleter = kit.createTestProbe();
     mailbox.runCommand(new MailboxCommand.Delete(UID_VALIDITY, deleter.getRef()));
-    neighbours.transfers.remove().complete(Answer.unavailable());
+    neighbours.transfers.remove().complete(EntityReply.unavailable());
     awaitOffers(2);
     assertThat(neighbours.received)
         .allSatisfy(
             offer -> assertThat(offer.messages()).extracting(m -> m.uid()).containsExactly(1L));
     deleter.expectNoMessage(Duration.ofMillis(50));
-    neighbours.transfers.remove().complete(Answer.done(new Transfer(UidSet.of(1), 55, 10, 3, 4)));
-    assertThat(mover.receiveMessage().orRefuse().source()).isEqualTo(UidSet.of(1));
-    assertThat(deleter.receiveMessage().orRefuse()).isEqualTo(Done.getInstance());
+    neighbours
+        .transfers
+        .remove()
+        .complete(EntityReply.done(new TransferResult(UidSet.of(1), 55, 10, 3, 4)));
+    assertThat(mover.receiveMessage().orElseThrow().source()).isEqualTo(UidSet.of(1));
+    assertThat(deleter.receiveMessage().orElseThrow()).isEqualTo(Done.getInstance());
     assertThat(mailbox.getState().messages().isEmpty()).isTrue();
   }
 
   @Test
   void moreThanMayWaitForAMoveIsToBeSentAgain() {
     append();
-    TestProbe<Answer<Transfer>> mover = kit.createTestProbe();
+    TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
     mailbox.runCommand(new Move(ContentId.random(), UidSet.of(1), 9, mover.getRef()));
     awaitOffers(1);
-    TestProbe<Answer<MailboxCommand.Expunged>> expunger = kit.createTestProbe();
+    TestProbe<EntityReply<MailboxCommand.Expunged>> expunger = kit.createTestProbe();
     MailboxCommand.Expunge expunge =
         new MailboxCommand.Expunge(new Mailboxes.Expunge.Exactly(UidSet.of(1)), expunger.getRef());
     int most = 9_000;
@@ -95,9 +98,12 @@ class MailboxMovesTest extends MailboxFixture {
       mailbox.runCommand(expunge);
     }
     assertThat(refusal(expunger.receiveMessage())).isEqualTo(Refusal.Code.UNAVAILABLE);
-    neighbours.transfers.remove().complete(Answer.done(new Transfer(UidSet.of(1), 55, 10, 3, 4)));
+    neighbours
+        .transfers
+        .remove()
+        .complete(EntityReply.done(new TransferResult(UidSet.of(1), 55, 10, 3, 4)));
     for (int i = 0; i < most; i++) {
-      assertThat(expunger.receiveMessage().orRefuse().uids()).isEqualTo(UidSet.EMPTY);
+      assertThat(expunger.receiveMessage().orElseThrow().uids()).isEqualTo(UidSet.EMPTY);
     }
   }
 
@@ -108,12 +114,12 @@ class MailboxMovesTest extends MailboxFixture {
     List<Message> messages = view().messages().stream().toList();
     neighbours.place.hasRoom = false;
     assertThat(refusal(receive(false, messages))).isEqualTo(Refusal.Code.UNAVAILABLE);
-    assertThat(receive(true, messages).orRefuse().targetFirstUid()).isEqualTo(2);
+    assertThat(receive(true, messages).orElseThrow().targetFirstUid()).isEqualTo(2);
   }
 
-  private Answer<Transfer> receive(boolean isMove, List<Message> messages) {
+  private EntityReply<TransferResult> receive(boolean isMove, List<Message> messages) {
     return mailbox
-        .<Answer<Transfer>>runCommand(
+        .<EntityReply<TransferResult>>runCommand(
             replyTo -> new MailboxCommand.Receive(ContentId.random(), isMove, 1, messages, replyTo))
         .reply();
   }
@@ -130,7 +136,7 @@ class MailboxMovesTest extends MailboxFixture {
   @Test
   void moveThatTheTargetWillNotHaveLeavesTheMessages() {
     append();
-    TestProbe<Answer<Transfer>> mover = kit.createTestProbe();
+    TestProbe<EntityReply<TransferResult>> mover = kit.createTestProbe();
     mailbox.runCommand(new Move(ContentId.random(), UidSet.of(1), 9, mover.getRef()));
     kit.createTestProbe()
         .awaitAssert(
@@ -138,7 +144,7 @@ class MailboxMovesTest extends MailboxFixture {
               assertThat(neighbours.transfers).hasSize(1);
               return null;
             });
-    neighbours.transfers.remove().complete(Answer.unavailable());
+    neighbours.transfers.remove().complete(EntityReply.unavailable());
     // Nobody can tell: asked again.
     kit.createTestProbe()
         .awaitAssert(
@@ -150,7 +156,7 @@ class MailboxMovesTest extends MailboxFixture {
     neighbours
         .transfers
         .remove()
-        .complete(new Answer.Refused<>(Refusal.Code.NONEXISTENT, "no such mailbox"));
+        .complete(new EntityReply.Refused<>(Refusal.Code.NONEXISTENT, "no such mailbox"));
     assertThat(refusal(mover.receiveMessage())).isEqualTo(Refusal.Code.NONEXISTENT);
     assertThat(mailbox.getState().moves()).isEmpty();
     assertThat(view().messages().size()).isEqualTo(1);

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.mailbox.MailboxState.Move;
 import dev.staffetta.mailbox.MailboxState.Stage;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageSegment;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.sharding.GoldenFiles;
 import java.io.NotSerializableException;
 import java.time.Instant;
@@ -76,7 +76,7 @@ class MailboxSerializerTest {
                           UidSet.of(0xFFFF_FFFFL), new FlagSet(Long.MAX_VALUE, Keywords.NONE))))),
           Map.entry(
               "store-remembered.1",
-              new MailboxChange.StoreRemembered(
+              new MailboxChange.ConditionalStoreRecorded(
                   OPERATION, new MailboxCommand.Stored(17, UidSet.of(2, 3), OptionalLong.of(9)))),
           Map.entry(
               "expunged.1", new MailboxChange.Expunged(18, UidSet.of(1, 5, 6, 7), List.of(), 0)),
@@ -90,7 +90,7 @@ class MailboxSerializerTest {
           Map.entry("deleted.1", new MailboxChange.Deleted()),
           Map.entry(
               "segment.1", MessageSegment.of(List.of(message(1), message(5), message(70_000)))),
-          Map.entry("snapshot-root.1", new SnapshotRoot(state())));
+          Map.entry("snapshot-root.1", new MailboxSnapshotRoot(state())));
 
   private static MailboxState state() {
     return new MailboxState(
@@ -102,8 +102,8 @@ class MailboxSerializerTest {
         490,
         List.of("$Work", "later"),
         MessageTable.EMPTY,
-        RecentIds.NONE.plus(OPERATION, 1).plus(CONTENT, 498),
-        MailboxState.NO_TRANSFERS.plus(OPERATION, new Transfer(UidSet.of(1, 2), 5, 6, 7, 8)),
+        AppendDeduplicationIndex.NONE.plus(OPERATION, 1).plus(CONTENT, 498),
+        MailboxState.NO_TRANSFERS.plus(OPERATION, new TransferResult(UidSet.of(1, 2), 5, 6, 7, 8)),
         Map.of(CONTENT, new Move(UidSet.of(3, 4), 2)),
         MailboxState.NO_STORES,
         0);
@@ -130,8 +130,9 @@ class MailboxSerializerTest {
         state()
             .withMessages(MessageTable.of(List.of(message(2), message(3))), 1000)
             .renewed(7, 8, 9);
-    SnapshotRoot root =
-        (SnapshotRoot) serializer.fromBinary(serializer.toBinary(before.root()), "snapshot-root.1");
+    MailboxSnapshotRoot root =
+        (MailboxSnapshotRoot)
+            serializer.fromBinary(serializer.toBinary(before.root()), "snapshot-root.1");
     Object segment =
         serializer.fromBinary(serializer.toBinary(before.segments().get(0)), "segment.1");
     MailboxState after = root.withSegments(List.of(segment));
@@ -191,11 +192,12 @@ class MailboxSerializerTest {
   void snapshotHasTheConditionalStores() throws java.io.NotSerializableException {
     MailboxState state =
         MailboxState.absent(new MailboxId(new AccountId("alice@example.com"), 7))
-            .remembering(
+            .withRecordedResults(
                 OPERATION, new MailboxCommand.Stored(17, UidSet.of(2, 3), OptionalLong.empty()));
     MailboxSerializer serializer = new MailboxSerializer();
-    SnapshotRoot read =
-        (SnapshotRoot) serializer.fromBinary(serializer.toBinary(state.root()), "snapshot-root.1");
+    MailboxSnapshotRoot read =
+        (MailboxSnapshotRoot)
+            serializer.fromBinary(serializer.toBinary(state.root()), "snapshot-root.1");
     assertThat(read.state().stores()).isEqualTo(state.stores());
   }
 }

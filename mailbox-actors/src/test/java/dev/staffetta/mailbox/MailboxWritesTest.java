@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.mailbox.MailboxCommand.Append;
 import dev.staffetta.mailbox.MailboxCommand.StoreFlags;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** What is written, and what is not: gathering, snapshots, refusals, failing writes. */
 class MailboxWritesTest extends MailboxFixture {
-  private static final int MOST_WAITING = 9_000;
+  private static final int MAX_WAITING = 9_000;
 
   @Test
   void aMailboxHasRoomForTheKeywordsThatItsMessagesHave() {
@@ -43,7 +43,7 @@ class MailboxWritesTest extends MailboxFixture {
     append(all);
     assertThat(refusal(store(1, "another"))).isEqualTo(Refusal.Code.LIMIT);
     assertThat(view().messages().get(2).keywords()).isEqualTo(Keywords.of(List.of(all)));
-    mailbox.<Answer<MailboxCommand.Expunged>>runCommand(
+    mailbox.<EntityReply<MailboxCommand.Expunged>>runCommand(
         replyTo ->
             new MailboxCommand.Expunge(new Mailboxes.Expunge.Exactly(UidSet.of(2)), replyTo));
     store(1, "another");
@@ -89,14 +89,14 @@ class MailboxWritesTest extends MailboxFixture {
         StoreMode.ADD,
         Set.of(flag),
         Optional.empty(),
-        NoActor.ref());
+        StubActorRef.ref());
   }
 
   @Test
   void commandsThatComeTogetherAreWrittenTogether() {
     PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
     ActorRef<MailboxCommand> ref = spawn("snapshot-every = 1000");
-    TestProbe<Answer<Mailboxes.Appended>> asker = kit.createTestProbe();
+    TestProbe<EntityReply<Mailboxes.Appended>> asker = kit.createTestProbe();
     int commands = 500;
     for (int i = 0; i < commands; i++) {
       ref.tell(
@@ -105,7 +105,7 @@ class MailboxWritesTest extends MailboxFixture {
     }
     List<Long> uids = new ArrayList<>();
     for (int i = 0; i < commands; i++) {
-      uids.add(asker.receiveMessage().orRefuse().uid());
+      uids.add(asker.receiveMessage().orElseThrow().uid());
     }
     assertThat(uids).isSorted().doesNotHaveDuplicates().last().isEqualTo(500L);
     assertThat(journal.persistedInStorage("Mailbox|" + ID)).hasSize(commands + 1);
@@ -115,23 +115,23 @@ class MailboxWritesTest extends MailboxFixture {
   @Test
   void moreThanMayWaitToBeWrittenIsToBeSentAgain() {
     ActorRef<MailboxCommand> ref = spawn("snapshot-every = 1000");
-    TestProbe<Answer<Mailboxes.Appended>> asker = kit.createTestProbe();
+    TestProbe<EntityReply<Mailboxes.Appended>> asker = kit.createTestProbe();
     Append append =
         new Append(
             ContentId.random(), 1, Optional.empty(), Set.of(), Instant.EPOCH, 0, asker.getRef());
     ref.tell(append);
-    asker.receiveMessage().orRefuse();
+    asker.receiveMessage().orElseThrow();
     // It asks on its own thread: all have come before it can write the first.
     neighbours.place.lastChange =
         () -> {
           neighbours.place.lastChange = () -> CompletableFuture.completedStage(0L);
-          IntStream.rangeClosed(0, MOST_WAITING).forEach(i -> ref.tell(append));
+          IntStream.rangeClosed(0, MAX_WAITING).forEach(i -> ref.tell(append));
           return neighbours.place.lastChange.get();
         };
-    ref.tell(new MailboxCommand.GetModseq(kit.<Answer<Long>>createTestProbe().getRef()));
+    ref.tell(new MailboxCommand.GetModseq(kit.<EntityReply<Long>>createTestProbe().getRef()));
     assertThat(refusal(asker.receiveMessage())).isEqualTo(Refusal.Code.UNAVAILABLE);
-    for (int i = 0; i < MOST_WAITING; i++) {
-      assertThat(asker.receiveMessage().orRefuse().uid()).isEqualTo(1);
+    for (int i = 0; i < MAX_WAITING; i++) {
+      assertThat(asker.receiveMessage().orElseThrow().uid()).isEqualTo(1);
     }
   }
 
@@ -139,7 +139,7 @@ class MailboxWritesTest extends MailboxFixture {
   void failedWriteIsAnsweredAndLeavesNothing() {
     PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
     ActorRef<MailboxCommand> ref = spawn("snapshot-every = 1000");
-    TestProbe<Answer<Mailboxes.Appended>> asker = kit.createTestProbe();
+    TestProbe<EntityReply<Mailboxes.Appended>> asker = kit.createTestProbe();
     journal.failNextPersisted("Mailbox|" + ID);
     ref.tell(
         new Append(
@@ -180,12 +180,12 @@ class MailboxWritesTest extends MailboxFixture {
     assertThat(refusal(append(ContentId.random()))).isEqualTo(Refusal.Code.UNAVAILABLE);
     assertThat(
             mailbox
-                .<Answer<MailboxCommand.Expunged>>runCommand(
+                .<EntityReply<MailboxCommand.Expunged>>runCommand(
                     replyTo ->
                         new MailboxCommand.Expunge(
                             new Mailboxes.Expunge.Exactly(UidSet.of(1)), replyTo))
                 .reply()
-                .orRefuse()
+                .orElseThrow()
                 .uids())
         .isEqualTo(UidSet.of(1));
     neighbours.place.hasRoom = true;
@@ -209,7 +209,7 @@ class MailboxWritesTest extends MailboxFixture {
 
   private MailboxCommand.Stored conditional(ContentId operation, long unchangedSince) {
     return mailbox
-        .<Answer<MailboxCommand.Stored>>runCommand(
+        .<EntityReply<MailboxCommand.Stored>>runCommand(
             replyTo ->
                 new StoreFlags(
                     operation,
@@ -219,7 +219,7 @@ class MailboxWritesTest extends MailboxFixture {
                     Optional.of(unchangedSince),
                     replyTo))
         .reply()
-        .orRefuse();
+        .orElseThrow();
   }
 
   @Test
@@ -229,7 +229,7 @@ class MailboxWritesTest extends MailboxFixture {
     // No other test's mailbox may be the one that reads next.
     MailboxId broken = new MailboxId(new AccountId("broken@example.com"), 1);
     journal.failNextRead("Mailbox|" + broken);
-    TestProbe<Answer<Long>> asker = kit.createTestProbe();
+    TestProbe<EntityReply<Long>> asker = kit.createTestProbe();
     // They are there before it asks the journal, and so before it can hear that it cannot read.
     ActorRef<MailboxCommand> ref =
         kit.spawn(

@@ -2,14 +2,14 @@ package dev.staffetta.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.mailbox.MailboxCommand.Known;
-import dev.staffetta.mailbox.MailboxCommand.Standing;
+import dev.staffetta.mailbox.MailboxCommand.InitialState;
+import dev.staffetta.mailbox.MailboxCommand.SessionPosition;
 import dev.staffetta.mailbox.MailboxCommand.Subscribed;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
 import dev.staffetta.sharding.EntityMessage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,9 +41,9 @@ class MissedChangesTest {
     }
     MailboxView now = mailbox.state().view();
     for (MailboxView before : views) {
-      Standing standing = MissedChanges.standing(now, Optional.of(known(before)));
-      assertThat(standing).isInstanceOf(Standing.Missed.class);
-      Standing.Missed missed = (Standing.Missed) crossed(standing);
+      InitialState standing = MissedChanges.initialState(now, Optional.of(known(before)));
+      assertThat(standing).isInstanceOf(InitialState.Delta.class);
+      InitialState.Delta missed = (InitialState.Delta) crossed(standing);
       MailboxView after = before.after(missed.event()).orElseThrow();
       assertSame(after, now);
       assertThat(missed.count()).isEqualTo(now.messages().size());
@@ -73,7 +73,7 @@ class MissedChangesTest {
                   Set.of(),
                   Instant.EPOCH,
                   0,
-                  NoActor.ref()));
+                  StubActorRef.ref()));
       case 2, 3 ->
           mailbox.run(
               new MailboxCommand.StoreFlags(
@@ -82,23 +82,24 @@ class MissedChangesTest {
                   random.nextBoolean() ? StoreMode.ADD : StoreMode.REMOVE,
                   Set.of(random.nextBoolean() ? "\\Seen" : "$" + random.nextInt(5)),
                   Optional.empty(),
-                  NoActor.ref()));
+                  StubActorRef.ref()));
       default ->
           mailbox.run(
-              new MailboxCommand.Expunge(new Mailboxes.Expunge.Exactly(uids), NoActor.ref()));
+              new MailboxCommand.Expunge(new Mailboxes.Expunge.Exactly(uids), StubActorRef.ref()));
     }
   }
 
-  static Known known(MailboxView view) {
-    return new Known(
+  static SessionPosition known(MailboxView view) {
+    return new SessionPosition(
         view.uidValidity(), view.highestModseq(), view.uidNext(), view.messages().size());
   }
 
   /** As it is after it was divided and put together. */
-  private static Standing crossed(Standing standing) {
-    SubscribedParcel parcel = new SubscribedParcel(new Subscribed(standing, 1, NoActor.ref()));
-    List<EntityMessage> parts = IntStream.range(0, parcel.parts()).mapToObj(parcel::part).toList();
-    return parcel.label().open(parts).standing();
+  private static InitialState crossed(InitialState standing) {
+    SubscribedChunkedReply parcel =
+        new SubscribedChunkedReply(new Subscribed(standing, 1, StubActorRef.ref()));
+    List<EntityMessage> parts = IntStream.range(0, parcel.parts()).mapToObj(parcel::chunk).toList();
+    return parcel.header().assemble(parts).standing();
   }
 
   static void assertSame(MailboxView one, MailboxView other) {
@@ -110,26 +111,28 @@ class MissedChangesTest {
 
   @org.junit.jupiter.api.Test
   void manyHolesAreDividedToo() {
-    List<dev.staffetta.ports.Message> rows =
+    List<dev.staffetta.model.Message> rows =
         LongStream.rangeClosed(1, 100_000)
             .mapToObj(
                 n ->
-                    new dev.staffetta.ports.Message(
+                    new dev.staffetta.model.Message(
                         2 * n, 0, 1, 5, Instant.EPOCH, new ContentId(n, n)))
             .toList();
     MailboxView now =
         new MailboxView(
-            dev.staffetta.ports.MailboxId.inboxOf(
-                new dev.staffetta.ports.AccountId("alice@example.com")),
+            dev.staffetta.model.MailboxId.inboxOf(
+                new dev.staffetta.model.AccountId("alice@example.com")),
             1,
             200_001,
             2,
             List.of(),
-            dev.staffetta.ports.MessageTable.of(rows));
-    Standing standing = MissedChanges.standing(now, Optional.of(new Known(1, 1, 200_001, 200_000)));
-    SubscribedParcel parcel = new SubscribedParcel(new Subscribed(standing, 1, NoActor.ref()));
+            dev.staffetta.model.MessageTable.of(rows));
+    InitialState standing =
+        MissedChanges.initialState(now, Optional.of(new SessionPosition(1, 1, 200_001, 200_000)));
+    SubscribedChunkedReply parcel =
+        new SubscribedChunkedReply(new Subscribed(standing, 1, StubActorRef.ref()));
     assertThat(parcel.parts()).isEqualTo(4);
-    Standing.Missed missed = (Standing.Missed) crossed(standing);
+    InitialState.Delta missed = (InitialState.Delta) crossed(standing);
     assertThat(missed.event().left().orElseThrow().size()).isEqualTo(100_000);
   }
 }

@@ -1,9 +1,9 @@
 package dev.staffetta.mailbox;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Decision;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityReply;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,11 @@ import org.apache.pekko.util.ByteString;
 final class PureMailbox {
   private static final MailboxContext CONTEXT =
       new MailboxContext(
-          new MailboxLimits(10_000, 1000, 7, 9), 0, 0, new Subscribers(), NoActor.ref());
+          new MailboxLimits(10_000, 1000, 7, 9),
+          0,
+          0,
+          new MailboxSubscribers(),
+          StubActorRef.ref());
 
   private final MailboxSerializer serializer = new MailboxSerializer();
   private final MailboxId id;
@@ -41,8 +45,8 @@ final class PureMailbox {
   }
 
   /** Decides a command and writes what comes of it; empty: the answer comes later. */
-  <R> Optional<Answer<R>> run(MailboxCommand.Change<R> command) {
-    Decision<MailboxChange, R> decision = command.decide(state, CONTEXT);
+  <R> Optional<EntityReply<R>> run(MailboxCommand.Change<R> command) {
+    CommandDecision<MailboxChange, R> decision = command.decide(state, CONTEXT);
     decision.changes().forEach(this::write);
     return decision.answer();
   }
@@ -58,7 +62,7 @@ final class PureMailbox {
         snapshot
             .map(
                 parts -> {
-                  SnapshotRoot root = (SnapshotRoot) value(parts.get(0));
+                  MailboxSnapshotRoot root = (MailboxSnapshotRoot) value(parts.get(0));
                   return root.withSegments(
                       parts.subList(1, parts.size()).stream().map(this::value).toList());
                 })

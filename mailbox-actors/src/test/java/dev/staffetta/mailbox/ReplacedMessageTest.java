@@ -2,9 +2,9 @@ package dev.staffetta.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.UidSet;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +18,13 @@ class ReplacedMessageTest {
 
   private static MailboxCommand.Append append(long replaced) {
     return new MailboxCommand.Append(
-        ContentId.random(), 10, Optional.empty(), Set.of(), Instant.EPOCH, replaced, NoActor.ref());
+        ContentId.random(),
+        10,
+        Optional.empty(),
+        Set.of(),
+        Instant.EPOCH,
+        replaced,
+        StubActorRef.ref());
   }
 
   @Test
@@ -36,7 +42,7 @@ class ReplacedMessageTest {
   @Test
   void itWaitsForAMessageOnItsWayElsewhere() {
     mailbox.run(append(0));
-    mailbox.run(new MailboxCommand.Move(ContentId.random(), UidSet.of(1), 2, NoActor.ref()));
+    mailbox.run(new MailboxCommand.Move(ContentId.random(), UidSet.of(1), 2, StubActorRef.ref()));
     assertThat(append(1).mustWait(mailbox.state())).isTrue();
     assertThat(append(2).mustWait(mailbox.state())).isFalse();
     assertThat(append(0).mustWait(mailbox.state())).isFalse();

@@ -1,33 +1,33 @@
 package dev.staffetta.mails;
 
-import static dev.staffetta.store.Stores.await;
+import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
 import dev.staffetta.config.SettingsLoader;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
 import dev.staffetta.jmap.CreatedIds;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.Uploads;
-import dev.staffetta.jmap.mail.MailIds;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.jmap.mail.MailMethods;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Flags;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Mailboxes.Expunge;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
 import dev.staffetta.system.MailCluster;
 import dev.staffetta.system.MailCluster.Running;
 import java.nio.file.Path;
@@ -169,10 +169,10 @@ class ClientsOfOneAccountTest {
             await(node.mail().mailboxes().view(box)).messages().stream().toList()) {
           Known known =
               seen.computeIfAbsent(
-                  MailIds.of(message.content()),
+                  JmapMailIds.of(message.content()),
                   unmet -> new Known(new TreeSet<>(), new TreeSet<>()));
           known.mailboxes().add("F" + box.number());
-          if ((message.flags() & Flags.FLAGGED) != 0) {
+          if ((message.flags() & SystemFlags.FLAGGED) != 0) {
             known.keywords().add("$flagged");
           }
         }
@@ -183,7 +183,7 @@ class ClientsOfOneAccountTest {
 
   /** Knows the account by following its changes, and changes what it knows. */
   private static final class JmapClient {
-    private final CallContext context;
+    private final JmapCallContext context;
     private final List<String> boxes;
     private final Random random = new Random(SEED + 1);
     private final Map<String, Known> known = new HashMap<>();
@@ -206,7 +206,7 @@ class ClientsOfOneAccountTest {
               node.mail().folders(),
               null,
               node.mail().mailboxes(),
-              node.mail().mails(),
+              node.mail().emailIndex(),
               node.mail().contents(),
               node.mail().spool(),
               null,
@@ -217,9 +217,15 @@ class ClientsOfOneAccountTest {
               Materializer.matFromSystem(node.system()));
       JmapSettings settings = SettingsLoader.defaults().jmap();
       this.context =
-          new CallContext(
-              ALICE, ports, settings, new Uploads(settings, ports), CreatedIds.none(), List.of());
-      this.state = call("Email/get", Json.object().set("ids", Json.array())).get("state").asText();
+          new JmapCallContext(
+              ALICE,
+              ports,
+              settings,
+              new UploadHandler(settings, ports),
+              CreatedIds.none(),
+              List.of());
+      this.state =
+          call("Email/get", JmapJson.object().set("ids", JmapJson.array())).get("state").asText();
     }
 
     private JsonNode call(String name, ObjectNode arguments) {
@@ -229,7 +235,7 @@ class ClientsOfOneAccountTest {
                   .filter(method -> method.name().equals(name))
                   .findAny()
                   .orElseThrow()
-                  .answer(new Arguments(arguments), context))
+                  .invoke(new MethodArguments(arguments), context))
           .arguments();
     }
 
@@ -238,7 +244,7 @@ class ClientsOfOneAccountTest {
         return false;
       }
       String id = List.copyOf(known.keySet()).get(random.nextInt(known.size()));
-      ObjectNode patch = Json.object();
+      ObjectNode patch = JmapJson.object();
       if (random.nextBoolean()) {
         patch.putObject("mailboxIds").put(boxes.get(random.nextInt(boxes.size())), true);
       } else if (random.nextBoolean()) {
@@ -246,7 +252,7 @@ class ClientsOfOneAccountTest {
       } else {
         patch.putNull("keywords/$flagged");
       }
-      ObjectNode arguments = Json.object();
+      ObjectNode arguments = JmapJson.object();
       if (random.nextInt(6) == 0) {
         arguments.putArray("destroy").add(id);
       } else {
@@ -257,7 +263,7 @@ class ClientsOfOneAccountTest {
         answer.get("destroyed").forEach(one -> destroyed.add(one.asText()));
         return answer.get("updated").has(id) || answer.get("destroyed").size() > 0;
       } catch (RuntimeException | AssertionError e) {
-        assertThat(MethodError.of(e).type()).as("%s", e).isEqualTo("serverUnavailable");
+        assertThat(JmapMethodException.of(e).type()).as("%s", e).isEqualTo("serverUnavailable");
         return false;
       }
     }
@@ -269,13 +275,13 @@ class ClientsOfOneAccountTest {
         JsonNode changes;
         JsonNode mails;
         try {
-          changes = call("Email/changes", Json.object().put("sinceState", state));
-          ObjectNode wanted = Json.object();
-          wanted.putArray("ids").addAll(Json.strings(changed(changes)));
+          changes = call("Email/changes", JmapJson.object().put("sinceState", state));
+          ObjectNode wanted = JmapJson.object();
+          wanted.putArray("ids").addAll(JmapJson.strings(changed(changes)));
           wanted.putArray("properties").add("mailboxIds").add("keywords");
           mails = call("Email/get", wanted);
         } catch (RuntimeException | AssertionError e) {
-          assertThat(MethodError.of(e).type()).as("%s", e).isEqualTo("serverUnavailable");
+          assertThat(JmapMethodException.of(e).type()).as("%s", e).isEqualTo("serverUnavailable");
           return;
         }
         changes.get("created").forEach(id -> assertThat(told.add(id.asText())).isTrue());

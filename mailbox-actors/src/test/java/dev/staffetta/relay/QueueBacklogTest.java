@@ -12,13 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** However much becomes due at once for destinations that fail, little of it is in memory. */
 class QueueBacklogTest {
   private static final int DESTINATIONS = 2;
-  private static final int WAITING = 8 * Destination.PAGE;
+  private static final int WAITING = 8 * DestinationState.PAGE_SIZE;
 
   /**
    * Each destination has a page ready before it is known to fail, and a last page may overshoot.
    */
-  private static final int MOST_IN_WORK =
-      QueueRound.MOST_PUT_OFF + (DESTINATIONS + 1) * Destination.PAGE;
+  private static final int MAX_IN_WORK =
+      QueueScheduler.MAX_PENDING_DEFERRALS + (DESTINATIONS + 1) * DestinationState.PAGE_SIZE;
 
   @Test
   void mailIsGivenUpNoFasterThanItsSendersAreTold(@TempDir Path directory) throws Exception {
@@ -33,14 +33,16 @@ class QueueBacklogTest {
 
       ActorRef<RelayQueueCommand> queue = queues.start();
       queues.eventually(
-          () -> assertThat(queues.reports).hasSizeGreaterThanOrEqualTo(QueueRound.MOST_PUT_OFF));
+          () ->
+              assertThat(queues.reports)
+                  .hasSizeGreaterThanOrEqualTo(QueueScheduler.MAX_PENDING_DEFERRALS));
       // Each takes the queue round its destinations, and is written behind all that was before.
-      for (int i = 1; i <= WAITING / Destination.PAGE; i++) {
+      for (int i = 1; i <= WAITING / DestinationState.PAGE_SIZE; i++) {
         int sent = i;
         assertThat(queues.send(queue, "carol@other.example")).isTrue();
         queues.eventually(() -> assertThat(queues.servers.answered).hasSize(sent));
       }
-      assertThat(queues.reports.size()).isLessThanOrEqualTo(MOST_IN_WORK);
+      assertThat(queues.reports.size()).isLessThanOrEqualTo(MAX_IN_WORK);
 
       queues.eventually(
           () -> {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.QueueFixture.Sending;
-import dev.staffetta.relay.RelayQueueCommand.Operated;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.relay.RelayQueueCommand.OperationResult;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.smtp.client.RecipientOutcome.Result;
-import dev.staffetta.store.Stores;
+import dev.staffetta.store.TestStores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +78,7 @@ class QueueCrashTest {
     queues.eventually(() -> assertThat(queues.reports).hasSize(2));
     queues.reports.get(1).sent().complete(null);
     queues.eventually(() -> assertThat(queues.items()).isEmpty());
-    List<Report> both = queues.reports.stream().map(Sending::report).toList();
+    List<DsnRequest> both = queues.reports.stream().map(Sending::report).toList();
     assertThat(both.get(1).content()).isEqualTo(both.get(0).content());
     assertThat(both.get(1).kind()).isEqualTo(both.get(0).kind());
     assertThat(both.get(1).mail()).isEqualTo(both.get(0).mail());
@@ -127,15 +127,15 @@ class QueueCrashTest {
   /** Else the next queue, on another node, would send again what its server has taken. */
   @Test
   void aQueueThatIsAboutToMoveFinishesWhatItSendsAndBeginsNothing() {
-    HeldServers servers = new HeldServers();
+    PausableServers servers = new PausableServers();
     ActorRef<RelayQueueCommand> queue = queues.start(servers);
     assertThat(queues.send(queue, "bob@one.example")).isTrue();
     queues.eventually(() -> assertThat(servers.held).hasSize(1));
-    CompletionStage<Void> settled = queues.running.settle("#0");
+    CompletionStage<Void> settled = queues.running.drain("#0");
     assertThat(queues.send(queue, "carol@two.example")).isTrue();
     assertThat(settled.toCompletableFuture()).isNotDone();
     servers.held.get(0).take();
-    Stores.await(settled);
+    TestStores.await(settled);
     queues.end(queue);
     assertThat(servers.held).hasSize(1);
     assertThat(queues.items())
@@ -146,12 +146,12 @@ class QueueCrashTest {
   /** An operator's retry that read the message before its outcome was written. */
   @Test
   void aMessageThatIsTakenMeanwhileIsNotSentAgain() {
-    HeldServers servers = new HeldServers();
+    PausableServers servers = new PausableServers();
     ActorRef<RelayQueueCommand> queue = queues.start(servers);
     assertThat(queues.send(queue, "bob@one.example")).isTrue();
     queues.eventually(() -> assertThat(servers.held).hasSize(1));
     CompletableFuture<Void> written = new CompletableFuture<>();
-    CompletableFuture<Answer<Operated>> retried = new CompletableFuture<>();
+    CompletableFuture<EntityReply<OperationResult>> retried = new CompletableFuture<>();
     // The queue asks for the time when it hears of the outcome, before it writes that.
     queues.clock.whenAsked(
         () -> {
@@ -164,7 +164,7 @@ class QueueCrashTest {
     queues.readings = CompletableFuture.completedFuture(null);
     assertThat(queues.send(queue, "carol@two.example")).isTrue();
     written.complete(null);
-    assertThat(((Answer.Done<Operated>) Stores.await(retried)).value().changed())
+    assertThat(((EntityReply.Done<OperationResult>) TestStores.await(retried)).value().changed())
         .as("messages that are due again, beside carol's")
         .isZero();
     assertThat(queues.items()).hasSize(1);
@@ -176,7 +176,7 @@ class QueueCrashTest {
    */
   @Test
   void aQueueWhosePartitionMovedCannotWriteAnOutcome() {
-    HeldServers servers = new HeldServers();
+    PausableServers servers = new PausableServers();
     ActorRef<RelayQueueCommand> old = queues.start(servers);
     assertThat(queues.send(old, "bob@one.example")).isTrue();
     queues.eventually(() -> assertThat(servers.held).hasSize(1));
@@ -217,7 +217,7 @@ class QueueCrashTest {
     assertThat(queues.send(old, "bob@one.example")).isTrue();
     queues.eventually(() -> assertThat(queues.items()).isEmpty());
     assertThat(queues.told(old)).hasValue(List.of());
-    ActorRef<RelayQueueCommand> current = queues.start(new HeldServers());
+    ActorRef<RelayQueueCommand> current = queues.start(new PausableServers());
     assertThat(queues.send(current, "carol@two.example")).isTrue();
     assertThat(queues.told(old)).isEmpty();
     queues.awaitEnd(old);

@@ -37,7 +37,7 @@ class QueueFairnessTest {
   /** From the moment when the queue lets a message go to the moment when it is here. */
   private static final Duration JITTER = Duration.ofSeconds(4);
 
-  private static final long MOST_MORE_MILLIS = 3000;
+  private static final long MAX_MORE_MILLIS = 3000;
 
   @TempDir private Path directory;
   private RelayFixture relay;
@@ -111,7 +111,7 @@ class QueueFairnessTest {
     }
     long with = slowestMillis(others, "with");
     // What was slow by chance is not so again.
-    for (int i = 0; i < 3 && with >= before + MOST_MORE_MILLIS; i++) {
+    for (int i = 0; i < 3 && with >= before + MAX_MORE_MILLIS; i++) {
       with = slowestMillis(others, "again" + i);
     }
     log.warn(
@@ -120,7 +120,7 @@ class QueueFairnessTest {
         before,
         with,
         WAITING);
-    assertThat(with).as("before: %d ms", before).isLessThan(before + MOST_MORE_MILLIS);
+    assertThat(with).as("before: %d ms", before).isLessThan(before + MAX_MORE_MILLIS);
     assertThat(relay.servers.opened.stream().filter(HOLE::equals).count()).isLessThanOrEqualTo(5);
     assertThat(relay.waiting()).isEqualTo(WAITING);
   }

@@ -7,22 +7,22 @@ import dev.staffetta.config.RelaySettings;
 import dev.staffetta.delivery.NodeSpool;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.journal.StoreJournal;
-import dev.staffetta.ports.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.RelayQueueCommand.Accept;
+import dev.staffetta.relay.RelayQueueCommand.ApplyOperation;
 import dev.staffetta.relay.RelayQueueCommand.Items;
 import dev.staffetta.relay.RelayQueueCommand.ListItems;
-import dev.staffetta.relay.RelayQueueCommand.Operate;
-import dev.staffetta.relay.RelayQueueCommand.Operated;
+import dev.staffetta.relay.RelayQueueCommand.OperationResult;
 import dev.staffetta.relay.RelayQueueCommand.Signal;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.Place;
+import dev.staffetta.sharding.EntityHost;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.Stores;
+import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.SmallContent;
-import dev.staffetta.store.content.StoredContents;
+import dev.staffetta.store.content.StoredContentStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ import org.awaitility.Awaitility;
  * incarnations of it as it likes, and ends them when it likes.
  */
 final class QueueFixture implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String ID = "#0";
 
   final TestServers servers = new TestServers();
@@ -64,24 +64,24 @@ final class QueueFixture implements AutoCloseable {
       ActorTestKit.create(
           ConfigFactory.parseString("pekko.loglevel = WARNING").withFallback(ConfigFactory.load()));
   private final Store store;
-  private final StoredContents contents;
+  private final StoredContentStore contents;
   private final Spool spool;
   private final RelaySettings settings;
-  final RunningQueues running = new RunningQueues();
+  final LocalQueueRegistry running = new LocalQueueRegistry();
 
   /** A report on its way. */
-  record Sending(Report report, CompletableFuture<Void> sent) {}
+  record Sending(DsnRequest report, CompletableFuture<Void> sent) {}
 
   QueueFixture(Path directory, String... lines) throws IOException {
     Config staffetta =
         ConfigFactory.parseString(String.join("\n", lines))
             .withFallback(ConfigFactory.defaultReference().getConfig("staffetta"))
             .resolve();
-    store = Stores.at(directory.resolve("store")).open();
-    StoreExtension.of(kit.system()).install(store, Stores.settings());
+    store = TestStores.at(directory.resolve("store")).open();
+    StoreExtension.of(kit.system()).install(store, TestStores.settings());
     contents =
-        new StoredContents(
-            store, Stores.settings().contents(), Materializer.matFromSystem(kit.system()));
+        new StoredContentStore(
+            store, TestStores.settings().contents(), Materializer.matFromSystem(kit.system()));
     spool =
         new NodeSpool(
             directory.resolve("spool"),
@@ -97,20 +97,20 @@ final class QueueFixture implements AutoCloseable {
   }
 
   ActorRef<RelayQueueCommand> start(MailTransport transport) {
-    Delivery.Means delivery =
-        new Delivery.Means(
+    DeliveryConnection.Dependencies delivery =
+        new DeliveryConnection.Dependencies(
             (domain, demand) -> CompletableFuture.completedStage(TestServers.route(domain)),
             transport,
             contents,
-            new RelayConnections(settings.limits(), System::nanoTime),
-            new IllServers(System::nanoTime),
+            new OutboundConnectionLimiter(settings.limits(), System::nanoTime),
+            new HostHealth(System::nanoTime),
             settings.limits(),
             new RelayMeters(new SimpleMeterRegistry(), 1));
-    QueueWork.Means means =
-        new QueueWork.Means(
+    QueueContext.Dependencies means =
+        new QueueContext.Dependencies(
             reading ->
                 store
-                    .read(0, reader -> reading.apply(new WaitingMail(reader)))
+                    .read(0, reader -> reading.apply(new QueueReader(reader)))
                     .thenCombine(readings, (found, now) -> found),
             delivery,
             this::report,
@@ -120,17 +120,18 @@ final class QueueFixture implements AutoCloseable {
     return kit.spawn(RelayQueue.create(ID, means, new Here()));
   }
 
-  private CompletionStage<Void> report(Report report) {
+  private CompletionStage<Void> report(DsnRequest report) {
     Sending sending = new Sending(report, new CompletableFuture<>());
     reports.add(sending);
     return sending.sent();
   }
 
   /** Where all incarnations are. */
-  private final class Here implements Place<RelayQueueCommand> {
+  private final class Here implements EntityHost<RelayQueueCommand> {
     @Override
     public CompletionStage<Long> lastChange() {
-      return store.read(0, reader -> StoreJournal.highest(reader, "RelayQueue|" + ID));
+      return store.read(
+          0, reader -> StoreJournal.highestSequenceNumber(reader, "RelayQueue|" + ID));
     }
 
     @Override
@@ -152,7 +153,7 @@ final class QueueFixture implements AutoCloseable {
 
   void awaitEnd(ActorRef<RelayQueueCommand> queue) {
     TestProbe<Object> probe = kit.createTestProbe();
-    probe.expectTerminated(queue, PATIENCE);
+    probe.expectTerminated(queue, TIMEOUT);
   }
 
   /** From Alice; whether it was accepted. */
@@ -162,64 +163,64 @@ final class QueueFixture implements AutoCloseable {
 
   SpooledMessage message() {
     Spool.Writer writer = spool.open();
-    Stores.await(writer.append(ByteString.fromString("Subject: s\r\n\r\nHi\r\n")));
-    return Stores.await(writer.finish());
+    TestStores.await(writer.append(ByteString.fromString("Subject: s\r\n\r\nHi\r\n")));
+    return TestStores.await(writer.finish());
   }
 
   /** The same with a message that may have been sent before. */
   boolean send(ActorRef<RelayQueueCommand> queue, String recipient, SpooledMessage message) {
-    Optional<SmallContent> small = Stores.await(contents.write(RelayQueue.owner(ID), message));
+    Optional<SmallContent> small = TestStores.await(contents.write(RelayQueue.owner(ID), message));
     QueueItem item =
         QueueItem.accepted(
             message.content(),
             message.size(),
             "<m@example.com>",
-            new Outbound(
+            new OutboundEnvelope(
                 recipient.substring(recipient.indexOf('@') + 1),
                 Optional.of(RelayFixture.ALICE),
                 List.of(RelayFixture.address(recipient)),
                 EnvelopeOptions.NONE,
                 clock.instant()));
-    Answer<Done> answer =
-        Stores.await(
-            AskPattern.<RelayQueueCommand, Answer<Done>>ask(
+    EntityReply<Done> answer =
+        TestStores.await(
+            AskPattern.<RelayQueueCommand, EntityReply<Done>>ask(
                 queue,
                 replyTo -> new Accept(item, small, replyTo),
-                PATIENCE,
+                TIMEOUT,
                 kit.system().scheduler()));
-    return answer instanceof Answer.Done<Done>;
+    return answer instanceof EntityReply.Done<Done>;
   }
 
   /** Makes all that waits due now; how much that was is told later. */
-  CompletionStage<Answer<Operated>> retryAll(ActorRef<RelayQueueCommand> queue) {
+  CompletionStage<EntityReply<OperationResult>> retryAll(ActorRef<RelayQueueCommand> queue) {
     return AskPattern.ask(
         queue,
-        replyTo -> new Operate("RETRY", "", "", "", "", replyTo),
-        PATIENCE,
+        replyTo -> new ApplyOperation("RETRY", "", "", "", "", replyTo),
+        TIMEOUT,
         kit.system().scheduler());
   }
 
   /** What a queue says that waits; empty: it does not say. */
   Optional<List<QueueItem>> told(ActorRef<RelayQueueCommand> queue) {
-    Answer<Items> answer =
-        Stores.await(
-            AskPattern.<RelayQueueCommand, Answer<Items>>ask(
+    EntityReply<Items> answer =
+        TestStores.await(
+            AskPattern.<RelayQueueCommand, EntityReply<Items>>ask(
                 queue,
                 replyTo -> new ListItems("", "", 10, replyTo),
-                PATIENCE,
+                TIMEOUT,
                 kit.system().scheduler()));
     return answer.isTemporary()
         ? Optional.empty()
-        : Optional.of(((Answer.Done<Items>) answer).value().items());
+        : Optional.of(((EntityReply.Done<Items>) answer).value().items());
   }
 
   /** All that waits, as the store has it. */
   List<QueueItem> items() {
-    return new ArrayList<>(new WaitingMail(store.reader(0)).list("", Optional.empty(), 10_000));
+    return new ArrayList<>(new QueueReader(store.reader(0)).list("", Optional.empty(), 10_000));
   }
 
   void eventually(Runnable check) {
-    Awaitility.await().atMost(PATIENCE).untilAsserted(check::run);
+    Awaitility.await().atMost(TIMEOUT).untilAsserted(check::run);
   }
 
   @Override

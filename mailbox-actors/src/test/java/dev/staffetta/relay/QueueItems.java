@@ -1,9 +1,9 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.EnvelopeOptions;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class QueueItems {
             new ContentId(random.nextLong(), random.nextLong()),
             random.nextInt(1000),
             "<m@example.com>",
-            new Outbound(
+            new OutboundEnvelope(
                 "example.net",
                 random.nextBoolean()
                     ? Optional.empty()
@@ -55,7 +55,7 @@ public final class QueueItems {
             r ->
                 r.with(
                     RecipientState.Stage.WAITING,
-                    RecipientState.Told.DELAY,
+                    RecipientState.PendingDsn.DELAY,
                     reply,
                     Optional.of("mx"),
                     now,

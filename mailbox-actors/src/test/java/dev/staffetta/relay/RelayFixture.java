@@ -1,14 +1,14 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.EnvelopeOptions;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.ports.memory.MemoryNames;
-import dev.staffetta.relay.route.Routes;
+import dev.staffetta.ports.memory.MemoryDnsResolver;
+import dev.staffetta.relay.route.RouteResolver;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.system.MailSystem;
@@ -52,7 +52,7 @@ final class RelayFixture implements AutoCloseable {
 
   private final Path directory;
   private final String[] lines;
-  private volatile Routes routes =
+  private volatile RouteResolver routes =
       (domain, demand) -> CompletableFuture.completedStage(TestServers.route(domain));
   private volatile MailTransport transport = servers;
   private RunningMailSystem system;
@@ -64,17 +64,17 @@ final class RelayFixture implements AutoCloseable {
   }
 
   private void start() {
-    MailSystem.Outside outside =
-        new MailSystem.Outside(
+    MailSystem.ExternalServices outside =
+        new MailSystem.ExternalServices(
             (domain, demand) -> routes.find(domain, demand),
             hop -> transport.open(hop),
-            new MemoryNames(),
+            new MemoryDnsResolver(),
             clock);
     system = new RunningMailSystem(directory, Optional.of(outside), lines);
   }
 
   /** Sends by these from now on. */
-  void sendBy(Routes ways, MailTransport by) {
+  void sendBy(RouteResolver ways, MailTransport by) {
     routes = ways;
     transport = by;
   }
@@ -134,7 +134,7 @@ final class RelayFixture implements AutoCloseable {
   List<QueueItem> items() {
     Store store = system.store();
     return IntStream.range(0, store.partitions())
-        .mapToObj(p -> new WaitingMail(store.reader(p)).list("", Optional.empty(), 10_000))
+        .mapToObj(p -> new QueueReader(store.reader(p)).list("", Optional.empty(), 10_000))
         .flatMap(List::stream)
         .toList();
   }

@@ -2,12 +2,12 @@ package dev.staffetta.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.EnvelopeOptions;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
@@ -135,7 +135,7 @@ class RelayQueueTest {
     relay.servers.refuse("one.example");
     ContentId content = relay.send("m1@example.com", "bob@one.example");
     relay.eventually(() -> assertThat(relay.servers.opened).contains("one.example"));
-    lose("one.example", Keys.content(Outbound.contentOf(content)));
+    lose("one.example", StoreKeys.content(OutboundEnvelope.contentOf(content)));
     relay.servers.recover();
     relay.pass(Duration.ofMinutes(10));
     relay.eventually(
@@ -159,7 +159,7 @@ class RelayQueueTest {
     ContentId content =
         relay.sendText("Subject: long\r\n\r\n" + "x\r\n".repeat(200_000), "bob@one.example");
     relay.eventually(() -> assertThat(relay.servers.opened).contains("one.example"));
-    lose("one.example", Keys.chunk(Outbound.contentOf(content), 1));
+    lose("one.example", StoreKeys.chunk(OutboundEnvelope.contentOf(content), 1));
     relay.servers.recover();
     relay.pass(Duration.ofMinutes(10));
     relay.eventually(
@@ -176,7 +176,7 @@ class RelayQueueTest {
     relay.servers.refuse("one.example");
     ContentId content = relay.send("m1@example.com", "bob@one.example");
     relay.eventually(() -> assertThat(relay.servers.opened).contains("one.example"));
-    lose("one.example", Keys.content(Outbound.contentOf(content)));
+    lose("one.example", StoreKeys.content(OutboundEnvelope.contentOf(content)));
     relay.pass(Duration.ofDays(6));
     relay.eventually(
         () -> {

@@ -1,12 +1,12 @@
 package dev.staffetta.relay;
 
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.relay.route.Route;
-import dev.staffetta.smtp.client.Hop;
 import dev.staffetta.smtp.client.HopFailedException;
 import dev.staffetta.smtp.client.HopSecurity;
 import dev.staffetta.smtp.client.MailTransport;
-import dev.staffetta.smtp.client.OutgoingMail;
+import dev.staffetta.smtp.client.NextHop;
+import dev.staffetta.smtp.client.OutboundMessage;
 import dev.staffetta.smtp.client.RecipientOutcome;
 import dev.staffetta.smtp.client.RecipientOutcome.Result;
 import dev.staffetta.smtp.client.RecipientOutcome.Scope;
@@ -65,8 +65,9 @@ final class TestServers implements MailTransport {
         List.of(hop(domain, InetSocketAddress.createUnresolved(domain, 25), HopSecurity.PLAIN)));
   }
 
-  static Hop hop(String host, InetSocketAddress address, HopSecurity security) {
-    return new Hop(host, address, Hop.Dialect.SMTP, security, Optional.empty(), Optional.empty());
+  static NextHop hop(String host, InetSocketAddress address, HopSecurity security) {
+    return new NextHop(
+        host, address, NextHop.TransferProtocol.SMTP, security, Optional.empty(), Optional.empty());
   }
 
   /** Reads every message to its end from now on. */
@@ -97,7 +98,7 @@ final class TestServers implements MailTransport {
   }
 
   @Override
-  public CompletionStage<Channel> open(Hop hop) {
+  public CompletionStage<Channel> open(NextHop hop) {
     opened.add(hop.host());
     if (silent.contains(hop.host())) {
       return new CompletableFuture<>();
@@ -118,7 +119,7 @@ final class TestServers implements MailTransport {
     }
 
     @Override
-    public CompletionStage<List<RecipientOutcome>> send(OutgoingMail mail) {
+    public CompletionStage<List<RecipientOutcome>> send(OutboundMessage mail) {
       if (materializer.isEmpty()) {
         return CompletableFuture.completedStage(outcomes(mail));
       }
@@ -127,7 +128,7 @@ final class TestServers implements MailTransport {
           .handle((done, failure) -> failure == null ? outcomes(mail) : unreadable(mail, failure));
     }
 
-    private List<RecipientOutcome> outcomes(OutgoingMail mail) {
+    private List<RecipientOutcome> outcomes(OutboundMessage mail) {
       if (isLeft) {
         isUsable = false;
         return mail.recipients().stream()
@@ -167,7 +168,7 @@ final class TestServers implements MailTransport {
     }
 
     /** As the client says it of a message that breaks off. */
-    private List<RecipientOutcome> unreadable(OutgoingMail mail, Throwable failure) {
+    private List<RecipientOutcome> unreadable(OutboundMessage mail, Throwable failure) {
       isUsable = false;
       RemoteReply reply = new RemoteReply(0, "4.3.0", "could not be read: " + failure);
       return mail.recipients().stream()

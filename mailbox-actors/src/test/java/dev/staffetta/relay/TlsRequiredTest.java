@@ -2,9 +2,9 @@ package dev.staffetta.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.relay.route.Route;
-import dev.staffetta.relay.route.TlsDemand;
+import dev.staffetta.relay.route.TlsRequirement;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +27,7 @@ class TlsRequiredTest {
   private static final String ORDINARY = "From: alice@example.com\r\n\r\nHi\r\n";
 
   @TempDir private Path directory;
-  private final List<TlsDemand> asked = new CopyOnWriteArrayList<>();
+  private final List<TlsRequirement> asked = new CopyOnWriteArrayList<>();
   private RelayFixture relay;
 
   @BeforeEach
@@ -37,7 +37,9 @@ class TlsRequiredTest {
         (domain, demand) -> {
           asked.add(demand);
           return CompletableFuture.completedStage(
-              demand == TlsDemand.OPTIONAL ? TestServers.route(domain) : new Route.None(POLICY));
+              demand == TlsRequirement.OPTIONAL
+                  ? TestServers.route(domain)
+                  : new Route.None(POLICY));
         },
         relay.servers);
   }
@@ -62,7 +64,7 @@ class TlsRequiredTest {
             assertThat(waiting())
                 .containsExactlyInAnyOrder("bob@one.example 1 4.7.5", "carol@one.example 1 4.7.5"));
     assertThat(relay.servers.answered).containsOnly("DELIVERED postmaster@one.example");
-    assertThat(asked.stream().filter(TlsDemand.AS_PUBLISHED::equals))
+    assertThat(asked.stream().filter(TlsRequirement.AS_PUBLISHED::equals))
         .as("what the other took says nothing of its TLS")
         .hasSize(1);
   }
@@ -98,7 +100,7 @@ class TlsRequiredTest {
             false, false, true, Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
     relay.send(required, ANYWAY, "postmaster@one.example");
     relay.eventually(() -> assertThat(waiting()).containsExactly("postmaster@one.example 1 4.7.5"));
-    assertThat(asked).containsExactly(TlsDemand.VERIFIED);
+    assertThat(asked).containsExactly(TlsRequirement.VERIFIED);
   }
 
   /** Recipient, failures and last answer of all that waits. */

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.awaitility.Awaitility;
 
 /** Where a test's entity is: what the store and the disk say there, the test says. */
-public class FakePlace<M> implements Place<M> {
+public class FakePlace<M> implements EntityHost<M> {
   /** Asked on the entity's thread. */
   public volatile Supplier<CompletionStage<Long>> lastChange =
       () -> CompletableFuture.completedStage(0L);

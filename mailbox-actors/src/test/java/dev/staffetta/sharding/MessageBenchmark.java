@@ -2,10 +2,10 @@ package dev.staffetta.sharding;
 
 import dev.staffetta.mailbox.MailboxCommand;
 import dev.staffetta.mime.MessageParser;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.store.content.SmallContent;
-import dev.staffetta.system.TwoSystems;
+import dev.staffetta.system.ActorSystemPair;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ public final class MessageBenchmark {
 
   /** The last of the rounds counts: before it the code is being compiled. */
   public static void main(String[] args) throws Exception {
-    try (TwoSystems systems = new TwoSystems()) {
+    try (ActorSystemPair systems = new ActorSystemPair()) {
       Serialization serialization = SerializationExtension.get(systems.here());
       ActorRef<Object> actor = TestProbe.create(systems.here()).getRef();
       Map<String, Object> messages = messages(actor);
@@ -78,17 +78,22 @@ public final class MessageBenchmark {
     MessageSamples samples = new MessageSamples(1, actor);
     Map<String, Object> messages = new LinkedHashMap<>();
     messages.put("append", append((ActorRef) actor));
-    messages.put("appended", Answer.done(new Mailboxes.Appended(1_700_000_000, 4711, 12_345)));
+    messages.put("appended", EntityReply.done(new Mailboxes.Appended(1_700_000_000, 4711, 12_345)));
     messages.put(
         "resolve", samples.of(Class.forName("dev.staffetta.domain.DomainCommand$Resolve")));
     messages.put(
-        "resolved", Answer.done(samples.of(Class.forName("dev.staffetta.domain.Resolved"))));
-    messages.put("told", samples.of(Class.forName("dev.staffetta.mailbox.Notice$Told")));
-    messages.put("view", samples.of(Class.forName("dev.staffetta.mailbox.ViewParcel$ViewPart")));
+        "resolved",
+        EntityReply.done(samples.of(Class.forName("dev.staffetta.domain.ResolveReply"))));
+    messages.put(
+        "told",
+        samples.of(Class.forName("dev.staffetta.mailbox.MailboxNotification$EventOccurred")));
+    messages.put(
+        "view",
+        samples.of(Class.forName("dev.staffetta.mailbox.MailboxViewChunkedReply$ViewChunk")));
     return messages;
   }
 
-  private static MailboxCommand.Append append(ActorRef<Answer<Mailboxes.Appended>> actor) {
+  private static MailboxCommand.Append append(ActorRef<EntityReply<Mailboxes.Appended>> actor) {
     String text = "Subject: x\r\n\r\n" + "x".repeat(70).concat("\r\n").repeat(CONTENT_BYTES / 72);
     ByteString bytes = ByteString.fromArray(text.getBytes(StandardCharsets.UTF_8));
     MessageParser parser = new MessageParser();

@@ -3,24 +3,24 @@ package dev.staffetta.sharding;
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
-import dev.staffetta.placement.NodeState;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FolderTree;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageSegment;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.UidSet;
 import dev.staffetta.relay.QueueItems;
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.content.SmallContent;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -134,7 +134,7 @@ final class MessageSamples {
       String node = "node" + random.nextInt();
       return new NodeRecord(
           node,
-          random.nextBoolean() ? NodeState.JOINED : NodeState.REMOVING,
+          random.nextBoolean() ? DesiredNodeState.JOINED : DesiredNodeState.REMOVING,
           random.nextBoolean(),
           new StorePeer(node, "host", random.nextInt(65_536)));
     }
@@ -169,8 +169,8 @@ final class MessageSamples {
     if (plain == AccountId.class) {
       return new AccountId("alice@example.com");
     }
-    if (plain == EntityMessage.class || plain == Parcel.Label.class) {
-      return new TextParcel.TextLabel();
+    if (plain == EntityMessage.class || plain == ChunkedReply.Header.class) {
+      return new TextChunkedReply.TextHeader();
     }
     if (plain.isRecord()) {
       return of(plain);
@@ -206,8 +206,8 @@ final class MessageSamples {
     if (raw == Set.class) {
       return Set.of(value(owner, argument));
     }
-    if (raw == Parcel.Label.class) {
-      return new TextParcel.TextLabel();
+    if (raw == ChunkedReply.Header.class) {
+      return new TextChunkedReply.TextHeader();
     }
     throw new AssertionError(owner + " has a " + type + ", of which there is no sample");
   }
@@ -257,7 +257,7 @@ final class MessageSamples {
         "a/\u00e9",
         new FolderTree.Folder(
             Optional.of(new MailboxId(new AccountId("alice@example.com"), 3)),
-            Optional.of(dev.staffetta.ports.SpecialUse.TRASH),
+            Optional.of(dev.staffetta.model.SpecialUse.TRASH),
             OptionalInt.empty()));
     return new FolderTree(folders, new TreeSet<>(List.of("INBOX", "gone")));
   }

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.junk.JunkModel;
-import dev.staffetta.junk.Lesson;
+import dev.staffetta.junk.SpamModel;
+import dev.staffetta.junk.TrainingSample;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxStatus;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageSegment;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.system.TwoSystems;
+import dev.staffetta.system.ActorSystemPair;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class MessageSerializationTest {
   private static final int SAMPLES = 8;
 
-  private static final TwoSystems SYSTEMS = new TwoSystems();
+  private static final ActorSystemPair SYSTEMS = new ActorSystemPair();
   private static final Serialization SERIALIZATION = SerializationExtension.get(SYSTEMS.here());
 
   @AfterAll
@@ -64,7 +64,7 @@ class MessageSerializationTest {
         }
         Class<?> type = load(name.substring(0, name.length() - ".class".length()));
         if (EntityMessage.class.isAssignableFrom(type)
-            && !EntityMessage.ToItself.class.isAssignableFrom(type)
+            && !EntityMessage.LocalOnly.class.isAssignableFrom(type)
             && !type.isInterface()) {
           found.add(type);
         }
@@ -133,15 +133,15 @@ class MessageSerializationTest {
             OptionalLong.empty(),
             new Mailboxes.Appended(1, 2, 3),
             new MailboxStatus(1, 2, 3, 4, 5, 6, 7, 8, 9),
-            MailboxId.inboxOf(new dev.staffetta.ports.AccountId("a@example.com")));
+            MailboxId.inboxOf(new dev.staffetta.model.AccountId("a@example.com")));
     for (Object value : values) {
-      assertComesBack(Answer.done(value));
+      assertComesBack(EntityReply.done(value));
     }
-    Lesson lesson =
-        new Lesson(ImmutableIntArray.of(-3, 5), true, false, LocalDate.ofEpochDay(20_000));
-    assertComesBack(Answer.done(JunkModel.EMPTY.after(lesson)));
+    TrainingSample lesson =
+        new TrainingSample(ImmutableIntArray.of(-3, 5), true, false, LocalDate.ofEpochDay(20_000));
+    assertComesBack(EntityReply.done(SpamModel.EMPTY.trainedWith(lesson)));
     for (Refusal.Code code : MessageSamples.codes()) {
-      assertComesBack(new Answer.Refused<>(code, "because"));
+      assertComesBack(new EntityReply.Refused<>(code, "because"));
     }
   }
 
@@ -162,8 +162,9 @@ class MessageSerializationTest {
   @Test
   void aMessageCostsNoMoreThanIsAllowed() throws Exception {
     SerializerWithStringManifest serializer =
-        (SerializerWithStringManifest) SERIALIZATION.serializerFor(TextParcel.Texts.class);
-    String manifest = serializer.manifest(new TextParcel.Texts(List.of()));
+        (SerializerWithStringManifest)
+            SERIALIZATION.serializerFor(TextChunkedReply.TextChunk.class);
+    String manifest = serializer.manifest(new TextChunkedReply.TextChunk(List.of()));
     byte[] deep = new byte[1000];
     Arrays.fill(deep, (byte) 0x81);
     byte[] unknown = {(byte) 0xa1, 0x61, 'x'};
@@ -178,7 +179,7 @@ class MessageSerializationTest {
     byte[] packed;
     try (ByteArrayOutputStream bytes = new ByteArrayOutputStream()) {
       try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
-        gzip.write(SERIALIZATION.serialize(new TextParcel.Texts(List.of("x"))).get());
+        gzip.write(SERIALIZATION.serialize(new TextChunkedReply.TextChunk(List.of("x"))).get());
       }
       packed = bytes.toByteArray();
     }
@@ -195,14 +196,14 @@ class MessageSerializationTest {
   @Test
   void messagesAndTheActorsTheyNameArriveOnTheOtherNode() {
     TestProbe<AccountCommand> account = TestProbe.create(SYSTEMS.there());
-    TestProbe<Answer<OptionalLong>> asker = TestProbe.create(SYSTEMS.here());
+    TestProbe<EntityReply<OptionalLong>> asker = TestProbe.create(SYSTEMS.here());
     SYSTEMS.fromHere(account.getRef()).tell(new AccountCommand.FindMailbox(7, asker.getRef()));
     AccountCommand.FindMailbox arrived =
         account.expectMessageClass(AccountCommand.FindMailbox.class);
     assertThat(arrived.number()).isEqualTo(7);
-    assertThat(ParcelKeeper.isHere(arrived.replyTo())).isFalse();
-    arrived.replyTo().tell(Answer.done(OptionalLong.of(5)));
-    assertThat(asker.receiveMessage().orRefuse()).hasValue(5);
-    assertThat(ParcelKeeper.isHere(asker.getRef())).isTrue();
+    assertThat(ChunkedReplySender.isLocal(arrived.replyTo())).isFalse();
+    arrived.replyTo().tell(EntityReply.done(OptionalLong.of(5)));
+    assertThat(asker.receiveMessage().orElseThrow()).hasValue(5);
+    assertThat(ChunkedReplySender.isLocal(asker.getRef())).isTrue();
   }
 }

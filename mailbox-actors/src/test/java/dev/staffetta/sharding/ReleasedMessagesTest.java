@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.UidSet;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.ParameterizedType;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * missing. To write the file for the next release run {@link #main}.
  */
 class ReleasedMessagesTest {
-  /** What travels in a form of its own, which is the stored one; see {@link ValueForms}. */
+  /** What travels in a form of its own, which is the stored one; see {@link ValueCodecs}. */
   private static final Set<Class<?>> OWN_FORMS =
       Set.of(ContentId.class, Message.class, MessageSummary.class, UidSet.class);
 
@@ -84,7 +84,7 @@ class ReleasedMessagesTest {
     Class<?> raw = raw(type);
     return raw.isPrimitive()
         || raw == Choice.class
-        || MessageSerializer.MAY_BE_EMPTY.contains(raw)
+        || EntityMessageSerializer.MAY_BE_EMPTY.contains(raw)
         || Set.of(Optional.class, OptionalLong.class, OptionalInt.class).contains(raw);
   }
 
@@ -102,12 +102,12 @@ class ReleasedMessagesTest {
         throw new AssertionError(e);
       }
     }
-    new MessageKinds(listed).all().values().forEach(type -> add(type, found));
+    new MessageTypeRegistry(listed).all().values().forEach(type -> add(type, found));
     return found;
   }
 
   private static void add(Class<?> type, Map<String, Map<String, Type>> found) {
-    String name = MessageKinds.nameOf(type);
+    String name = MessageTypeRegistry.nameOf(type);
     if (found.containsKey(name)
         || OWN_FORMS.contains(type)
         || type.getSimpleName().equals("QueueItem")) {
@@ -126,7 +126,7 @@ class ReleasedMessagesTest {
           .forEach(one -> parts.put(((Enum<?>) one).name(), Choice.class));
     } else if (type.isSealed()) {
       found.put(name, parts);
-      new TreeMap<>(new MessageKinds(List.of(type)).all())
+      new TreeMap<>(new MessageTypeRegistry(List.of(type)).all())
           .forEach(
               (one, of) -> {
                 parts.put(one, Choice.class);
@@ -159,6 +159,18 @@ class ReleasedMessagesTest {
         ? "choice"
         : raw(type) == org.apache.pekko.actor.typed.ActorRef.class
             ? "ActorRef"
-            : type.getTypeName().replaceAll("[a-z]+\\.|\\w+\\$", "");
+            : nameOnTheWire(type);
+  }
+
+  /** A class that was renamed goes by its former name. */
+  private static String nameOnTheWire(Type type) {
+    if (type instanceof ParameterizedType generic) {
+      return Arrays.stream(generic.getActualTypeArguments())
+          .map(ReleasedMessagesTest::nameOnTheWire)
+          .collect(Collectors.joining(", ", nameOnTheWire(generic.getRawType()) + "<", ">"));
+    }
+    String name =
+        type instanceof Class<?> plain ? MessageTypeRegistry.nameOf(plain) : type.getTypeName();
+    return name.replaceAll("\\w+[.$]", "");
   }
 }

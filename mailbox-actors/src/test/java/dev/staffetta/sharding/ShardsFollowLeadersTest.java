@@ -3,7 +3,7 @@ package dev.staffetta.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,14 +37,15 @@ class ShardsFollowLeadersTest {
   public interface Probe extends EntityMessage {}
 
   /** Where it lives. */
-  public record Where(ActorRef<Answer<String>> replyTo) implements Probe, Question<String> {}
+  public record Where(ActorRef<EntityReply<String>> replyTo)
+      implements Probe, EntityRequest<String> {}
 
   /** To leave. */
   public record Stop() implements Probe {}
 
   private List<ActorSystem<Void>> systems;
-  private final List<Shards> shards = new ArrayList<>();
-  private final Map<Integer, Leadership> leaders = new ConcurrentHashMap<>();
+  private final List<EntitySharding> shards = new ArrayList<>();
+  private final Map<Integer, PartitionLeadership> leaders = new ConcurrentHashMap<>();
 
   /** Partitions of which a leader can be read. */
   private final Map<Integer, Boolean> readable = new ConcurrentHashMap<>();
@@ -52,21 +53,21 @@ class ShardsFollowLeadersTest {
   @BeforeEach
   void start() {
     for (int p = 0; p < PARTITIONS; p++) {
-      leaders.put(p, new Leadership(p, 1, "node" + (1 + p % 3)));
+      leaders.put(p, new PartitionLeadership(p, 1, "node" + (1 + p % 3)));
       readable.put(p, true);
     }
-    systems = ThreeSystems.three(SERIALISED);
+    systems = ActorClusterFixture.three(SERIALISED);
     for (int i = 0; i < 3; i++) {
       ActorSystem<Void> system = systems.get(i);
       String node = "node" + (i + 1);
-      LeaderBoard board = LeaderBoard.of(system);
+      PartitionLeaderRegistry board = PartitionLeaderRegistry.of(system);
       // As if each node's store knew of the leads that this node has.
       system.systemActorOf(
-          LeaderBoardActor.create(
+          LeaderGossipActor.create(
               board, () -> leaders.values().stream().filter(l -> l.node().equals(node)).toList()),
-          LeaderBoardActor.NAME,
+          LeaderGossipActor.NAME,
           Props.empty());
-      Shards here = new Shards(system, new Fake(node), patience());
+      EntitySharding here = new EntitySharding(system, new Fake(node), patience());
       here.start(
           TYPE,
           new Stop(),
@@ -75,7 +76,7 @@ class ShardsFollowLeadersTest {
                   .onMessage(
                       Where.class,
                       where -> {
-                        where.replyTo().tell(Answer.done(node));
+                        where.replyTo().tell(EntityReply.done(node));
                         return Behaviors.same();
                       })
                   .onMessage(Stop.class, stop -> Behaviors.stopped())
@@ -86,17 +87,17 @@ class ShardsFollowLeadersTest {
 
   @AfterEach
   void stop() {
-    systems.forEach(ThreeSystems::stop);
+    systems.forEach(ActorClusterFixture::stop);
   }
 
   @Test
   void entitiesLiveWhereTheirPartitionIsLedAndMoveWithIt() {
     for (int p = 0; p < PARTITIONS; p++) {
-      for (Shards from : shards) {
+      for (EntitySharding from : shards) {
         assertThat(where(from, p)).isEqualTo("node" + (1 + p % 3));
       }
     }
-    leaders.put(0, new Leadership(0, 2, "node3"));
+    leaders.put(0, new PartitionLeadership(0, 2, "node3"));
     long begin = System.nanoTime();
     // It has no more leader's word for it at node1, and moves.
     Awaitility.await()
@@ -111,40 +112,40 @@ class ShardsFollowLeadersTest {
   void whatWasReadInTheMiddleOfAnElectionDoesNotStay() {
     assertThat(where(shards.get(1), 0)).isEqualTo("node1");
     // The new term with the old leader.
-    systems.forEach(system -> LeadsHeard.tell(system, 0, 2, "node1"));
-    leaders.put(0, new Leadership(0, 2, "node3"));
+    systems.forEach(system -> FakeLeaderUpdates.tell(system, 0, 2, "node1"));
+    leaders.put(0, new PartitionLeadership(0, 2, "node3"));
     Awaitility.await().until(() -> where(shards.get(1), 0).equals("node3"));
   }
 
   @Test
   void anOldTermIsNotBelieved() {
-    LeaderBoard board = LeaderBoard.of(systems.get(0));
-    assertThat(board.learn(new Leadership(9, 5, "node2"))).isTrue();
-    assertThat(board.learn(new Leadership(9, 4, "node3"))).isFalse();
+    PartitionLeaderRegistry board = PartitionLeaderRegistry.of(systems.get(0));
+    assertThat(board.learn(new PartitionLeadership(9, 5, "node2"))).isTrue();
+    assertThat(board.learn(new PartitionLeadership(9, 4, "node3"))).isFalse();
     assertThat(board.leader(9)).contains("node2");
   }
 
   @Test
   void aNodeThatIsSilentSinceItsLeadWentIsNotAskedForItsShard() {
-    LeaderBoard board = LeaderBoard.of(systems.get(0));
-    board.learn(new Leadership(9, 1, "silent"));
-    assertThat(board.hasSpokenSinceMove("silent", 9)).isFalse();
-    board.heardOf("silent");
-    assertThat(board.hasSpokenSinceMove("silent", 9)).isTrue();
-    board.learn(new Leadership(9, 2, "node2"));
-    assertThat(board.hasSpokenSinceMove("silent", 9)).isFalse();
-    board.heardOf("silent");
-    assertThat(board.hasSpokenSinceMove("silent", 9)).isTrue();
-    assertThat(board.hasSpokenSinceMove("node1", 9)).as("this node itself").isTrue();
+    PartitionLeaderRegistry board = PartitionLeaderRegistry.of(systems.get(0));
+    board.learn(new PartitionLeadership(9, 1, "silent"));
+    assertThat(board.hasContactSinceLeaderChange("silent", 9)).isFalse();
+    board.recordContact("silent");
+    assertThat(board.hasContactSinceLeaderChange("silent", 9)).isTrue();
+    board.learn(new PartitionLeadership(9, 2, "node2"));
+    assertThat(board.hasContactSinceLeaderChange("silent", 9)).isFalse();
+    board.recordContact("silent");
+    assertThat(board.hasContactSinceLeaderChange("silent", 9)).isTrue();
+    assertThat(board.hasContactSinceLeaderChange("node1", 9)).as("this node itself").isTrue();
   }
 
   @Test
   void aPartitionThatCannotBeReadRefusesSoonAndDisturbsNoOther() {
     readable.put(0, false);
     long begin = System.nanoTime();
-    CompletionStage<Answer<String>> stuck = ask(shards.get(1), 0);
+    CompletionStage<EntityReply<String>> stuck = ask(shards.get(1), 0);
     assertThat(where(shards.get(1), 1)).isEqualTo("node2");
-    assertThat(stuck.toCompletableFuture().join()).isInstanceOf(Answer.Refused.class);
+    assertThat(stuck.toCompletableFuture().join()).isInstanceOf(EntityReply.Refused.class);
     assertThat(System.nanoTime() - begin).isLessThan(TimeUnit.SECONDS.toNanos(10));
     readable.put(0, true);
     assertThat(where(shards.get(1), 0)).isEqualTo("node1");
@@ -155,9 +156,9 @@ class ShardsFollowLeadersTest {
     assertThat(where(shards.get(2), 0)).isEqualTo("node1");
     // The oldest, with the coordinators, goes without a word.
     long begin = System.nanoTime();
-    ThreeSystems.stop(systems.get(0));
-    leaders.put(0, new Leadership(0, 2, "node2"));
-    leaders.put(3, new Leadership(3, 2, "node3"));
+    ActorClusterFixture.stop(systems.get(0));
+    leaders.put(0, new PartitionLeadership(0, 2, "node2"));
+    leaders.put(3, new PartitionLeadership(3, 2, "node3"));
     assertThat(where(shards.get(2), 0)).isEqualTo("node2");
     assertThat(where(shards.get(1), 3)).isEqualTo("node3");
     System.out.println(
@@ -173,23 +174,23 @@ class ShardsFollowLeadersTest {
             Refusal.class, r -> assertThat(r.code()).isEqualTo(Refusal.Code.UNAVAILABLE));
   }
 
-  private static Shards.Patience patience() {
-    return new Shards.Patience(
+  private static EntitySharding.Timeouts patience() {
+    return new EntitySharding.Timeouts(
         Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ofMillis(50));
   }
 
-  private static String where(Shards from, int partition) {
+  private static String where(EntitySharding from, int partition) {
     return from.<Probe, String>ask(from.entity(TYPE, "#" + partition), Where::new)
         .toCompletableFuture()
         .join();
   }
 
-  private static CompletionStage<Answer<String>> ask(Shards from, int partition) {
-    return from.askForAnswer(from.entity(TYPE, "#" + partition), Where::new);
+  private static CompletionStage<EntityReply<String>> ask(EntitySharding from, int partition) {
+    return from.askOnce(from.entity(TYPE, "#" + partition), Where::new);
   }
 
   /** The store as one node knows it. */
-  private final class Fake implements Partitions {
+  private final class Fake implements PartitionAccess {
     private final String node;
 
     Fake(String node) {

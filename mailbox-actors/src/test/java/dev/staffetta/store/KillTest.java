@@ -2,9 +2,9 @@ package dev.staffetta.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.store.keys.Keys;
-import dev.staffetta.store.keys.Reader;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class KillTest {
   private static final long SEED = Long.getLong("kill.seed", System.nanoTime());
 
   /** A slow machine has more time to write so many in each round. */
-  private static final int LEAST_ANSWERS = 50;
+  private static final int MIN_ANSWERS = 50;
 
   private static final String SETTING =
       "partitions = 2, raft.segment-bytes = 2M, raft.cut-after-bytes = 2M";
@@ -42,7 +42,7 @@ class KillTest {
     long[] acknowledged = new long[KilledWriter.WRITERS];
     for (int round = 1; round <= ROUNDS; round++) {
       killAfter(200 + random.nextInt(1_500), acknowledged);
-      try (Store store = Stores.at(directory, SETTING).open()) {
+      try (Store store = TestStores.at(directory, SETTING).open()) {
         for (int writer = 0; writer < KilledWriter.WRITERS; writer++) {
           check(store, writer, acknowledged[writer], "round " + round + ", seed " + SEED);
         }
@@ -50,21 +50,21 @@ class KillTest {
     }
     assertThat(Arrays.stream(acknowledged).sum())
         .as("seed " + SEED)
-        .isGreaterThanOrEqualTo((long) ROUNDS * LEAST_ANSWERS);
+        .isGreaterThanOrEqualTo((long) ROUNDS * MIN_ANSWERS);
   }
 
   /**
    * Each number from 1 to the last is there, with its value; the last is no less than acknowledged.
    */
   private static void check(Store store, int writer, long acknowledged, String when) {
-    Reader reader = store.reader(KilledWriter.partition(store, writer));
+    ReplicaReader reader = store.reader(KilledWriter.partition(store, writer));
     long last = KilledWriter.last(reader, writer);
     assertThat(last).as("writer %d, %s", writer, when).isGreaterThanOrEqualTo(acknowledged);
     long expected = 1;
-    try (Scan events = reader.scan(Keys.events("w" + writer, 1, Long.MAX_VALUE))) {
+    try (KeyValueScan events = reader.scan(StoreKeys.events("w" + writer, 1, Long.MAX_VALUE))) {
       for (; events.hasNext(); expected++) {
-        Scan.Pair event = events.next();
-        assertThat(Keys.sequenceNumber(event.key())).as(when).isEqualTo(expected);
+        KeyValueScan.Pair event = events.next();
+        assertThat(StoreKeys.sequenceNumber(event.key())).as(when).isEqualTo(expected);
         assertThat(Arrays.equals(event.value(), KilledWriter.value(writer, expected)))
             .as("value %d of writer %d, %s", expected, writer, when)
             .isTrue();
@@ -104,7 +104,7 @@ class KillTest {
           killAt = Math.min(killAt, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
           answers++;
         }
-        if (System.nanoTime() >= killAt && answers >= LEAST_ANSWERS) {
+        if (System.nanoTime() >= killAt && answers >= MIN_ANSWERS) {
           // By its handle: the process itself would close the stream that is still to be read.
           process.toHandle().destroyForcibly();
         }
@@ -117,11 +117,11 @@ class KillTest {
   /** The test kills a process in the middle of things: else it shows nothing. */
   @Test
   void theLogIsCutWhileTheWriterRuns() throws IOException {
-    try (Store store = Stores.at(directory, SETTING).open()) {
+    try (Store store = TestStores.at(directory, SETTING).open()) {
       for (int i = 0; i < 80; i++) {
-        Stores.await(
+        TestStores.await(
             store.write(
-                0, WriteBatch.builder().put(Keys.event("x", i), new byte[100_000]).build()));
+                0, WriteBatch.builder().put(StoreKeys.event("x", i), new byte[100_000]).build()));
       }
     }
     try (Stream<Path> files = Files.walk(directory)) {

@@ -1,7 +1,7 @@
 package dev.staffetta.store;
 
-import dev.staffetta.store.keys.Keys;
-import dev.staffetta.store.keys.Reader;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ final class KilledWriter {
   private KilledWriter() {}
 
   public static void main(String[] args) throws InterruptedException {
-    Store store = Stores.at(Path.of(args[0]), args[1]).open();
+    Store store = TestStores.at(Path.of(args[0]), args[1]).open();
     PrintStream acknowledged = new PrintStream(System.out, true);
     for (int writer = 0; writer < WRITERS; writer++) {
       next(store, writer, last(store.reader(partition(store, writer)), writer), acknowledged);
@@ -31,16 +31,16 @@ final class KilledWriter {
   }
 
   /** The last number of a writer, by what fences it. */
-  static long last(Reader reader, int writer) {
+  static long last(ReplicaReader reader, int writer) {
     return reader
-        .get(Keys.highest("w" + writer))
+        .get(StoreKeys.highest("w" + writer))
         .map(value -> ByteBuffer.wrap(value).getLong())
         .orElse(0L);
   }
 
   private static void next(Store store, int writer, long last, PrintStream acknowledged) {
     long number = last + 1;
-    byte[] highest = Keys.highest("w" + writer);
+    byte[] highest = StoreKeys.highest("w" + writer);
     WriteBatch.Builder batch = WriteBatch.builder();
     if (last == 0) {
       batch.requireAbsent(highest);
@@ -48,7 +48,7 @@ final class KilledWriter {
       batch.requireEquals(highest, bytes(last));
     }
     batch.put(highest, bytes(number));
-    batch.put(Keys.event("w" + writer, number), value(writer, number));
+    batch.put(StoreKeys.event("w" + writer, number), value(writer, number));
     var unused =
         store
             .write(partition(store, writer), batch.build())

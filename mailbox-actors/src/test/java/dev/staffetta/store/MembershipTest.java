@@ -1,16 +1,19 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
-import static dev.staffetta.store.Stores.pairs;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
+import static dev.staffetta.store.TestStores.pairs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.store.disk.GroupDirectory;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.replica.OpenReplica;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +43,7 @@ class MembershipTest {
   @Test
   void aPartitionGrowsMovesAndShrinksWhileItIsWritten() {
     cluster.open(1);
-    try (Writers writers = new Writers(cluster, 0)) {
+    try (RecordingWriters writers = new RecordingWriters(cluster, 0)) {
       cluster.open(2);
       cluster.open(3);
       cluster.grow(0, 2);
@@ -55,7 +58,7 @@ class MembershipTest {
       assertThat(cluster.node(3).hasReplica(0)).isFalse();
       writers.awaitMore();
 
-      Stores.handOver(cluster.node(1), 0, "node4");
+      TestStores.handOver(cluster.node(1), 0, "node4");
       StoreCluster.soon().until(() -> cluster.node(4).leads(0));
       await(cluster.node(4).setPeers(0, cluster.peers(2, 4)));
       await(cluster.node(1).removeReplica(0, true));
@@ -86,10 +89,10 @@ class MembershipTest {
     cluster.stop(1);
     cluster.open(1);
     Store second = cluster.open(2);
-    second.know(cluster.peers(1, 2));
+    second.updateNodeAddresses(cluster.peers(1, 2));
     cluster.grow(0, 2);
     await(second.barrier(0));
-    Stores.handOver(cluster.node(1), 0, "node2");
+    TestStores.handOver(cluster.node(1), 0, "node2");
     StoreCluster.soon().until(() -> second.leads(0));
     await(second.write(0, put("b", "2")));
     await(cluster.node(1).barrier(0));
@@ -219,7 +222,7 @@ class MembershipTest {
     cluster.open(1);
     cluster.open(2);
     await(cluster.node(2).addReplica(0));
-    GroupDirectory group = OpenReplica.directory(cluster.node(2), 0);
+    RaftGroupDirectory group = ReplicaTestAccess.directory(cluster.node(2), 0);
     cluster.stop(2);
     group.beginRemoval();
     Files.delete(group.root().resolve("current/raft-meta"));
@@ -235,7 +238,7 @@ class MembershipTest {
     cluster.close();
     cluster = StoreCluster.of(3, directory, "partitions = 2", "raft.election-timeout = 1s");
     await(cluster.leader(0).write(0, put("a", "1")));
-    Path meta = OpenReplica.directory(cluster.node(3), 0).root().resolve("current/raft-meta");
+    Path meta = ReplicaTestAccess.directory(cluster.node(3), 0).root().resolve("current/raft-meta");
     cluster.stop(3);
     Files.write(meta, new byte[0]);
     Store third = cluster.open(3);

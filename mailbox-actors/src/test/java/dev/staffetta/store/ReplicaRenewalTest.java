@@ -1,16 +1,17 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.replica.OpenReplica;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -125,7 +126,8 @@ class ReplicaRenewalTest {
     cluster = StoreCluster.of(1, directory, SETTINGS);
     write(0, 400);
     Awaitility.await()
-        .until(() -> OpenReplica.division(cluster.node(1), 0).getRaftLog().getStartIndex() > 0);
+        .until(
+            () -> ReplicaTestAccess.division(cluster.node(1), 0).getRaftLog().getStartIndex() > 0);
     cluster.stop(1);
     ReplicaDirectory.delete(files(1, "level"::equals).get(0));
     assertThatThrownBy(() -> cluster.open(1))
@@ -171,7 +173,7 @@ class ReplicaRenewalTest {
   private Store reopen(int node) {
     Store store = cluster.open(node);
     int[] all = cluster.all().stream().mapToInt(cluster::number).toArray();
-    cluster.all().forEach(each -> each.know(cluster.peers(all)));
+    cluster.all().forEach(each -> each.updateNodeAddresses(cluster.peers(all)));
     return store;
   }
 
@@ -192,9 +194,9 @@ class ReplicaRenewalTest {
 
   private static void requireValues(Store store, int values) {
     int count = 0;
-    try (Scan scan = store.reader(0).scan(ALL)) {
+    try (KeyValueScan scan = store.reader(0).scan(ALL)) {
       for (; scan.hasNext(); count++) {
-        Scan.Pair pair = scan.next();
+        KeyValueScan.Pair pair = scan.next();
         assertThat(pair.key()).isEqualTo(key(count));
         assertThat(pair.value()).isEqualTo(value(count));
       }

@@ -1,14 +1,14 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.link.LinkTls;
-import dev.staffetta.store.link.PeerLinks;
+import dev.staffetta.store.link.PeerLinkPool;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ class SecuredTransportTest {
 
   @Test
   void nodesWithCertificatesOfOneAuthorityReplicateAndAskEachOther() throws Exception {
-    TestAuthority authority = new TestAuthority("authority");
+    TestCertificateAuthority authority = new TestCertificateAuthority("authority");
     LinkTls.Identity first = authority.issue("node1");
     LinkTls.Identity second = authority.issue("node2");
     try (StoreCluster cluster = new StoreCluster(directory, SETTINGS)) {
@@ -49,8 +49,8 @@ class SecuredTransportTest {
 
   @Test
   void whoHasNoCertificateOfTheAuthorityIsTurnedAway() throws Exception {
-    LinkTls.Identity good = new TestAuthority("authority").issue("node1");
-    LinkTls.Identity foreign = new TestAuthority("stranger").issue("node3");
+    LinkTls.Identity good = new TestCertificateAuthority("authority").issue("node1");
+    LinkTls.Identity foreign = new TestCertificateAuthority("stranger").issue("node3");
     LinkTls.Identity mixed = new LinkTls.Identity(foreign.key(), foreign.chain(), good.peers());
     try (StoreCluster cluster = new StoreCluster(directory, SETTINGS)) {
       Store first = cluster.with(b -> b.transport(() -> good)).open(1);
@@ -58,27 +58,27 @@ class SecuredTransportTest {
       Store plain = cluster.with(b -> b).open(2);
       Store strange = cluster.with(b -> b.transport(() -> mixed)).open(3);
       for (Store turnedAway : List.of(plain, strange)) {
-        turnedAway.know(List.of(first.peerAddress()));
+        turnedAway.updateNodeAddresses(List.of(first.peerAddress()));
         assertThatThrownBy(() -> await(turnedAway.writeAtLeader(0, put("a", "2"))))
             .isInstanceOf(Refusal.class);
         assertThatThrownBy(() -> await(turnedAway.getAtLeader(0, List.of(bytes("a")))))
             .isInstanceOf(Refusal.class);
       }
-      assertThat(first.reader(0).get(bytes("a")).map(Stores::text)).contains("1");
+      assertThat(first.reader(0).get(bytes("a")).map(TestStores::text)).contains("1");
       await(first.write(0, put("b", "2")));
     }
   }
 
   @Test
   void aRenewedCertificateCountsWithoutARestart() throws Exception {
-    TestAuthority authority = new TestAuthority("authority");
+    TestCertificateAuthority authority = new TestCertificateAuthority("authority");
     LinkTls.Identity first = authority.issue("node1");
     AtomicReference<LinkTls.Identity> second =
-        new AtomicReference<>(new TestAuthority("stranger").issue("node2"));
+        new AtomicReference<>(new TestCertificateAuthority("stranger").issue("node2"));
     try (StoreCluster cluster = new StoreCluster(directory, SETTINGS)) {
       Store asked = cluster.with(b -> b.transport(() -> first)).open(1);
       Store asking = cluster.with(b -> b.transport(second::get)).open(2);
-      asking.know(List.of(asked.peerAddress()));
+      asking.updateNodeAddresses(List.of(asked.peerAddress()));
       assertThatThrownBy(() -> await(asking.writeAtLeader(0, put("a", "1"))))
           .isInstanceOf(Refusal.class);
       assertThat(whyUnreachable(asked, second.get())).contains("PKIX");
@@ -95,12 +95,12 @@ class SecuredTransportTest {
                 await(asking.writeAtLeader(0, put("a", "2")));
                 return true;
               });
-      assertThat(asked.reader(0).get(bytes("a")).map(Stores::text)).contains("2");
+      assertThat(asked.reader(0).get(bytes("a")).map(TestStores::text)).contains("2");
     }
   }
 
   private static String whyUnreachable(Store asked, LinkTls.Identity identity) throws Exception {
-    try (PeerLinks links = new PeerLinks(Optional.of(new LinkTls(() -> identity)))) {
+    try (PeerLinkPool links = new PeerLinkPool(Optional.of(new LinkTls(() -> identity)))) {
       return links
           .send(
               asked.peerAddress().address(),

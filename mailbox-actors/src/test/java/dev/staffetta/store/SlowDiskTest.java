@@ -1,8 +1,8 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
-import static dev.staffetta.store.Stores.pairs;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
+import static dev.staffetta.store.TestStores.pairs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.store.keys.KeyRange;
@@ -53,7 +53,7 @@ class SlowDiskTest {
       int absent = slow % 3 + 1;
       cluster.stop(slow);
       hang(StoreCluster.name(slow));
-      cluster.open(slow).know(cluster.peers(1, 2, 3));
+      cluster.open(slow).updateNodeAddresses(cluster.peers(1, 2, 3));
       StoreCluster.soon().until(() -> heartbeats.get() > 1);
       cluster.stop(absent);
 

@@ -1,13 +1,15 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.replica.OpenReplica;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,9 +112,9 @@ class SnapshotTransferTest {
     write(10, values);
     // The replicas were fetched just now, so the log would be kept for a while.
     for (Store store : cluster.all()) {
-      OpenReplica.cutLog(store, 0);
+      ReplicaTestAccess.cutLog(store, 0);
       Awaitility.await()
-          .until(() -> OpenReplica.division(store, 0).getRaftLog().getStartIndex() > 20);
+          .until(() -> ReplicaTestAccess.division(store, 0).getRaftLog().getStartIndex() > 20);
     }
     return away;
   }
@@ -200,9 +202,9 @@ class SnapshotTransferTest {
   private static String digest(Store store, int values) {
     CRC32C crc = new CRC32C();
     int count = 0;
-    try (Scan scan = store.reader(0).scan(ALL)) {
+    try (KeyValueScan scan = store.reader(0).scan(ALL)) {
       while (scan.hasNext()) {
-        Scan.Pair pair = scan.next();
+        KeyValueScan.Pair pair = scan.next();
         crc.update(pair.key());
         crc.update(pair.value());
         count++;

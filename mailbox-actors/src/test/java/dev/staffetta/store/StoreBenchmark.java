@@ -1,7 +1,8 @@
 package dev.staffetta.store;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -68,7 +69,7 @@ final class StoreBenchmark {
   private static void starts(Path directory, String setting) {
     for (String what : new String[] {"fresh start", "start again"}) {
       long start = System.nanoTime();
-      Store store = Stores.at(directory.resolve("starts"), setting).open();
+      Store store = TestStores.at(directory.resolve("starts"), setting).open();
       print("%s: %d ms, %d threads", what, millisSince(start), Thread.activeCount());
       start = System.nanoTime();
       store.close();
@@ -81,7 +82,8 @@ final class StoreBenchmark {
     int nodes = cluster.all().size();
     for (int partition = 0; partition < cluster.node(1).partitions(); partition++) {
       int to = 1 + partition % nodes;
-      Stores.await(cluster.leader(partition).transferLeadership(partition, StoreCluster.name(to)));
+      TestStores.await(
+          cluster.leader(partition).transferLeadership(partition, StoreCluster.name(to)));
       int number = partition;
       Awaitility.await().until(() -> cluster.node(to).leads(number));
     }
@@ -109,7 +111,7 @@ final class StoreBenchmark {
         (leader, partition, n) ->
             leader.write(
                 partition,
-                WriteBatch.builder().put(Keys.event("Bench|" + n % 1000, n), value).build()),
+                WriteBatch.builder().put(StoreKeys.event("Bench|" + n % 1000, n), value).build()),
         outstanding,
         seconds);
   }

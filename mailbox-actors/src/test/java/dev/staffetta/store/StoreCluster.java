@@ -1,7 +1,8 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
+import static dev.staffetta.store.TestStores.await;
 
+import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.wire.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import org.awaitility.core.ConditionFactory;
 
 /** Several nodes' stores in one process, grown as a cluster grows. One thread opens and stops. */
 public final class StoreCluster implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Path directory;
   private final String[] settings;
@@ -65,10 +66,10 @@ public final class StoreCluster implements AutoCloseable {
     Store store =
         setup
             .apply(
-                Stores.at(directory.resolve(name(node)), lines.toArray(String[]::new))
+                TestStores.at(directory.resolve(name(node)), lines.toArray(String[]::new))
                     .node(name(node))
                     .cluster(cluster)
-                    .founds(node == 1))
+                    .bootstrap(node == 1))
             .open();
     stores.put(node, store);
     return store;
@@ -101,7 +102,7 @@ public final class StoreCluster implements AutoCloseable {
 
   /** Waits for what takes moments, on a busy machine longer. */
   public static ConditionFactory soon() {
-    return Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20));
+    return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
   }
 
   /** The store that leads a partition, once there is one. */

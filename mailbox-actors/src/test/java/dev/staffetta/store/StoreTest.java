@@ -1,20 +1,24 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
-import static dev.staffetta.store.Stores.pairs;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
+import static dev.staffetta.store.TestStores.pairs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.api.StoreListener;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionHash;
 import dev.staffetta.store.keys.RequirementNotMetException;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.log.PartitionWriter;
-import dev.staffetta.store.replica.OpenReplica;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,13 +46,13 @@ class StoreTest {
 
   @Test
   void whatWasWrittenIsReadAgainAfterARestart() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(store.write(0, put("b", "2")));
     await(store.write(0, put("a", "1")));
     await(store.write(1, put("c", "3")));
     store.close();
 
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     assertThat(pairs(store.reader(0), ALL)).containsExactly("a=1", "b=2");
     assertThat(pairs(store.reader(1), ALL)).containsExactly("c=3");
   }
@@ -59,7 +63,7 @@ class StoreTest {
     List<String> keys = new ArrayList<>();
     for (boolean nativeLibrary : new boolean[] {true, false, true}) {
       store =
-          Stores.at(
+          TestStores.at(
                   directory,
                   "leveldb.native = " + nativeLibrary,
                   "leveldb.write-buffer-bytes = 100k")
@@ -78,7 +82,7 @@ class StoreTest {
 
   @Test
   void aBatchIsAppliedWhollyOrNotAtAll() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(store.write(0, put("a", "1")));
     WriteBatch batch =
         WriteBatch.builder()
@@ -94,7 +98,7 @@ class StoreTest {
 
   @Test
   void requirementsSeeWhatEarlierBatchesOfTheSameEntryDid() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     List<CompletionStage<Void>> written = new ArrayList<>();
     byte[] counter = bytes("n");
     written.add(store.write(0, put("n", "0")));
@@ -107,7 +111,7 @@ class StoreTest {
                   .put(counter, bytes("" + (i + 1)))
                   .build()));
     }
-    written.forEach(Stores::await);
+    written.forEach(TestStores::await);
     assertThat(pairs(store.reader(0), ALL)).containsExactly("n=500");
     // They did go together: else this test shows nothing.
     PartitionStatus status = store.status().get(0);
@@ -117,7 +121,7 @@ class StoreTest {
 
   @Test
   void aPrefixRequirementSeesPendingAndStoredKeys() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     CompletionStage<Void> first = store.write(0, put("r1", ""));
     CompletionStage<Void> refused = store.write(0, requireNone("r", "x"));
     CompletionStage<Void> deleted =
@@ -132,14 +136,14 @@ class StoreTest {
 
   @Test
   void aScanShowsTheMomentItBegan() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(store.write(0, put("a", "1")));
     await(store.write(0, put("b", "2")));
-    try (Scan scan = store.reader(0).scan(ALL)) {
+    try (KeyValueScan scan = store.reader(0).scan(ALL)) {
       await(store.write(0, put("c", "3")));
       await(store.write(0, WriteBatch.builder().delete(bytes("b")).build()));
       List<String> keys = new ArrayList<>();
-      scan.forEachRemaining(p -> keys.add(Stores.text(p.key())));
+      scan.forEachRemaining(p -> keys.add(TestStores.text(p.key())));
       assertThat(keys).containsExactly("a", "b");
     }
     assertThat(pairs(store.reader(0), ALL)).containsExactly("a=1", "c=3");
@@ -147,7 +151,7 @@ class StoreTest {
 
   @Test
   void aBarrierPassesOnTheLeader() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(store.barrier(0));
     assertThat(store.leads(0)).isTrue();
     assertThat(store.status().get(1).leader()).contains("node1");
@@ -155,7 +159,7 @@ class StoreTest {
 
   @Test
   void aBatchTooLargeIsTheCallersMistake() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     WriteBatch batch = WriteBatch.builder().put(bytes("a"), new byte[WriteBatch.MAX_BYTES]).build();
     assertThatThrownBy(() -> await(store.write(0, batch)))
         .isInstanceOf(IllegalArgumentException.class);
@@ -163,7 +167,7 @@ class StoreTest {
 
   @Test
   void aBatchLargerThanAnEntryIsAppliedAsOne() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(store.write(0, large(12, "1").requireAbsent(bytes("k0")).build()));
     assertThat(pairs(store.reader(0), ALL)).hasSize(12);
     assertThatThrownBy(
@@ -175,12 +179,12 @@ class StoreTest {
 
   @Test
   void whatACrashLeftOfALargeBatchIsDroppedAtTheNextStart() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(
         store.write(
-            0, WriteBatch.builder().put(Keys.staged(new byte[16], 0), new byte[10]).build()));
+            0, WriteBatch.builder().put(StoreKeys.staged(new byte[16], 0), new byte[10]).build()));
     store.close();
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     Awaitility.await().until(() -> staged() == 0);
   }
 
@@ -194,7 +198,7 @@ class StoreTest {
 
   private int staged() {
     int count = 0;
-    try (Scan scan = store.reader(0).scan(Keys.staged())) {
+    try (KeyValueScan scan = store.reader(0).scan(StoreKeys.staged())) {
       for (; scan.hasNext(); scan.next()) {
         count++;
       }
@@ -204,7 +208,7 @@ class StoreTest {
 
   @Test
   void theLargestBatchFits() {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     byte[] value = new byte[PartitionWriter.MAX_ENTRY_BYTES - 20];
     await(store.write(0, WriteBatch.builder().put(bytes("a"), value).build()));
     assertThat(store.reader(0).get(bytes("a")).orElseThrow()).hasSize(value.length);
@@ -212,7 +216,7 @@ class StoreTest {
 
   @Test
   void whatExceedsTheQueueIsRefusedForNow() {
-    store = Stores.at(directory, "queue-bytes = 1M").open();
+    store = TestStores.at(directory, "queue-bytes = 1M").open();
     List<CompletionStage<Void>> written = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       written.add(
@@ -234,7 +238,7 @@ class StoreTest {
   @Test
   void theLogIsCutByBytesAndARestartNeedsNoneOfIt() throws Exception {
     store =
-        Stores.at(
+        TestStores.at(
                 directory, "partitions = 1", "raft.segment-bytes = 2M", "raft.cut-after-bytes = 4M")
             .open();
     byte[] value = new byte[100_000];
@@ -246,29 +250,29 @@ class StoreTest {
         .ignoreExceptions()
         .untilAsserted(() -> assertThat(logBytes()).isLessThan(16L << 20));
     store.close();
-    store = Stores.at(directory, "partitions = 1").open();
+    store = TestStores.at(directory, "partitions = 1").open();
     assertThat(pairs(store.reader(0), ALL)).hasSize(7);
   }
 
   @Test
   void anotherPartitionCountClusterOrNodeRefusesTheStart() {
-    store = Stores.at(directory, "cluster = milano").open();
+    store = TestStores.at(directory, "cluster = milano").open();
     store.close();
-    assertThatThrownBy(() -> Stores.at(directory, "partitions = 4").open())
+    assertThatThrownBy(() -> TestStores.at(directory, "partitions = 4").open())
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("store.partitions = 2")
         .hasMessageContaining("4");
-    assertThatThrownBy(() -> Stores.at(directory, "cluster = torino").open())
+    assertThatThrownBy(() -> TestStores.at(directory, "cluster = torino").open())
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("milano");
-    assertThatThrownBy(() -> Stores.at(directory).node("node2").open())
+    assertThatThrownBy(() -> TestStores.at(directory).node("node2").open())
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("node1");
   }
 
   @Test
   void aLonePeerMakesUpForALostTerm() throws Exception {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(store.write(0, put("a", "1")));
     store.close();
     List<Path> terms = find("raft-meta");
@@ -276,17 +280,17 @@ class StoreTest {
     for (Path file : terms) {
       Files.write(file, new byte[0]);
     }
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     assertThat(pairs(store.reader(0), ALL)).containsExactly("a=1");
     await(store.write(0, put("b", "2")));
     store.close();
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     assertThat(pairs(store.reader(0), ALL)).containsExactly("a=1", "b=2");
   }
 
   @Test
   void aGroupThatWasNeverFinishedIsMadeAnew() throws Exception {
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     store.close();
     Path current = find("raft-meta").get(0).getParent();
     try (var files = Files.list(current)) {
@@ -295,7 +299,7 @@ class StoreTest {
       }
     }
     Files.writeString(find("founding").get(0), "begun");
-    store = Stores.at(directory).open();
+    store = TestStores.at(directory).open();
     await(store.write(0, put("a", "1")));
     await(store.write(1, put("a", "1")));
   }
@@ -306,7 +310,7 @@ class StoreTest {
     List<DiskState> heard = new CopyOnWriteArrayList<>();
     List<String> failed = new CopyOnWriteArrayList<>();
     store =
-        Stores.at(
+        TestStores.at(
                 directory,
                 "disk { refuse-below-bytes = 5000, stop-below-bytes = 1000, check-interval = 20ms"
                     + " }")
@@ -314,7 +318,7 @@ class StoreTest {
             .listener(
                 new StoreListener() {
                   @Override
-                  public void disk(DiskState state) {
+                  public void onDiskState(DiskState state) {
                     heard.add(state);
                   }
 
@@ -331,7 +335,7 @@ class StoreTest {
     assertThatThrownBy(() -> await(store.write(0, put("b", "2"))))
         .isInstanceOfSatisfying(
             Refusal.class, r -> assertThat(r.code()).isEqualTo(Refusal.Code.UNAVAILABLE));
-    await(store.write(0, WriteBatch.builder().delete(bytes("a")).makesRoom().build()));
+    await(store.write(0, WriteBatch.builder().delete(bytes("a")).markFreesSpace().build()));
 
     free.set(5_100);
     free.set(6_000);
@@ -342,7 +346,9 @@ class StoreTest {
     Awaitility.await().until(() -> !failed.isEmpty());
     assertThatThrownBy(
             () ->
-                await(store.write(0, WriteBatch.builder().delete(bytes("c")).makesRoom().build())))
+                await(
+                    store.write(
+                        0, WriteBatch.builder().delete(bytes("c")).markFreesSpace().build())))
         .isInstanceOf(Refusal.class);
     assertThat(heard).containsExactly(DiskState.NEARLY_FULL, DiskState.ROOMY, DiskState.FULL);
     assertThat(pairs(store.reader(0), ALL)).containsExactly("c=3");
@@ -352,7 +358,8 @@ class StoreTest {
   void aFullDiskRefusesTheStart() {
     assertThatThrownBy(
             () ->
-                Stores.at(directory, "disk.stop-below-bytes = 1M", "disk.refuse-below-bytes = 1M")
+                TestStores.at(
+                        directory, "disk.stop-below-bytes = 1M", "disk.refuse-below-bytes = 1M")
                     .freeBytes(() -> 1_000)
                     .open())
         .isInstanceOf(StoreException.class)
@@ -362,9 +369,9 @@ class StoreTest {
   @Test
   void aLogThatCannotBeWrittenStopsTheNode() throws Exception {
     List<String> failed = new CopyOnWriteArrayList<>();
-    store = Stores.at(directory).listener(failed::add).open();
+    store = TestStores.at(directory).listener(failed::add).open();
     await(store.write(0, put("a", "1")));
-    OpenReplica.stateMachine(store, 0)
+    ReplicaTestAccess.stateMachine(store, 0)
         .notifyLogFailed(new java.io.IOException("No space left"), null);
     assertThat(failed).singleElement().asString().contains("partition 0").contains("No space left");
     assertThatThrownBy(() -> await(store.write(0, put("b", "2")))).isInstanceOf(Refusal.class);
@@ -373,8 +380,8 @@ class StoreTest {
   @Test
   void aReplicaThatDiesIsNoticed() throws Exception {
     List<String> failed = new CopyOnWriteArrayList<>();
-    store = Stores.at(directory).listener(failed::add).open();
-    OpenReplica.division(store, 1).close();
+    store = TestStores.at(directory).listener(failed::add).open();
+    ReplicaTestAccess.division(store, 1).close();
     Awaitility.await().until(() -> !failed.isEmpty());
     assertThat(failed.get(0)).contains("partition 1");
   }

@@ -1,14 +1,15 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.store.disk.LogFile;
-import dev.staffetta.store.disk.LogScan;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.disk.RaftLogSegment;
+import dev.staffetta.store.disk.RaftSegmentScan;
 import dev.staffetta.store.disk.ReplicaDirectory;
-import dev.staffetta.store.identity.SoleSurvivor;
+import dev.staffetta.store.identity.SingleNodeRecovery;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.WriteBatch;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class TornLogTest {
   @EnumSource
   void whatWasNotWrittenToItsEndIsCutOff(Tear tear) throws IOException {
     Path crashed = crashed();
-    LogFile log = openLog(crashed);
+    RaftLogSegment log = openLog(crashed);
     byte[] file = Files.readAllBytes(log.path());
     int end = log.scan().end();
     byte[] torn = tear.behind(lastEntry(log, file));
@@ -73,8 +74,8 @@ class TornLogTest {
       names = {"HALF_AN_ENTRY", "A_LATER_PAGE_WITHOUT_AN_EARLIER_ONE", "NOISE"})
   void aFileWithoutAHeaderIsNone(Tear tear) throws IOException {
     Path crashed = crashed();
-    LogFile log = openLog(crashed);
-    LogScan scan = log.scan();
+    RaftLogSegment log = openLog(crashed);
+    RaftSegmentScan scan = log.scan();
     byte[] file = Files.readAllBytes(log.path());
     byte[] entry = lastEntry(log, file);
     Path next = log.path().resolveSibling("log_inprogress_" + scan.next());
@@ -89,8 +90,8 @@ class TornLogTest {
   @Test
   void anEmptyFileIsNone() throws IOException {
     Path crashed = crashed();
-    LogFile log = openLog(crashed);
-    LogScan scan = log.scan();
+    RaftLogSegment log = openLog(crashed);
+    RaftSegmentScan scan = log.scan();
     Files.createFile(log.path().resolveSibling("log_inprogress_" + scan.next()));
     Files.move(
         log.path(), log.path().resolveSibling("log_" + log.first() + "-" + (scan.next() - 1)));
@@ -101,7 +102,7 @@ class TornLogTest {
   @Test
   void whatOnlyTheLogHasIsThere() throws IOException {
     Path crashed = crashed();
-    LogFile log = openLog(crashed);
+    RaftLogSegment log = openLog(crashed);
     byte[] file = Files.readAllBytes(log.path());
     int end = log.scan().end();
     System.arraycopy(lastEntry(log, file), 0, file, end, 300);
@@ -114,7 +115,7 @@ class TornLogTest {
   @Test
   void aLogThatLevelDbDoesNotNeedMayBeDamaged() throws IOException {
     Path crashed = crashed();
-    LogFile log = openLog(crashed);
+    RaftLogSegment log = openLog(crashed);
     byte[] file = Files.readAllBytes(log.path());
     Arrays.fill(file, 0, PAGE, (byte) 0);
     Files.write(log.path(), file);
@@ -124,14 +125,14 @@ class TornLogTest {
   @Test
   void damageElsewhereIsToldAndNothingIsCut() throws IOException {
     Path crashed = crashed();
-    LogFile log = openLog(crashed);
-    LogScan scan = log.scan();
+    RaftLogSegment log = openLog(crashed);
+    RaftSegmentScan scan = log.scan();
     byte[] file = Files.readAllBytes(log.path());
     file[scan.end() / 2] ^= 1;
     Path closed = log.path().resolveSibling("log_" + log.first() + "-" + (scan.next() - 1));
     Files.write(closed, file);
     Files.delete(log.path());
-    assertThatThrownBy(() -> Stores.at(crashed, "partitions = 1").open().close())
+    assertThatThrownBy(() -> TestStores.at(crashed, "partitions = 1").open().close())
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("partition 0 cannot be opened: ")
         .hasMessageContaining("corrupted");
@@ -149,11 +150,11 @@ class TornLogTest {
       cluster.stop(1);
       cluster.stop(2);
       Path left = directory.resolve("node2");
-      LogFile log = openLog(left);
+      RaftLogSegment log = openLog(left);
       byte[] file = Files.readAllBytes(log.path());
       byte[] behind = tear.behind(lastEntry(log, file));
       Files.write(log.path(), joined(file, behind, new byte[PAGE]));
-      assertThat(SoleSurvivor.make(left).kept()).containsExactly(0);
+      assertThat(SingleNodeRecovery.recover(left).kept()).containsExactly(0);
       cluster.open(2);
       put(cluster.leader(0), WRITES, WRITES + 1);
       assertHasAll(cluster.node(2), WRITES + 1);
@@ -164,7 +165,7 @@ class TornLogTest {
   private Path crashed() throws IOException {
     Path copy = directory.resolve("crashed");
     Path running = directory.resolve("running");
-    try (Store store = Stores.at(running, "partitions = 1").open()) {
+    try (Store store = TestStores.at(running, "partitions = 1").open()) {
       put(store, 0, WRITES);
       try (Stream<Path> files = Files.walk(running)) {
         for (Path file : files.toList()) {
@@ -182,11 +183,11 @@ class TornLogTest {
   }
 
   private static void assertStartsWithAll(Path store) {
-    try (Store opened = Stores.at(store, "partitions = 1").open()) {
+    try (Store opened = TestStores.at(store, "partitions = 1").open()) {
       assertHasAll(opened, WRITES);
       put(opened, WRITES, WRITES + 1);
     }
-    try (Store again = Stores.at(store, "partitions = 1").open()) {
+    try (Store again = TestStores.at(store, "partitions = 1").open()) {
       assertHasAll(again, WRITES + 1);
     }
   }
@@ -197,9 +198,9 @@ class TornLogTest {
     }
   }
 
-  private static LogFile openLog(Path store) throws IOException {
-    List<LogFile> files = LogFile.in(group(store).resolve("current"));
-    return files.stream().filter(LogFile::isOpen).findFirst().orElseThrow();
+  private static RaftLogSegment openLog(Path store) throws IOException {
+    List<RaftLogSegment> files = RaftLogSegment.in(group(store).resolve("current"));
+    return files.stream().filter(RaftLogSegment::isOpen).findFirst().orElseThrow();
   }
 
   private static Path group(Path store) throws IOException {
@@ -207,9 +208,9 @@ class TornLogTest {
     return store.resolve("raft").resolve(group);
   }
 
-  private static byte[] lastEntry(LogFile log, byte[] file) {
-    LogScan all = LogScan.of(file, log.first(), log.last());
-    LogScan others = LogScan.of(file, log.first(), OptionalLong.of(all.next() - 2));
+  private static byte[] lastEntry(RaftLogSegment log, byte[] file) {
+    RaftSegmentScan all = RaftSegmentScan.of(file, log.first(), log.last());
+    RaftSegmentScan others = RaftSegmentScan.of(file, log.first(), OptionalLong.of(all.next() - 2));
     return Arrays.copyOfRange(file, others.end(), all.end());
   }
 

@@ -1,10 +1,11 @@
 package dev.staffetta.store;
 
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.bytes;
 
+import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.replica.OpenReplica;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,12 +56,12 @@ final class TransferBenchmark {
           percentiles(measure(leader, perSecond, () -> System.nanoTime() >= without)));
       long begin = System.nanoTime();
       Store wiped = cluster.open(node);
-      cluster.all().forEach(store -> store.know(cluster.peers(1, 2, 3)));
+      cluster.all().forEach(store -> store.updateNodeAddresses(cluster.peers(1, 2, 3)));
       List<Long> during = measure(leader, perSecond, () -> isWhole(leader, wiped, node));
       print(
           "rejoining:      %s, whole again after %d s",
           percentiles(during), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin));
-      print("disk of the replica: %d MB", OpenReplica.directory(wiped, 0).bytes() >> 20);
+      print("disk of the replica: %d MB", ReplicaTestAccess.directory(wiped, 0).bytes() >> 20);
     }
     try (var files = Files.list(directory)) {
       print("%d nodes", files.count());

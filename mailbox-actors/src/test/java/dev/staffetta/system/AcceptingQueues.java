@@ -3,10 +3,10 @@ package dev.staffetta.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mime.MessageParser;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.relay.Outbound;
+import dev.staffetta.relay.OutboundEnvelope;
 import dev.staffetta.relay.RelayQueues;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,10 +28,10 @@ final class AcceptingQueues implements RelayQueues {
     this.system = system;
   }
 
-  record Accepted(Outbound outbound, ContentId content, String text) {}
+  record Accepted(OutboundEnvelope outbound, ContentId content, String text) {}
 
   @Override
-  public CompletionStage<Void> accept(Outbound mail, SpooledMessage message) {
+  public CompletionStage<Void> accept(OutboundEnvelope mail, SpooledMessage message) {
     if (isDown) {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.UNAVAILABLE, "the queue is down"));

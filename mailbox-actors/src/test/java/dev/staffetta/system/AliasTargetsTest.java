@@ -3,12 +3,12 @@ package dev.staffetta.system;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.MailAddress;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,17 +38,17 @@ class AliasTargetsTest {
                   address("moved@later.example"))));
 
       await(directory.removeAccount(alice));
-      assertThat(await(directory.leadsTo(TEAM, lookalike))).isTrue();
-      assertThat(await(directory.leadsTo(TEAM, running.account("sales@example.com")))).isFalse();
+      assertThat(await(directory.resolvesTo(TEAM, lookalike))).isTrue();
+      assertThat(await(directory.resolvesTo(TEAM, running.account("sales@example.com")))).isFalse();
 
       // An address elsewhere whose domain moves here stays a target, until its account is removed.
       await(directory.addDomain("later.example"));
       AccountId moved = new AccountId("moved@later.example");
       await(directory.addAccount(moved, "secret"));
-      assertThat(await(directory.leadsTo(TEAM, moved))).isTrue();
+      assertThat(await(directory.resolvesTo(TEAM, moved))).isTrue();
       await(directory.removeAccount(moved));
       await(directory.addAccount(moved, "secret"));
-      assertThat(await(directory.leadsTo(TEAM, moved))).isFalse();
+      assertThat(await(directory.resolvesTo(TEAM, moved))).isFalse();
     }
   }
 
@@ -85,7 +85,8 @@ class AliasTargetsTest {
   private static void eraseIndex(Store store) {
     for (int partition = 0; partition < store.partitions(); partition++) {
       WriteBatch.Builder batch = WriteBatch.builder().delete(new byte[] {0x63});
-      try (Scan scan = store.reader(partition).scan(KeyRange.beginningWith(new byte[] {0x62}))) {
+      try (KeyValueScan scan =
+          store.reader(partition).scan(KeyRange.beginningWith(new byte[] {0x62}))) {
         scan.forEachRemaining(pair -> batch.delete(pair.key()));
       }
       await(store.write(partition, batch.build()));

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimKeys;
-import dev.staffetta.ports.Refusal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

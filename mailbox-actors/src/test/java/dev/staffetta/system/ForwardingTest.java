@@ -3,21 +3,21 @@ package dev.staffetta.system;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.delivery.MailDeliveries;
+import dev.staffetta.delivery.ClusterDeliveryService;
 import dev.staffetta.mime.MessageParser;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions.ForRecipient;
+import dev.staffetta.model.EnvelopeOptions.Notify;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Aliases.Forward;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.EnvelopeOptions;
-import dev.staffetta.ports.EnvelopeOptions.ForRecipient;
-import dev.staffetta.ports.EnvelopeOptions.Notify;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.relay.Report;
-import dev.staffetta.relay.Report.ReportedRecipient;
-import dev.staffetta.report.ReadReport;
+import dev.staffetta.relay.DsnRequest;
+import dev.staffetta.relay.DsnRequest.ReportedRecipient;
+import dev.staffetta.report.ParsedDsn;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -44,7 +44,7 @@ class ForwardingTest {
 
   private RunningMailSystem running;
   private final AcceptingQueues queues = new AcceptingQueues(() -> running.system());
-  private MailDeliveries deliveries;
+  private ClusterDeliveryService deliveries;
   private Directory directory;
   private int accounts;
 
@@ -57,7 +57,7 @@ class ForwardingTest {
             delivery.forwarding-key = "0123456789abcdef"
             delivery.postmaster = "Ops.Team@net.example"
             """);
-    deliveries = (MailDeliveries) running.mail().deliveries();
+    deliveries = (ClusterDeliveryService) running.mail().deliveries();
     this.directory = running.mail().directory();
     deliveries.relayThrough(queues);
   }
@@ -77,7 +77,7 @@ class ForwardingTest {
     AccountId alice = newAccount();
     forward(alice, false, "Some.One+x@net.example");
     assertThat(await(deliveries.find(address(alice.address()))))
-        .isEqualTo(Deliveries.Recipient.LOCAL);
+        .isEqualTo(DeliveryService.RecipientStatus.LOCAL);
     deliver(TEXT, alice.address());
     AcceptingQueues.Accepted mail = queues.to("net.example");
     assertThat(mail.outbound().recipients()).containsExactly(address("Some.One+x@net.example"));
@@ -86,7 +86,7 @@ class ForwardingTest {
         .endsWith("=far.example=carol@example.com");
     assertThat(mail.text()).startsWith("Delivered-To: " + alice + "\r\nMessage-ID:");
     assertThat(received(alice)).isZero();
-    await(directory.endForward(alice));
+    await(directory.removeForward(alice));
     deliver(TEXT, alice.address());
     assertThat(received(alice)).isEqualTo(1);
   }
@@ -116,10 +116,10 @@ class ForwardingTest {
     await(directory.setQuota(alice, OptionalLong.of(1)));
     forward(alice, true, "alice@net.example");
     assertThat(await(deliveries.find(address(alice.address()))))
-        .isEqualTo(Deliveries.Recipient.FULL);
+        .isEqualTo(DeliveryService.RecipientStatus.FULL);
     forward(alice, false, "alice@net.example");
     assertThat(await(deliveries.find(address(alice.address()))))
-        .isEqualTo(Deliveries.Recipient.LOCAL);
+        .isEqualTo(DeliveryService.RecipientStatus.LOCAL);
   }
 
   @Test
@@ -150,8 +150,8 @@ class ForwardingTest {
     AccountId alice = newAccount();
     AccountId bob = newAccount();
     forward(alice, true, bob.address());
-    assertThat(await(directory.leadsTo(address(alice.address()), bob))).isFalse();
-    assertThat(await(directory.leadsTo(address(alice.address()), alice))).isTrue();
+    assertThat(await(directory.resolvesTo(address(alice.address()), bob))).isFalse();
+    assertThat(await(directory.resolvesTo(address(alice.address()), alice))).isTrue();
   }
 
   @Test
@@ -192,7 +192,7 @@ class ForwardingTest {
     await(deliveries.reports().send(failure(mail)));
     String report = queues.to("far.example").text();
     assertThat(report).doesNotContain("buy").doesNotContain("body").contains("Action: failed");
-    ReadReport read = ReadReport.of(ByteString.fromString(report));
+    ParsedDsn read = ParsedDsn.of(ByteString.fromString(report));
     assertThat(read.returned().utf8String()).contains("Message-ID: <words@far.example>");
     assertThat(read.status().get(1))
         .containsEntry("original-recipient", "rfc822; " + alice)
@@ -215,11 +215,11 @@ class ForwardingTest {
     assertThat(report).doesNotContain("buy").contains("Final-Recipient: rfc822; *@any.example");
   }
 
-  private static Report failure(AcceptingQueues.Accepted mail) {
+  private static DsnRequest failure(AcceptingQueues.Accepted mail) {
     MessageParser parser = new MessageParser();
     parser.offer(ByteString.fromString(mail.text()));
-    return new Report(
-        Report.Kind.FAILURE,
+    return new DsnRequest(
+        DsnRequest.Kind.FAILURE,
         mail.outbound(),
         List.of(
             new ReportedRecipient(

@@ -7,13 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,8 +37,9 @@ class ImportedPasswordsTest {
     return await(
             ClusterSharding.get(running.system())
                 .entityRefFor(Account.TYPE, account)
-                .<Answer<String>>ask(AccountCommand.GetPasswordHash::new, Duration.ofMinutes(1)))
-        .orRefuse();
+                .<EntityReply<String>>ask(
+                    AccountCommand.GetPasswordHash::new, Duration.ofMinutes(1)))
+        .orElseThrow();
   }
 
   private static void logIn(RunningMailSystem running, String account, String password) {
@@ -53,7 +54,7 @@ class ImportedPasswordsTest {
   private static List<String> keysWith(Store store, String text) {
     List<String> found = new ArrayList<>();
     for (int partition = 0; partition < store.partitions(); partition++) {
-      try (Scan all =
+      try (KeyValueScan all =
           store.reader(partition).scan(new KeyRange(new byte[] {0x10}, new byte[] {0x7f}))) {
         all.forEachRemaining(
             pair -> {
@@ -79,7 +80,7 @@ class ImportedPasswordsTest {
     try (RunningMailSystem running = new RunningMailSystem(directory, NEVER)) {
       await(running.mail().directory().addDomain("example.com"));
       for (int i = 0; i < 20; i++) {
-        await(running.mail().directory().addAccountQuickly(account(i), "secret " + i));
+        await(running.mail().directory().addAccountWithFastHash(account(i), "secret " + i));
       }
       await(
           running
@@ -131,13 +132,13 @@ class ImportedPasswordsTest {
       // Its entity has been asked for, and may be in memory as one that is not there.
       assertThatThrownBy(() -> logIn(running, alice.address(), "first"))
           .hasStackTraceContaining("password is wrong");
-      await(accounts.addAccountQuickly(alice, "first"));
+      await(accounts.addAccountWithFastHash(alice, "first"));
       logIn(running, alice.address(), "first");
-      assertThatThrownBy(() -> await(accounts.addAccountQuickly(alice, "second")))
+      assertThatThrownBy(() -> await(accounts.addAccountWithFastHash(alice, "second")))
           .hasStackTraceContaining("exists already");
       logIn(running, alice.address(), "first");
       await(accounts.removeAccount(alice));
-      await(accounts.addAccountQuickly(alice, "third"));
+      await(accounts.addAccountWithFastHash(alice, "third"));
       logIn(running, alice.address(), "third");
       assertThatThrownBy(() -> logIn(running, alice.address(), "first"))
           .hasStackTraceContaining("password is wrong");

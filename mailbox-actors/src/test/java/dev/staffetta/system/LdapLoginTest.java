@@ -9,10 +9,10 @@ import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.Modification;
 import com.unboundid.ldap.sdk.ModificationType;
 import com.unboundid.ldap.sdk.OperationType;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.PageLogins;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.smtp.sink.SinkCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -214,12 +214,12 @@ class LdapLoginTest {
     return ended;
   }
 
-  private static PageLogins.Outcome.LoggedIn page(RunningMailSystem running, String password) {
-    return (PageLogins.Outcome.LoggedIn)
+  private static BrowserSessions.Outcome.LoggedIn page(RunningMailSystem running, String password) {
+    return (BrowserSessions.Outcome.LoggedIn)
         RunningMailSystem.await(
             running
                 .mail()
-                .pageLogins()
+                .browserSessions()
                 .logIn("bob@example.com", password, "", InetAddress.getLoopbackAddress()));
   }
 
@@ -237,7 +237,7 @@ class LdapLoginTest {
       assertThat(
               running
                   .mail()
-                  .pageLogins()
+                  .browserSessions()
                   .resume(token, InetAddress.getLoopbackAddress(), () -> {})
                   .toCompletableFuture())
           .failsWithin(Duration.ofSeconds(30));
@@ -302,7 +302,7 @@ class LdapLoginTest {
   void aDisabledUserHasNoAccessAndNoUserChoosesALocalPassword() throws Exception {
     try (RunningMailSystem running = running(ldaps(), "remember = 0s")) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
-      PageLogins pages = running.mail().pageLogins();
+      BrowserSessions pages = running.mail().browserSessions();
       assertThat(RunningMailSystem.await(pages.mayChangePassword(new AccountId("bob@example.com"))))
           .isFalse();
       assertThat(

@@ -10,13 +10,13 @@ import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.relay.ShardedRelayQueues;
-import dev.staffetta.sharding.LeaderBoard;
-import dev.staffetta.sharding.ThreeSystems;
-import dev.staffetta.store.PartitionStatus;
+import dev.staffetta.sharding.ActorClusterFixture;
+import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.StorePeer;
-import dev.staffetta.store.Stores;
-import dev.staffetta.store.content.StoredContents;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.wire.FreePorts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -80,7 +80,7 @@ public final class MailCluster implements AutoCloseable {
         ConfigFactory.parseString(CHEAP_PASSWORDS + String.join("\n", lines))
             .withFallback(ConfigFactory.defaultReference().getConfig("staffetta"))
             .resolve();
-    ActorSystem<Void> system = ThreeSystems.start(name);
+    ActorSystem<Void> system = ActorClusterFixture.start(name);
     List<String> storeLines =
         new ArrayList<>(
             Arrays.asList(
@@ -88,16 +88,17 @@ public final class MailCluster implements AutoCloseable {
                 "cluster = test",
                 "raft.election-timeout = 700ms",
                 "raft.port = " + ports.computeIfAbsent(number, n -> FreePorts.take())));
-    StoreSettings storeSettings = Stores.settings(storeLines.toArray(String[]::new));
+    StoreSettings storeSettings = TestStores.settings(storeLines.toArray(String[]::new));
     Path home = directory.resolve(name);
     Store store =
-        Stores.at(home.resolve("store"), storeLines.toArray(String[]::new))
+        TestStores.at(home.resolve("store"), storeLines.toArray(String[]::new))
             .node(name)
-            .founds(number == 1)
-            .listener(LeaderBoard.of(system).listening(reason -> {}))
+            .bootstrap(number == 1)
+            .listener(PartitionLeaderRegistry.of(system).listening(reason -> {}))
             .open();
     StoreExtension.of(system).install(store, storeSettings);
-    ThreeSystems.join(system, nodes.isEmpty() ? system : nodes.values().iterator().next().system());
+    ActorClusterFixture.join(
+        system, nodes.isEmpty() ? system : nodes.values().iterator().next().system());
     try {
       MailSystem mail =
           MailSystem.start(
@@ -110,7 +111,7 @@ public final class MailCluster implements AutoCloseable {
                   RelaySettings.from(staffetta.getConfig("relay")),
                   IncomingSettings.from(staffetta.getConfig("incoming"))),
               store,
-              new StoredContents(
+              new StoredContentStore(
                   store, storeSettings.contents(), Materializer.matFromSystem(system)),
               home.resolve("spool"),
               new ShardedRelayQueues.Metering(new SimpleMeterRegistry(), 10));
@@ -154,7 +155,7 @@ public final class MailCluster implements AutoCloseable {
   /** Ends a node as if it were killed. */
   public void kill(int number) {
     Running node = nodes.remove(number);
-    ThreeSystems.stop(node.system());
+    ActorClusterFixture.stop(node.system());
     node.store().close();
     node.mail().close();
   }

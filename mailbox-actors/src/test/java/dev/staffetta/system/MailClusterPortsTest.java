@@ -1,28 +1,28 @@
 package dev.staffetta.system;
 
-import dev.staffetta.placement.NodeState;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.PageLogins;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.contract.AccountsContract;
-import dev.staffetta.ports.contract.ContentsContract;
-import dev.staffetta.ports.contract.DeliveriesContract;
+import dev.staffetta.ports.contract.ContentStoreContract;
+import dev.staffetta.ports.contract.DeliveryServiceContract;
 import dev.staffetta.ports.contract.DirectoryContract;
+import dev.staffetta.ports.contract.EmailIndexContract;
 import dev.staffetta.ports.contract.FoldersContract;
 import dev.staffetta.ports.contract.LoginsContract;
 import dev.staffetta.ports.contract.MailboxesContract;
-import dev.staffetta.ports.contract.MailsContract;
 import dev.staffetta.ports.contract.QuotasContract;
-import dev.staffetta.store.PartitionStatus;
-import dev.staffetta.store.Stores;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.api.PartitionStatus;
 import java.nio.file.Path;
 import org.apache.pekko.stream.Materializer;
 import org.awaitility.Awaitility;
@@ -35,13 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MailClusterPortsTest
     implements AccountsContract,
-        ContentsContract,
-        DeliveriesContract,
+        ContentStoreContract,
+        DeliveryServiceContract,
         DirectoryContract,
         FoldersContract,
         LoginsContract,
         MailboxesContract,
-        MailsContract,
+        EmailIndexContract,
         QuotasContract {
   private MailCluster cluster;
   private MailCluster.Running asked;
@@ -50,7 +50,7 @@ class MailClusterPortsTest
   void start(@TempDir Path directory) {
     cluster = MailCluster.of(3, directory, 3);
     asked = cluster.node(3);
-    Stores.await(asked.mail().nodes().change("node3", NodeState.DRAINING, false));
+    TestStores.await(asked.mail().nodes().change("node3", DesiredNodeState.DRAINING, false));
     Awaitility.await()
         .atMost(MailCluster.patience())
         .until(() -> asked.store().status().stream().noneMatch(PartitionStatus::leads));
@@ -77,8 +77,8 @@ class MailClusterPortsTest
   }
 
   @Override
-  public PageLogins pageLogins() {
-    return asked.mail().pageLogins();
+  public BrowserSessions pageLogins() {
+    return asked.mail().browserSessions();
   }
 
   @Override
@@ -92,12 +92,12 @@ class MailClusterPortsTest
   }
 
   @Override
-  public Mails mails() {
-    return asked.mail().mails();
+  public EmailIndex mails() {
+    return asked.mail().emailIndex();
   }
 
   @Override
-  public Contents contents() {
+  public ContentStore contents() {
     return asked.mail().contents();
   }
 
@@ -107,7 +107,7 @@ class MailClusterPortsTest
   }
 
   @Override
-  public Deliveries deliveries() {
+  public DeliveryService deliveries() {
     return asked.mail().deliveries();
   }
 

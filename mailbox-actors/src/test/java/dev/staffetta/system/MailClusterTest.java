@@ -1,10 +1,10 @@
 package dev.staffetta.system;
 
-import static dev.staffetta.store.Stores.await;
+import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.store.Stores;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.TestStores;
 import dev.staffetta.system.MailCluster.Running;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ class MailClusterTest {
       int partition = before.store().partitionOf(domains.get(0));
       Running next =
           cluster.all().stream().filter(n -> !n.equals(before)).findFirst().orElseThrow();
-      Stores.handOver(before.store(), partition, next.name());
+      TestStores.handOver(before.store(), partition, next.name());
       for (Running node : cluster.all()) {
         long begin = System.nanoTime();
         assertThat(accounts(node, domains.get(0))).hasSize(1);
@@ -54,17 +54,19 @@ class MailClusterTest {
       Running leading = cluster.leaderOf(reader.address());
       if (!leading.equals(cluster.node(1))) {
         int led = leading.store().partitionOf(reader.address());
-        Stores.handOver(leading.store(), led, cluster.node(1).name());
+        TestStores.handOver(leading.store(), led, cluster.node(1).name());
       }
-      JunkLessons.teach(cluster.node(2).mail(), reader);
+      SpamTrainingSamples.teach(cluster.node(2).mail(), reader);
       cluster.kill(1);
       long begin = System.nanoTime();
       requireAll(cluster, domains);
       report("all found again after a death", begin);
       await(cluster.node(2).mail().directory().addAccount(new AccountId("b@d0.example"), "secret"));
       assertThat(accounts(cluster.node(3), "d0.example")).hasSize(2);
-      JunkLessons.untilJudged(cluster.node(3).mail(), reader, JunkLessons.junk(100), true);
-      JunkLessons.untilJudged(cluster.node(3).mail(), reader, JunkLessons.good(100), false);
+      SpamTrainingSamples.untilJudged(
+          cluster.node(3).mail(), reader, SpamTrainingSamples.junk(100), true);
+      SpamTrainingSamples.untilJudged(
+          cluster.node(3).mail(), reader, SpamTrainingSamples.good(100), false);
       for (Running node : cluster.all()) {
         requireJudgedUnderLoad(node.mail(), reader);
       }
@@ -74,12 +76,13 @@ class MailClusterTest {
   /** So much mail that a node which does not have the reader's memory makes a copy of it. */
   private static void requireJudgedUnderLoad(MailSystem mail, AccountId reader) {
     int each = 20;
-    int before = JunkLessons.count(mail, JunkLessons.junkOf(mail, reader));
+    int before = SpamTrainingSamples.count(mail, SpamTrainingSamples.junkOf(mail, reader));
     for (int i = 0; i < each; i++) {
-      JunkLessons.deliver(mail, reader, JunkLessons.junk(200 + i));
-      JunkLessons.deliver(mail, reader, JunkLessons.good(200 + i));
+      SpamTrainingSamples.deliver(mail, reader, SpamTrainingSamples.junk(200 + i));
+      SpamTrainingSamples.deliver(mail, reader, SpamTrainingSamples.good(200 + i));
     }
-    assertThat(JunkLessons.count(mail, JunkLessons.junkOf(mail, reader))).isEqualTo(before + each);
+    assertThat(SpamTrainingSamples.count(mail, SpamTrainingSamples.junkOf(mail, reader)))
+        .isEqualTo(before + each);
   }
 
   private static void requireAll(MailCluster cluster, List<String> domains) {

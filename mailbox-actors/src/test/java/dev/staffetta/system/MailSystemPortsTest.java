@@ -1,28 +1,28 @@
 package dev.staffetta.system;
 
-import dev.staffetta.ports.Absence;
+import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.PageLogins;
-import dev.staffetta.ports.Scripts;
+import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.ports.contract.AccountsContract;
-import dev.staffetta.ports.contract.ContentsContract;
-import dev.staffetta.ports.contract.DeliveriesContract;
+import dev.staffetta.ports.contract.ContentStoreContract;
+import dev.staffetta.ports.contract.DeliveryServiceContract;
 import dev.staffetta.ports.contract.DirectoryContract;
+import dev.staffetta.ports.contract.EmailIndexContract;
 import dev.staffetta.ports.contract.FoldersContract;
 import dev.staffetta.ports.contract.LoginsContract;
 import dev.staffetta.ports.contract.MailboxesContract;
-import dev.staffetta.ports.contract.MailsContract;
 import dev.staffetta.ports.contract.QuotasContract;
-import dev.staffetta.ports.contract.RulesContract;
+import dev.staffetta.ports.contract.SieveAndVacationContract;
 import java.nio.file.Path;
 import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.AfterAll;
@@ -34,15 +34,15 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MailSystemPortsTest
     implements AccountsContract,
-        ContentsContract,
-        DeliveriesContract,
+        ContentStoreContract,
+        DeliveryServiceContract,
         DirectoryContract,
         FoldersContract,
         LoginsContract,
         MailboxesContract,
-        MailsContract,
+        EmailIndexContract,
         QuotasContract,
-        RulesContract {
+        SieveAndVacationContract {
   private RunningMailSystem running;
 
   @BeforeAll
@@ -71,8 +71,8 @@ class MailSystemPortsTest
   }
 
   @Override
-  public PageLogins pageLogins() {
-    return running.mail().pageLogins();
+  public BrowserSessions pageLogins() {
+    return running.mail().browserSessions();
   }
 
   @Override
@@ -86,12 +86,12 @@ class MailSystemPortsTest
   }
 
   @Override
-  public Mails mails() {
-    return running.mail().mails();
+  public EmailIndex mails() {
+    return running.mail().emailIndex();
   }
 
   @Override
-  public Contents contents() {
+  public ContentStore contents() {
     return running.mail().contents();
   }
 
@@ -101,7 +101,7 @@ class MailSystemPortsTest
   }
 
   @Override
-  public Deliveries deliveries() {
+  public DeliveryService deliveries() {
     return running.mail().deliveries();
   }
 
@@ -111,13 +111,13 @@ class MailSystemPortsTest
   }
 
   @Override
-  public Scripts scripts() {
+  public SieveScriptStore scripts() {
     return running.mail().scripts();
   }
 
   @Override
-  public Absence absence() {
-    return running.mail().absence();
+  public VacationSettingsStore absence() {
+    return running.mail().vacationSettings();
   }
 
   @Override

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mailbox.MailboxCommand;
 import dev.staffetta.mailbox.ShardedMailboxes;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +63,7 @@ class MailSystemRestartTest {
           running
               .mail()
               .mailboxes()
-              .move(inbox, UidSet.of(3, 4, 5), archive, dev.staffetta.ports.ContentId.random()));
+              .move(inbox, UidSet.of(3, 4, 5), archive, dev.staffetta.model.ContentId.random()));
       before = view(running, inbox);
       archived = view(running, archive);
     }

@@ -7,27 +7,27 @@ import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Aliases;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -169,8 +169,9 @@ class MailSystemTest {
     return await(
             ClusterSharding.get(running.system())
                 .entityRefFor(Account.TYPE, account.address())
-                .<Answer<String>>ask(AccountCommand.GetPasswordHash::new, Duration.ofMinutes(1)))
-        .orRefuse();
+                .<EntityReply<String>>ask(
+                    AccountCommand.GetPasswordHash::new, Duration.ofMinutes(1)))
+        .orElseThrow();
   }
 
   @Test
@@ -357,18 +358,18 @@ class MailSystemTest {
     AccountId account = newAccount();
     String domain = "postmaster" + accounts + ".example";
     await(mail().directory().addDomain(domain));
-    Deliveries deliveries = mail().deliveries();
+    DeliveryService deliveries = mail().deliveries();
     assertThat(await(deliveries.find(new MailAddress("postmaster", domain))))
-        .isEqualTo(Deliveries.Recipient.UNKNOWN);
+        .isEqualTo(DeliveryService.RecipientStatus.UNKNOWN);
     await(mail().directory().addAccount(new AccountId("zoe@" + domain), "x"));
     assertThat(await(deliveries.find(new MailAddress("PostMaster", domain))))
-        .isEqualTo(Deliveries.Recipient.LOCAL);
+        .isEqualTo(DeliveryService.RecipientStatus.LOCAL);
     assertThat(await(deliveries.find(new MailAddress("nobody", domain))))
-        .isEqualTo(Deliveries.Recipient.UNKNOWN);
+        .isEqualTo(DeliveryService.RecipientStatus.UNKNOWN);
     assertThat(await(deliveries.find(new MailAddress("x", "elsewhere.example"))))
-        .isEqualTo(Deliveries.Recipient.REMOTE);
+        .isEqualTo(DeliveryService.RecipientStatus.REMOTE);
     assertThat(await(deliveries.find(new MailAddress(account.localPart() + "+a+b", "example.com"))))
-        .isEqualTo(Deliveries.Recipient.LOCAL);
+        .isEqualTo(DeliveryService.RecipientStatus.LOCAL);
   }
 
   @Test
@@ -380,7 +381,8 @@ class MailSystemTest {
     await(mail().directory().addAlias(one, List.of(target)));
     await(mail().directory().addAlias(two, List.of(one)));
     await(mail().directory().addAlias(one, List.of(two)));
-    assertThat(await(mail().deliveries().find(one))).isEqualTo(Deliveries.Recipient.UNKNOWN);
+    assertThat(await(mail().deliveries().find(one)))
+        .isEqualTo(DeliveryService.RecipientStatus.UNKNOWN);
     assertRefused(mail().directory().addAlias(two, List.of(two)), Refusal.Code.CANNOT);
     assertThat(await(mail().directory().aliases("example.com")))
         .contains(new Aliases.Alias(one, List.of(two)));
@@ -409,9 +411,11 @@ class MailSystemTest {
     running.append(inbox, "a\r\n");
     long uidValidity = view(inbox).uidValidity();
     MailAddress address = new MailAddress(account.localPart(), account.domain());
-    assertThat(await(mail().deliveries().find(address))).isEqualTo(Deliveries.Recipient.LOCAL);
+    assertThat(await(mail().deliveries().find(address)))
+        .isEqualTo(DeliveryService.RecipientStatus.LOCAL);
     await(mail().directory().removeAccount(account));
-    assertThat(await(mail().deliveries().find(address))).isEqualTo(Deliveries.Recipient.UNKNOWN);
+    assertThat(await(mail().deliveries().find(address)))
+        .isEqualTo(DeliveryService.RecipientStatus.UNKNOWN);
     assertThat(await(mail().directory().accounts("example.com"))).doesNotContain(account);
     assertRefused(mail().mailboxes().view(inbox), Refusal.Code.NONEXISTENT);
     assertRefused(mail().directory().removeAccount(account), Refusal.Code.NONEXISTENT);

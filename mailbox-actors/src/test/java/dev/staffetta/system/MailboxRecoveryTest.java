@@ -4,15 +4,15 @@ import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mailbox.MailboxCommand;
-import dev.staffetta.mailbox.Notice;
+import dev.staffetta.mailbox.MailboxNotification;
 import dev.staffetta.mailbox.ShardedMailboxes;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.sharding.Answer;
+import dev.staffetta.sharding.EntityReply;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -91,13 +91,13 @@ class MailboxRecoveryTest {
     EntityRef<MailboxCommand> entity =
         ClusterSharding.get(running.system())
             .entityRefFor(ShardedMailboxes.TYPE, mailbox.toString());
-    TestProbe<Answer<MailboxCommand.Subscribed>> asker = TestProbe.create(running.system());
-    TestProbe<Notice> session = TestProbe.create(running.system());
+    TestProbe<EntityReply<MailboxCommand.Subscribed>> asker = TestProbe.create(running.system());
+    TestProbe<MailboxNotification> session = TestProbe.create(running.system());
     entity.tell(
         new MailboxCommand.Subscribe(
             Mailboxes.Access.READ_ONLY, Optional.empty(), session.getRef(), asker.getRef()));
     ActorRef<MailboxCommand> incarnation =
-        asker.receiveMessage(RunningMailSystem.patience()).orRefuse().mailbox();
+        asker.receiveMessage(RunningMailSystem.patience()).orElseThrow().mailbox();
     incarnation.tell(MailboxCommand.Signal.STOP);
     asker.expectTerminated(incarnation, RunningMailSystem.patience());
   }

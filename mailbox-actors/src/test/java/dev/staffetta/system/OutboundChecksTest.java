@@ -4,16 +4,16 @@ import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.delivery.MailDeliveries;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.delivery.ClusterDeliveryService;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DmarcFailure;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Aliases.Forward;
-import dev.staffetta.ports.DmarcFailure;
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +39,7 @@ class OutboundChecksTest {
   @BeforeAll
   void start(@TempDir Path directory) {
     running = new RunningMailSystem(directory, "accounts.submission.recipients-per-hour = 2");
-    ((MailDeliveries) running.mail().deliveries()).relayThrough(queues);
+    ((ClusterDeliveryService) running.mail().deliveries()).relayThrough(queues);
     running.account("boss@example.com");
   }
 

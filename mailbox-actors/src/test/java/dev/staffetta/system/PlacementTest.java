@@ -1,15 +1,15 @@
 package dev.staffetta.system;
 
-import static dev.staffetta.store.Stores.await;
+import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.placement.NodeState;
-import dev.staffetta.placement.Nodes.NodeMember;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.store.StorePeer;
-import dev.staffetta.store.Stores;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.placement.ClusterNodeService.NodeMember;
+import dev.staffetta.placement.DesiredNodeState;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.system.MailCluster.Running;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,7 @@ class PlacementTest {
           cluster.all().stream().filter(n -> !n.equals(before)).findFirst().orElseThrow();
       int partition = before.store().partitionOf(domain);
       begin = System.nanoTime();
-      Stores.handOver(before.store(), partition, next.name());
+      TestStores.handOver(before.store(), partition, next.name());
       Awaitility.await()
           .atMost(MailCluster.patience())
           .pollInterval(Duration.ofMillis(20))
@@ -65,32 +65,39 @@ class PlacementTest {
       report("moved with its lead", begin);
 
       // Draining takes the leads, not the replicas.
-      await(cluster.node(1).mail().nodes().change("node1", NodeState.DRAINING, false));
+      await(cluster.node(1).mail().nodes().change("node1", DesiredNodeState.DRAINING, false));
       begin = System.nanoTime();
       Awaitility.await()
           .atMost(MailCluster.patience())
           .until(
               () ->
                   leads(cluster.node(1)) == 0
-                      && cluster.node(1).mail().nodes().state() == NodeState.DRAINING);
+                      && cluster.node(1).mail().nodes().state() == DesiredNodeState.DRAINING);
       report("drained", begin);
-      await(cluster.node(1).mail().nodes().change("node1", NodeState.JOINED, false));
+      await(cluster.node(1).mail().nodes().change("node1", DesiredNodeState.JOINED, false));
       cluster.awaitEven(3);
 
       // Removing takes all.
-      assertThat(await(cluster.node(1).mail().nodes().change("node3", NodeState.REMOVING, false)))
+      assertThat(
+              await(
+                  cluster.node(1).mail().nodes().change("node3", DesiredNodeState.REMOVING, false)))
           .contains("node3");
       begin = System.nanoTime();
       Awaitility.await()
           .atMost(MailCluster.patience())
-          .until(() -> cluster.node(3).mail().nodes().state() == NodeState.REMOVED);
+          .until(() -> cluster.node(3).mail().nodes().state() == DesiredNodeState.REMOVED);
       Awaitility.await()
           .atMost(MailCluster.patience())
           .until(() -> cluster.node(3).store().status().stream().noneMatch(p -> p.hasReplica()));
       report("removed", begin);
       assertThatThrownBy(
               () ->
-                  await(cluster.node(1).mail().nodes().change("node9", NodeState.DRAINING, false)))
+                  await(
+                      cluster
+                          .node(1)
+                          .mail()
+                          .nodes()
+                          .change("node9", DesiredNodeState.DRAINING, false)))
           .isInstanceOfSatisfying(
               Refusal.class, r -> assertThat(r.code()).isEqualTo(Refusal.Code.NONEXISTENT));
     }
@@ -115,7 +122,7 @@ class PlacementTest {
   @Test
   void whoJoinsWithAnEmptyDiskUnderARemovedNameIsNew() throws Exception {
     try (MailCluster cluster = MailCluster.of(3, directory, 4)) {
-      await(cluster.node(1).mail().nodes().change("node3", NodeState.REMOVING, false));
+      await(cluster.node(1).mail().nodes().change("node3", DesiredNodeState.REMOVING, false));
       awaitRemoved(cluster);
       cluster.kill(3);
       cluster.start(3);
@@ -124,7 +131,7 @@ class PlacementTest {
       deleteAll(directory.resolve("node3"));
       cluster.start(3);
       cluster.awaitEven(3);
-      assertThat(cluster.node(3).mail().nodes().state()).isEqualTo(NodeState.JOINED);
+      assertThat(cluster.node(3).mail().nodes().state()).isEqualTo(DesiredNodeState.JOINED);
     }
   }
 
@@ -133,7 +140,7 @@ class PlacementTest {
         .atMost(MailCluster.patience())
         .until(
             () ->
-                cluster.node(3).mail().nodes().state() == NodeState.REMOVED
+                cluster.node(3).mail().nodes().state() == DesiredNodeState.REMOVED
                     && cluster.node(3).store().status().stream().noneMatch(p -> p.hasReplica()));
   }
 

@@ -9,15 +9,15 @@ import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.journal.StoreExtension;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.Stores;
-import dev.staffetta.store.content.StoredContents;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.content.StoredContentStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -57,13 +57,14 @@ public final class RunningMailSystem implements AutoCloseable {
   }
 
   /** With another way out. */
-  public RunningMailSystem(Path directory, Optional<MailSystem.Outside> outside, String... lines) {
+  public RunningMailSystem(
+      Path directory, Optional<MailSystem.ExternalServices> outside, String... lines) {
     Config staffetta =
         ConfigFactory.parseString(CHEAP_PASSWORDS + String.join("\n", lines))
             .withFallback(ConfigFactory.defaultReference().getConfig("staffetta"))
             .resolve();
-    StoreSettings storeSettings = Stores.settings();
-    this.store = Stores.at(directory.resolve("store")).open();
+    StoreSettings storeSettings = TestStores.settings();
+    this.store = TestStores.at(directory.resolve("store")).open();
     this.system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -100,8 +101,9 @@ public final class RunningMailSystem implements AutoCloseable {
               DeliverySettings.from(staffetta.getConfig("delivery")),
               RelaySettings.from(staffetta.getConfig("relay")),
               IncomingSettings.from(staffetta.getConfig("incoming")));
-      StoredContents contents =
-          new StoredContents(store, storeSettings.contents(), Materializer.matFromSystem(system));
+      StoredContentStore contents =
+          new StoredContentStore(
+              store, storeSettings.contents(), Materializer.matFromSystem(system));
       Path spool = directory.resolve("spool");
       ShardedRelayQueues.Metering metering =
           new ShardedRelayQueues.Metering(meters, BUSIEST_DESTINATIONS);
@@ -166,7 +168,7 @@ public final class RunningMailSystem implements AutoCloseable {
 
   /** Waits for a stage, at most a minute. */
   public static <T> T await(CompletionStage<T> stage) {
-    return Stores.await(stage);
+    return TestStores.await(stage);
   }
 
   @Override

@@ -3,8 +3,8 @@ package dev.staffetta.system;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;

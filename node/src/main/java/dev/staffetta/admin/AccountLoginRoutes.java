@@ -1,10 +1,10 @@
 package dev.staffetta.admin;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.AppPasswords.AppPassword;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.SecondFactors;
+import dev.staffetta.ports.TwoFactorAuth;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
@@ -19,9 +19,9 @@ import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 /** Admin API routes for an account's app passwords and two-factor authentication. */
 final class AccountLoginRoutes extends AdminDirectives {
   private final AppPasswords appPasswords;
-  private final SecondFactors secondFactors;
+  private final TwoFactorAuth secondFactors;
 
-  AccountLoginRoutes(AppPasswords appPasswords, SecondFactors secondFactors) {
+  AccountLoginRoutes(AppPasswords appPasswords, TwoFactorAuth secondFactors) {
     this.appPasswords = appPasswords;
     this.secondFactors = secondFactors;
   }
@@ -41,35 +41,35 @@ final class AccountLoginRoutes extends AdminDirectives {
                 pathEnd(
                     () ->
                         concat(
-                            get(() -> answer(() -> list(account))),
+                            get(() -> respond(() -> list(account))),
                             post(() -> adding(account)),
                             delete(() -> change(() -> removeAll(account)))))));
   }
 
-  private CompletionStage<List<AppPasswordAnswer>> list(String account) {
+  private CompletionStage<List<AppPasswordResponse>> list(String account) {
     return appPasswords
-        .list(AddressSyntax.account(account))
-        .thenApply(all -> all.stream().map(AppPasswordAnswer::of).toList());
+        .list(AddressValidator.account(account))
+        .thenApply(all -> all.stream().map(AppPasswordResponse::of).toList());
   }
 
   private Route adding(String account) {
     return entity(
         Unmarshaller.entityToString(),
-        json -> answer(() -> add(account, AdminJson.read(json, AppPasswordBody.class))));
+        json -> respond(() -> add(account, AdminJson.read(json, AppPasswordBody.class))));
   }
 
   private CompletionStage<NewAppPassword> add(String account, AppPasswordBody body) {
     return appPasswords
-        .add(AddressSyntax.account(account), body.required(), body.protocols())
+        .add(AddressValidator.account(account), body.required(), body.protocols())
         .thenApply(NewAppPassword::new);
   }
 
   private CompletionStage<Void> remove(String account, String name) {
-    return appPasswords.remove(AddressSyntax.account(account), name);
+    return appPasswords.remove(AddressValidator.account(account), name);
   }
 
   private CompletionStage<Void> removeAll(String account) {
-    return appPasswords.removeAll(AddressSyntax.account(account));
+    return appPasswords.removeAll(AddressValidator.account(account));
   }
 
   private Route secondFactor(String name) {
@@ -77,12 +77,12 @@ final class AccountLoginRoutes extends AdminDirectives {
         "two-factor",
         () ->
             concat(
-                get(() -> answer(() -> twoFactor(AddressSyntax.account(name)))),
-                delete(() -> change(() -> secondFactors.turnOff(AddressSyntax.account(name))))));
+                get(() -> respond(() -> twoFactor(AddressValidator.account(name)))),
+                delete(() -> change(() -> secondFactors.disable(AddressValidator.account(name))))));
   }
 
-  private CompletionStage<TwoFactorAnswer> twoFactor(AccountId account) {
-    return secondFactors.isOn(account).thenApply(TwoFactorAnswer::new);
+  private CompletionStage<TwoFactorResponse> twoFactor(AccountId account) {
+    return secondFactors.isEnabled(account).thenApply(TwoFactorResponse::new);
   }
 
   /**
@@ -121,10 +121,10 @@ final class AccountLoginRoutes extends AdminDirectives {
    * @param made a time of UTC, as in 2026-01-02T03:04:05Z
    * @param lastUsed a day of UTC; null: never yet
    */
-  record AppPasswordAnswer(
+  record AppPasswordResponse(
       String name, List<String> opens, String made, Optional<String> lastUsed) {
-    static AppPasswordAnswer of(AppPassword password) {
-      return new AppPasswordAnswer(
+    static AppPasswordResponse of(AppPassword password) {
+      return new AppPasswordResponse(
           password.name(),
           password.opens().stream()
               .sorted()
@@ -136,5 +136,5 @@ final class AccountLoginRoutes extends AdminDirectives {
   }
 
   /** Whether pages ask for more than the password. */
-  record TwoFactorAnswer(boolean on) {}
+  record TwoFactorResponse(boolean on) {}
 }

@@ -1,9 +1,9 @@
 package dev.staffetta.admin;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Quotas;
-import dev.staffetta.ports.Refusal;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,9 +31,9 @@ final class AccountRoutes extends AdminDirectives {
   }
 
   private Route listAccounts(Optional<String> domain) {
-    return answer(
+    return respond(
         () ->
-            new DomainsInTurn(directory)
+            new PerDomainLister(directory)
                 .list(domain, directory::accounts)
                 .thenApply(all -> all.stream().map(AccountId::address).toList()));
   }
@@ -41,11 +41,11 @@ final class AccountRoutes extends AdminDirectives {
   private Route account(String name) {
     return concat(
         put(() -> body(PasswordBody.class, body -> add(name, body))),
-        delete(() -> change(() -> directory.removeAccount(AddressSyntax.account(name)))));
+        delete(() -> change(() -> directory.removeAccount(AddressValidator.account(name)))));
   }
 
   private CompletionStage<Void> add(String name, PasswordBody body) {
-    return directory.addAccount(AddressSyntax.account(name), body.required());
+    return directory.addAccount(AddressValidator.account(name), body.required());
   }
 
   private Route password(String name) {
@@ -54,7 +54,7 @@ final class AccountRoutes extends AdminDirectives {
   }
 
   private CompletionStage<Void> setPassword(String name, PasswordBody body) {
-    return directory.setPassword(AddressSyntax.account(name), body.required());
+    return directory.setPassword(AddressValidator.account(name), body.required());
   }
 
   private Route quota(String name) {
@@ -62,11 +62,11 @@ final class AccountRoutes extends AdminDirectives {
         "quota",
         () ->
             concat(
-                get(() -> answer(() -> quotaOf(AddressSyntax.account(name)))),
+                get(() -> respond(() -> quotaOf(AddressValidator.account(name)))),
                 put(() -> body(QuotaBody.class, body -> setQuota(name, body)))));
   }
 
-  private CompletionStage<QuotaAnswer> quotaOf(AccountId account) {
+  private CompletionStage<QuotaResponse> quotaOf(AccountId account) {
     return directory
         .accounts(account.domain())
         .thenCompose(
@@ -76,11 +76,11 @@ final class AccountRoutes extends AdminDirectives {
               }
               return directory.quota(account);
             })
-        .thenApply(QuotaAnswer::of);
+        .thenApply(QuotaResponse::of);
   }
 
   private CompletionStage<Void> setQuota(String name, QuotaBody body) {
-    return directory.setQuota(AddressSyntax.account(name), body.octets());
+    return directory.setQuota(AddressValidator.account(name), body.octets());
   }
 
   private Route lastLogin(String name) {
@@ -89,11 +89,11 @@ final class AccountRoutes extends AdminDirectives {
         () ->
             get(
                 () ->
-                    answer(
+                    respond(
                         () ->
                             directory
-                                .lastLogin(AddressSyntax.account(name))
-                                .thenApply(LastLoginAnswer::of))));
+                                .lastLogin(AddressValidator.account(name))
+                                .thenApply(LastLoginResponse::of))));
   }
 
   /** {@code first-line} numbers the lines of a file that comes in several requests. */
@@ -114,9 +114,9 @@ final class AccountRoutes extends AdminDirectives {
             entity(
                 Unmarshaller.entityToString(),
                 csv ->
-                    answer(
+                    respond(
                         () ->
-                            new AccountImport(directory, makesDomains)
+                            new AccountImporter(directory, makesDomains)
                                 .run(csv, firstLine, materializer))));
   }
 
@@ -126,9 +126,9 @@ final class AccountRoutes extends AdminDirectives {
    * @param day of UTC, as in 2026-01-02
    * @param protocol of that day's first login
    */
-  record LastLoginAnswer(Optional<String> day, Optional<String> protocol) {
-    static LastLoginAnswer of(Optional<Directory.LastLogin> last) {
-      return new LastLoginAnswer(
+  record LastLoginResponse(Optional<String> day, Optional<String> protocol) {
+    static LastLoginResponse of(Optional<Directory.LastLogin> last) {
+      return new LastLoginResponse(
           last.map(login -> login.day().toString()),
           last.map(login -> login.protocol().name().toLowerCase(Locale.ROOT)));
     }
@@ -137,7 +137,7 @@ final class AccountRoutes extends AdminDirectives {
   /** A request's body that sets a password. */
   record PasswordBody(Optional<String> password) {
     String required() {
-      return AddressSyntax.password(
+      return AddressValidator.password(
           password.orElseThrow(() -> new IllegalArgumentException("'password' is missing")));
     }
   }
@@ -165,9 +165,9 @@ final class AccountRoutes extends AdminDirectives {
    * @param used octets
    * @param limit octets; 0: none
    */
-  public record QuotaAnswer(long used, long limit) {
-    static QuotaAnswer of(Quotas.Quota quota) {
-      return new QuotaAnswer(quota.used(), quota.isLimited() ? quota.limit() : 0);
+  public record QuotaResponse(long used, long limit) {
+    static QuotaResponse of(Quotas.Quota quota) {
+      return new QuotaResponse(quota.used(), quota.isLimited() ? quota.limit() : 0);
     }
   }
 }

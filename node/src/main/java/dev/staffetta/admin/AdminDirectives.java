@@ -20,7 +20,7 @@ abstract class AdminDirectives extends AllDirectives {
     return onSuccess(change.get(), done -> complete(StatusCodes.NO_CONTENT));
   }
 
-  final <T> Route answer(Supplier<CompletionStage<T>> question) {
-    return onSuccess(question.get(), value -> complete(AdminReplies.value(value)));
+  final <T> Route respond(Supplier<CompletionStage<T>> question) {
+    return onSuccess(question.get(), value -> complete(AdminResponses.value(value)));
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.Queues;
+import dev.staffetta.ports.QueueAdmin;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -23,27 +23,27 @@ final class AdminRoutes extends AdminDirectives {
   private final DomainRoutes domains;
   private final AccountRoutes accounts;
   private final AccountLoginRoutes logins;
-  private final RulesRoutes rules;
+  private final SieveScriptRoutes rules;
   private final AliasRoutes aliases;
   private final QueueRoutes queues;
-  private final IncomingRoutes incoming;
-  private final Operations operations;
+  private final InboundMailRoutes incoming;
+  private final AdminOperations operations;
   private final AdminToken token;
   private final MetricsRoute metrics;
 
   AdminRoutes(
       Directory directory,
-      Queues queues,
-      Operations operations,
+      QueueAdmin queues,
+      AdminOperations operations,
       AdminToken token,
       MetricsRoute metrics) {
     this.domains = new DomainRoutes(directory, operations::domainAdvice);
     this.accounts = new AccountRoutes(directory);
     this.logins = new AccountLoginRoutes(operations.appPasswords(), operations.secondFactors());
-    this.rules = new RulesRoutes(directory, operations.scripts());
+    this.rules = new SieveScriptRoutes(directory, operations.scripts());
     this.aliases = new AliasRoutes(directory);
     this.queues = new QueueRoutes(queues);
-    this.incoming = new IncomingRoutes(operations.incomingMail());
+    this.incoming = new InboundMailRoutes(operations.incomingMail());
     this.operations = operations;
     this.token = token;
     this.metrics = metrics;
@@ -77,13 +77,13 @@ final class AdminRoutes extends AdminDirectives {
         header ->
             header.filter(token::isIn).isPresent()
                 ? inner.get()
-                : complete(AdminReplies.unauthorized()));
+                : complete(AdminResponses.unauthorized()));
   }
 
   private Route administration() {
     return concat(
-        path("status", () -> get(() -> answer(operations::status))),
-        path("tls-reload", () -> post(() -> answer(this::reloadTls))),
+        path("status", () -> get(() -> respond(operations::status))),
+        path("tls-reload", () -> post(() -> respond(this::reloadTls))),
         path("invitations", () -> post(this::inviteNode)),
         pathPrefix("nodes", () -> pathPrefix(this::node)),
         domains.route(),
@@ -100,7 +100,7 @@ final class AdminRoutes extends AdminDirectives {
   }
 
   private Route inviteNode() {
-    return parameterOptional("name", name -> answer(() -> operations.inviteNode(name)));
+    return parameterOptional("name", name -> respond(() -> operations.inviteNode(name)));
   }
 
   private Route node(String name) {
@@ -118,7 +118,7 @@ final class AdminRoutes extends AdminDirectives {
   }
 
   private Route changeNode(String name, NodeChange change, boolean force) {
-    return answer(
+    return respond(
         () ->
             operations
                 .changeNode(name, change, force)
@@ -127,7 +127,7 @@ final class AdminRoutes extends AdminDirectives {
 
   private ExceptionHandler exceptions() {
     return ExceptionHandler.newBuilder()
-        .matchAny(failure -> complete(AdminReplies.failure(failure)))
+        .matchAny(failure -> complete(AdminResponses.failure(failure)))
         .build();
   }
 
@@ -136,15 +136,17 @@ final class AdminRoutes extends AdminDirectives {
         .handleAll(
             MethodRejection.class,
             all ->
-                complete(AdminReplies.message(StatusCodes.METHOD_NOT_ALLOWED, "not allowed here")))
+                complete(
+                    AdminResponses.message(StatusCodes.METHOD_NOT_ALLOWED, "not allowed here")))
         .handleAll(
             Rejection.class,
             all ->
                 complete(
-                    AdminReplies.message(
+                    AdminResponses.message(
                         StatusCodes.BAD_REQUEST, "bad request: " + all.get(0).toString())))
         .handleNotFound(
-            complete(AdminReplies.message(StatusCodes.NOT_FOUND, "no such path in the admin API")))
+            complete(
+                AdminResponses.message(StatusCodes.NOT_FOUND, "no such path in the admin API")))
         .build();
   }
 }

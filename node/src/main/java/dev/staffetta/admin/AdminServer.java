@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.Queues;
+import dev.staffetta.ports.QueueAdmin;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -49,10 +49,11 @@ public final class AdminServer {
       AdminSettings settings,
       AdminToken token,
       Directory directory,
-      Queues queues,
-      Operations operations,
-      MetricsPage metrics) {
-    return start(system, settings, token, directory, queues, operations, metrics, AdminPage.NONE);
+      QueueAdmin queues,
+      AdminOperations operations,
+      MetricsEndpoint metrics) {
+    return start(
+        system, settings, token, directory, queues, operations, metrics, AdminConsole.NONE);
   }
 
   /** Listens; fails when the address is not to be had. */
@@ -61,10 +62,10 @@ public final class AdminServer {
       AdminSettings settings,
       AdminToken token,
       Directory directory,
-      Queues queues,
-      Operations operations,
-      MetricsPage metrics,
-      AdminPage page) {
+      QueueAdmin queues,
+      AdminOperations operations,
+      MetricsEndpoint metrics,
+      AdminConsole page) {
     Config limits =
         ConfigFactory.parseMap(
             Map.of(
@@ -74,7 +75,7 @@ public final class AdminServer {
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
         Directives.concat(
                 page.route(),
-                new NeighbourPages(page.neighbours())
+                new AdminConsoleCors(page.neighbours())
                     .around(
                         new AdminRoutes(
                                 directory,
@@ -89,7 +90,7 @@ public final class AdminServer {
         port ->
             Http.get(system).newServerAt(settings.address(), port).withSettings(http).bind(handler);
     CompletionStage<ServerBinding> api = bind.apply(settings.port());
-    return BrowserPort.isRefused(settings.port())
+    return AdminConsolePort.isBlocked(settings.port())
         ? api.thenCompose(
             binding -> forBrowsers(bind).thenApply(more -> new AdminServer(binding, more)))
         : api.thenApply(binding -> new AdminServer(binding, Optional.empty()));
@@ -98,14 +99,14 @@ public final class AdminServer {
   /** Without a page all goes on: its port may be somebody else's. */
   private static CompletionStage<Optional<ServerBinding>> forBrowsers(
       IntFunction<CompletionStage<ServerBinding>> bind) {
-    return bind.apply(BrowserPort.instead())
+    return bind.apply(AdminConsolePort.alternatePort())
         .thenApply(Optional::of)
         .exceptionally(
             failure -> {
               LOG.warn(
                   "browsers cannot open the cluster's page: port {} is not to be had, and they"
                       + " refuse the admin port",
-                  BrowserPort.instead());
+                  AdminConsolePort.alternatePort());
               return Optional.empty();
             });
   }

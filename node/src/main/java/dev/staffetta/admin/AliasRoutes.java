@@ -1,8 +1,8 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.MailAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -16,13 +16,13 @@ import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
  */
 final class AliasRoutes extends AdminDirectives {
   private final Directory directory;
-  private final DomainsInTurn domains;
-  private final Postmasters postmasters;
+  private final PerDomainLister domains;
+  private final PostmasterLookup postmasters;
 
   AliasRoutes(Directory directory) {
     this.directory = directory;
-    this.domains = new DomainsInTurn(directory);
-    this.postmasters = new Postmasters(directory);
+    this.domains = new PerDomainLister(directory);
+    this.postmasters = new PostmasterLookup(directory);
   }
 
   Route route() {
@@ -31,12 +31,12 @@ final class AliasRoutes extends AdminDirectives {
         pathPrefix("aliases", () -> path(this::alias)),
         path("forwards", () -> get(() -> parameterOptional("domain", this::listForwards))),
         pathPrefix("forwards", () -> path(this::forward)),
-        path("postmasters", () -> get(() -> answer(postmasters::some))),
-        pathPrefix("postmasters", () -> path(name -> get(() -> answer(() -> postmaster(name))))));
+        path("postmasters", () -> get(() -> respond(postmasters::list))),
+        pathPrefix("postmasters", () -> path(name -> get(() -> respond(() -> postmaster(name))))));
   }
 
   private Route listAliases(Optional<String> domain) {
-    return answer(
+    return respond(
         () ->
             domains
                 .list(domain, directory::aliases)
@@ -47,21 +47,21 @@ final class AliasRoutes extends AdminDirectives {
     return concat(
         put(() -> body(TargetsBody.class, body -> lead(name, body))),
         post(() -> asked(TargetsBody.class, body -> leadToo(name, body))),
-        delete(() -> change(() -> directory.removeAlias(AddressSyntax.address(name)))));
+        delete(() -> change(() -> directory.removeAlias(AddressValidator.address(name)))));
   }
 
   private CompletionStage<Void> lead(String name, TargetsBody body) {
-    return directory.addAlias(AddressSyntax.address(name), body.required());
+    return directory.addAlias(AddressValidator.address(name), body.required());
   }
 
   private CompletionStage<AliasBody> leadToo(String name, TargetsBody body) {
     return directory
-        .extendAlias(AddressSyntax.address(name), body.required())
+        .extendAlias(AddressValidator.address(name), body.required())
         .thenApply(AliasBody::of);
   }
 
   private Route listForwards(Optional<String> domain) {
-    return answer(
+    return respond(
         () ->
             domains
                 .list(domain, directory::forwards)
@@ -77,19 +77,19 @@ final class AliasRoutes extends AdminDirectives {
                     TargetsBody.class,
                     body ->
                         directory.extendForward(body.forward(name)).thenApply(ForwardBody::of))),
-        delete(() -> change(() -> directory.endForward(AddressSyntax.account(name)))));
+        delete(() -> change(() -> directory.removeForward(AddressValidator.account(name)))));
   }
 
-  private CompletionStage<Postmasters.PostmasterBody> postmaster(String domain) {
+  private CompletionStage<PostmasterLookup.PostmasterBody> postmaster(String domain) {
     return directory
-        .postmaster(AddressSyntax.domain(domain))
-        .thenApply(Postmasters.PostmasterBody::of);
+        .postmaster(AddressValidator.domain(domain))
+        .thenApply(PostmasterLookup.PostmasterBody::of);
   }
 
   private <B, T> Route asked(Class<B> type, Function<B, CompletionStage<T>> change) {
     return entity(
         Unmarshaller.entityToString(),
-        json -> answer(() -> change.apply(AdminJson.read(json, type))));
+        json -> respond(() -> change.apply(AdminJson.read(json, type))));
   }
 
   /**
@@ -103,18 +103,18 @@ final class AliasRoutes extends AdminDirectives {
       if (named.isEmpty()) {
         throw new IllegalArgumentException("'targets' names no address");
       }
-      return named.stream().map(TargetSyntax::address).toList();
+      return named.stream().map(ForwardTargetParser::address).toList();
     }
 
     Aliases.Forward forward(String account) {
-      return new Aliases.Forward(AddressSyntax.account(account), required(), keep.orElse(false));
+      return new Aliases.Forward(AddressValidator.account(account), required(), keep.orElse(false));
     }
   }
 
   /** An alias as the API shows it. */
   record AliasBody(String address, List<String> targets) {
     static AliasBody of(Aliases.Alias alias) {
-      return new AliasBody(alias.address().toString(), TargetSyntax.texts(alias.targets()));
+      return new AliasBody(alias.address().toString(), ForwardTargetParser.texts(alias.targets()));
     }
   }
 
@@ -122,7 +122,9 @@ final class AliasRoutes extends AdminDirectives {
   record ForwardBody(String address, List<String> targets, boolean keep) {
     static ForwardBody of(Aliases.Forward forward) {
       return new ForwardBody(
-          forward.account().address(), TargetSyntax.texts(forward.targets()), forward.keepsCopy());
+          forward.account().address(),
+          ForwardTargetParser.texts(forward.targets()),
+          forward.keepsCopy());
     }
   }
 }

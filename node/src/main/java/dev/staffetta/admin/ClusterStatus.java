@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record ClusterStatus(
     List<NodeStatus> nodes,
-    List<SpreadStatus> spread,
+    List<BalanceStatus> spread,
     List<PartitionStatus> partitions,
     List<ListenerStatus> listeners,
     List<MoveStatus> moves,
@@ -108,7 +108,7 @@ public record ClusterStatus(
    * @param mean of all nodes
    * @param overMean by how many hundredths of the mean it has more
    */
-  public record SpreadStatus(String of, long most, String node, double mean, double overMean) {}
+  public record BalanceStatus(String of, long most, String node, double mean, double overMean) {}
 
   /**
    * A slice of the store.

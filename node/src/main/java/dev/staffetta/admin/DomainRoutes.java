@@ -3,7 +3,7 @@ package dev.staffetta.admin;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimKeys;
-import dev.staffetta.zone.DomainAdvice;
+import dev.staffetta.zone.DomainDnsAdvisor;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -15,16 +15,16 @@ import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 /** Admin API routes for domains and their DKIM keys. */
 final class DomainRoutes extends AdminDirectives {
   private final Directory directory;
-  private final Supplier<DomainAdvice> advice;
+  private final Supplier<DomainDnsAdvisor> advice;
 
-  DomainRoutes(Directory directory, Supplier<DomainAdvice> advice) {
+  DomainRoutes(Directory directory, Supplier<DomainDnsAdvisor> advice) {
     this.directory = directory;
     this.advice = advice;
   }
 
   Route route() {
     return concat(
-        path("domains", () -> get(() -> answer(directory::domains))),
+        path("domains", () -> get(() -> respond(directory::domains))),
         pathPrefix("domains", () -> path(this::domain)),
         pathPrefix("domains", () -> pathPrefix(this::dkim)),
         pathPrefix("domains", () -> pathPrefix(this::advice)));
@@ -34,23 +34,23 @@ final class DomainRoutes extends AdminDirectives {
     return concat(
         path(
             "records",
-            () -> get(() -> answer(() -> advice.get().records(AddressSyntax.domain(domain))))),
+            () -> get(() -> respond(() -> advice.get().records(AddressValidator.domain(domain))))),
         path(
             "check",
-            () -> get(() -> answer(() -> advice.get().check(AddressSyntax.domain(domain))))));
+            () -> get(() -> respond(() -> advice.get().check(AddressValidator.domain(domain))))));
   }
 
   private Route domain(String name) {
     return concat(
-        put(() -> change(() -> directory.addDomain(AddressSyntax.domain(name)))),
-        delete(() -> change(() -> directory.removeDomain(AddressSyntax.domain(name)))));
+        put(() -> change(() -> directory.addDomain(AddressValidator.domain(name)))),
+        delete(() -> change(() -> directory.removeDomain(AddressValidator.domain(name)))));
   }
 
   private Route dkim(String domain) {
     Supplier<Route> keys =
         () ->
             concat(
-                pathEnd(() -> get(() -> answer(() -> dkimKeys(domain)))),
+                pathEnd(() -> get(() -> respond(() -> dkimKeys(domain)))),
                 pathEnd(
                     () ->
                         post(
@@ -58,7 +58,7 @@ final class DomainRoutes extends AdminDirectives {
                                 entity(
                                     Unmarshaller.entityToString(),
                                     json ->
-                                        answer(
+                                        respond(
                                             () ->
                                                 addDkimKey(
                                                     domain,
@@ -70,7 +70,7 @@ final class DomainRoutes extends AdminDirectives {
                                 change(
                                     () ->
                                         directory.removeDkimKey(
-                                            AddressSyntax.domain(domain), selector)))),
+                                            AddressValidator.domain(domain), selector)))),
                 pathPrefix(
                     selector ->
                         path(
@@ -81,19 +81,19 @@ final class DomainRoutes extends AdminDirectives {
                                         change(
                                             () ->
                                                 directory.activateDkimKey(
-                                                    AddressSyntax.domain(domain), selector))))));
+                                                    AddressValidator.domain(domain), selector))))));
     return pathPrefix("dkim", keys);
   }
 
   private CompletionStage<List<DkimKeyBody>> dkimKeys(String domain) {
     return directory
-        .dkimKeys(AddressSyntax.domain(domain))
+        .dkimKeys(AddressValidator.domain(domain))
         .thenApply(keys -> keys.stream().map(DkimKeyBody::of).toList());
   }
 
   private CompletionStage<DkimKeyBody> addDkimKey(String domain, DkimBody body) {
     return directory
-        .addDkimKey(AddressSyntax.domain(domain), body.selector(), body.required())
+        .addDkimKey(AddressValidator.domain(domain), body.selector(), body.required())
         .thenApply(DkimKeyBody::of);
   }
 

@@ -42,7 +42,7 @@ sealed interface ImportedPassword {
   /** Reads a field of a line. */
   static ImportedPassword of(String field) {
     if (field.regionMatches(true, 0, PLAIN, 0, PLAIN.length())) {
-      return new Plain(AddressSyntax.password(field.substring(PLAIN.length())));
+      return new Plain(AddressValidator.password(field.substring(PLAIN.length())));
     }
     if (LOCKED.matcher(field).matches()) {
       throw new IllegalArgumentException(
@@ -56,7 +56,7 @@ sealed interface ImportedPassword {
     }
     return HASHED.matcher(field).matches()
         ? new Hashed(field)
-        : new Plain(AddressSyntax.password(field));
+        : new Plain(AddressValidator.password(field));
   }
 
   /** The end of each refusal. */

@@ -13,7 +13,7 @@ final class MetricsRoute extends AllDirectives {
   /** Without a version it is 0.0.4, which every Prometheus reads. */
   private static final ContentType.NonBinary TEXT = ContentTypes.TEXT_PLAIN_UTF8;
 
-  private final MetricsPage page;
+  private final MetricsEndpoint page;
   private final AdminToken admin;
   private final Executor blocking;
 
@@ -21,7 +21,7 @@ final class MetricsRoute extends AllDirectives {
    * @param admin who may do everything may read this, too
    * @param blocking where the page is written
    */
-  MetricsRoute(MetricsPage page, AdminToken admin, Executor blocking) {
+  MetricsRoute(MetricsEndpoint page, AdminToken admin, Executor blocking) {
     this.page = page;
     this.admin = admin;
     this.blocking = blocking;
@@ -39,7 +39,7 @@ final class MetricsRoute extends AllDirectives {
                             header.filter(this::mayRead).isPresent()
                                 ? completeWithFuture(
                                     CompletableFuture.supplyAsync(this::answer, blocking))
-                                : complete(AdminReplies.unauthorized()))));
+                                : complete(AdminResponses.unauthorized()))));
   }
 
   private boolean mayRead(String authorization) {

@@ -1,8 +1,8 @@
 package dev.staffetta.admin;
 
-import dev.staffetta.ports.EnvelopeOptions;
-import dev.staffetta.ports.QueuedMail;
-import dev.staffetta.ports.Queues;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.QueuedMessage;
+import dev.staffetta.ports.QueueAdmin;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -109,13 +109,13 @@ public record QueueMessage(
       messages = List.copyOf(messages);
     }
 
-    static Page of(Queues.Page page) {
+    static Page of(QueueAdmin.Page page) {
       return new Page(
           page.messages().stream().map(QueueMessage::of).toList(), page.next(), page.silent());
     }
   }
 
-  static QueueMessage of(QueuedMail mail) {
+  static QueueMessage of(QueuedMessage mail) {
     return new QueueMessage(
         mail.id().toString(),
         mail.queue(),
@@ -137,16 +137,16 @@ public record QueueMessage(
         mail.attempts().stream().map(QueueMessage::attempt).toList());
   }
 
-  private static String state(QueuedMail mail) {
+  private static String state(QueuedMessage mail) {
     if (mail.isWaiting()) {
       return mail.isHeld() ? "held" : "waiting";
     }
     boolean isDelivered =
-        mail.recipients().stream().allMatch(r -> r.stage() == QueuedMail.Stage.DELIVERED);
+        mail.recipients().stream().allMatch(r -> r.stage() == QueuedMessage.Stage.DELIVERED);
     return isDelivered ? "delivered" : "failed";
   }
 
-  private static Recipient recipient(QueuedMail mail, QueuedMail.Recipient recipient) {
+  private static Recipient recipient(QueuedMessage mail, QueuedMessage.Recipient recipient) {
     EnvelopeOptions.ForRecipient asked = mail.options().of(recipient.address());
     return new Recipient(
         recipient.address().toString(),
@@ -165,7 +165,7 @@ public record QueueMessage(
         asked.originalRecipient());
   }
 
-  private static Attempt attempt(QueuedMail.Attempt attempt) {
+  private static Attempt attempt(QueuedMessage.Attempt attempt) {
     return new Attempt(
         text(attempt.at()),
         attempt.host(),

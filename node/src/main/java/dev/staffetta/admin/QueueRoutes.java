@@ -1,10 +1,10 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.config.DomainName;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Queues;
-import dev.staffetta.ports.Queues.Change;
-import dev.staffetta.ports.Queues.Selection;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.QueueAdmin.Change;
+import dev.staffetta.ports.QueueAdmin.Selection;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -13,11 +13,11 @@ import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 
 /** Admin API routes for the outbound queue. */
 final class QueueRoutes extends AdminDirectives {
-  private static final int PAGE = 100;
+  private static final int PAGE_SIZE = 100;
 
-  private final Queues queues;
+  private final QueueAdmin queues;
 
-  QueueRoutes(Queues queues) {
+  QueueRoutes(QueueAdmin queues) {
     this.queues = queues;
   }
 
@@ -38,7 +38,7 @@ final class QueueRoutes extends AdminDirectives {
                     parameterOptional(
                         StringUnmarshallers.INTEGER,
                         "limit",
-                        limit -> answer(() -> list(domain, after, limit.orElse(PAGE))))));
+                        limit -> respond(() -> list(domain, after, limit.orElse(PAGE_SIZE))))));
   }
 
   private CompletionStage<QueueMessage.Page> list(
@@ -54,12 +54,12 @@ final class QueueRoutes extends AdminDirectives {
         pathEnd(
             () ->
                 concat(
-                    get(() -> answer(() -> queues.show(id(name)).thenApply(QueueMessage::of))),
+                    get(() -> respond(() -> queues.show(id(name)).thenApply(QueueMessage::of))),
                     post(() -> changeMany(name)))),
-        path(change -> post(() -> answer(() -> changeOne(name, change)))));
+        path(change -> post(() -> respond(() -> changeOne(name, change)))));
   }
 
-  private CompletionStage<Queues.Changed> changeOne(String id, String change) {
+  private CompletionStage<QueueAdmin.Changed> changeOne(String id, String change) {
     return queues.change(change(change), new Selection.Single(id(id)), Optional.empty());
   }
 
@@ -73,10 +73,10 @@ final class QueueRoutes extends AdminDirectives {
                     parameterOptional(
                         "after",
                         after ->
-                            answer(() -> changeMany(change(change), domain, submitter, after)))));
+                            respond(() -> changeMany(change(change), domain, submitter, after)))));
   }
 
-  private CompletionStage<Queues.Changed> changeMany(
+  private CompletionStage<QueueAdmin.Changed> changeMany(
       Change change, Optional<String> domain, Optional<String> submitter, Optional<String> after) {
     if (domain.isPresent() && submitter.isPresent()) {
       throw new IllegalArgumentException("give 'domain' or 'submitter', not both");
@@ -86,7 +86,7 @@ final class QueueRoutes extends AdminDirectives {
     }
     if (submitter.isPresent()) {
       return queues.change(
-          change, new Selection.OfSubmitter(AddressSyntax.account(submitter.get())), after);
+          change, new Selection.OfSubmitter(AddressValidator.account(submitter.get())), after);
     }
     if (change != Change.RETRY) {
       throw new IllegalArgumentException(
@@ -96,7 +96,7 @@ final class QueueRoutes extends AdminDirectives {
   }
 
   private Route trace(String message) {
-    return answer(() -> queues.trace(message).thenApply(QueueMessage.Page::of));
+    return respond(() -> queues.trace(message).thenApply(QueueMessage.Page::of));
   }
 
   private static Change change(String word) {
@@ -121,6 +121,6 @@ final class QueueRoutes extends AdminDirectives {
 
   /** As envelopes have it: any text, since mail may wait for what no administrator would write. */
   private static String destination(String written) {
-    return DomainName.of(written.strip());
+    return DomainName.normalize(written.strip());
   }
 }

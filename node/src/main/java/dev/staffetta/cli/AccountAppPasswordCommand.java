@@ -1,6 +1,8 @@
 package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
+import dev.staffetta.cli.client.AccountsClient;
+import dev.staffetta.cli.client.CommandFailedException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -29,12 +31,12 @@ final class AccountAppPasswordCommand implements Runnable {
 
   @Override
   public void run() {
-    throw Subcommands.missing(spec);
+    throw SubcommandUsage.missing(spec);
   }
 
   @Command(name = "add", description = "Makes one and prints it; nobody can tell it again.")
   void add(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(
               names = "--for",
               paramLabel = "PROTOCOLS",
@@ -43,7 +45,7 @@ final class AccountAppPasswordCommand implements Runnable {
           Optional<String> opens,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", description = "Such as \"Mia's phone\".") String name)
-      throws CommandFailure {
+      throws CommandFailedException {
     Optional<List<String>> protocols = opens.map(named -> List.of(named.strip().split("[,\\s]+")));
     spec.commandLine()
         .getOut()
@@ -52,11 +54,11 @@ final class AccountAppPasswordCommand implements Runnable {
 
   @Command(name = "list", description = "Lists an account's, the oldest first.")
   void list(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(names = "--json", description = "Writes JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
-      throws CommandFailure {
-    List<AdminAccounts.AppPassword> all = access.client().accounts().appPasswords(address);
+      throws CommandFailedException {
+    List<AccountsClient.AppPassword> all = access.client().accounts().appPasswords(address);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(all));
@@ -65,7 +67,7 @@ final class AccountAppPasswordCommand implements Runnable {
     }
   }
 
-  private static String text(AdminAccounts.AppPassword one) {
+  private static String text(AccountsClient.AppPassword one) {
     return "%s: %s, made on %s, %s"
         .formatted(
             one.name(),
@@ -76,12 +78,12 @@ final class AccountAppPasswordCommand implements Runnable {
 
   @Command(name = "remove", description = "Removes one, and ends the sessions that came by it.")
   void remove(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(names = "--all", description = "Removes all of the account.") boolean isAll,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(paramLabel = "NAME", arity = "0..1", description = "As it was named.")
           Optional<String> name)
-      throws CommandFailure {
+      throws CommandFailedException {
     if (isAll == name.isPresent()) {
       throw new ParameterException(spec.commandLine(), "say which: its NAME, or --all");
     }

@@ -1,6 +1,10 @@
 package dev.staffetta.cli;
 
-import dev.staffetta.admin.AccountImport;
+import dev.staffetta.admin.AccountImporter;
+import dev.staffetta.cli.client.AccountImportUploader;
+import dev.staffetta.cli.client.AccountsClient;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,7 +28,7 @@ import picocli.CommandLine.Spec;
       ForwardCommand.class,
       AccountAppPasswordCommand.class,
       JunkCommand.class,
-      RulesCommand.class
+      SieveScriptCommand.class
     },
     synopsisSubcommandLabel = "COMMAND")
 final class AccountCommands implements Runnable {
@@ -32,28 +36,28 @@ final class AccountCommands implements Runnable {
 
   @Override
   public void run() {
-    throw Subcommands.missing(spec);
+    throw SubcommandUsage.missing(spec);
   }
 
   @Command(
       name = "add",
       description = "Makes an account with its mailboxes. Asks for the password.")
   void add(
-      @Mixin AdminAccess access,
-      @Mixin NewPassword password,
+      @Mixin AdminApiOptions access,
+      @Mixin PasswordInput password,
       @Parameters(paramLabel = "ADDRESS", description = "Such as alice@example.com.")
           String address)
-      throws CommandFailure {
+      throws CommandFailedException {
     AdminClient client = access.client();
     client.accounts().add(address, password.read(address));
   }
 
   @Command(name = "list", description = "Lists the accounts, one a line.")
   void list(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "DOMAIN", arity = "0..1", description = "Only those of this domain.")
           Optional<String> domain)
-      throws CommandFailure {
+      throws CommandFailedException {
     access.client().accounts().names(domain).forEach(spec.commandLine().getOut()::println);
   }
 
@@ -64,14 +68,14 @@ final class AccountCommands implements Runnable {
         "Who is logged in by the one before is not any more."
       })
   void passwd(
-      @Mixin AdminAccess access,
-      @Mixin NewPassword password,
+      @Mixin AdminApiOptions access,
+      @Mixin PasswordInput password,
       @Option(
               names = "--remove-app-passwords",
               description = "Removes the account's app passwords too; without this they go on.")
           boolean removesAppPasswords,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
-      throws CommandFailure {
+      throws CommandFailedException {
     AdminClient client = access.client();
     client.accounts().setPassword(address, password.read(address));
     if (removesAppPasswords) {
@@ -86,20 +90,20 @@ final class AccountCommands implements Runnable {
         "Who has lost the device and the recovery codes gets in again after --off."
       })
   void twoFactor(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(names = "--off", description = "The password is enough again.") boolean isOff,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
-      throws CommandFailure {
+      throws CommandFailedException {
     AdminClient client = access.client();
     if (isOff) {
-      client.accounts().endTwoFactors(address);
+      client.accounts().disableTwoFactorAuth(address);
     }
     spec.commandLine()
         .getOut()
         .println(
             address
                 + ": two factors are "
-                + (client.accounts().hasTwoFactors(address) ? "on" : "off"));
+                + (client.accounts().hasTwoFactorAuth(address) ? "on" : "off"));
   }
 
   @Command(
@@ -109,14 +113,14 @@ final class AccountCommands implements Runnable {
         "A full account gets no mail and can save none; senders are asked to try again later."
       })
   void quota(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
       @Parameters(
               paramLabel = "SIZE",
               arity = "0..1",
               description = "Such as 5GiB; 'unlimited'; or 'usual', for what the settings say.")
           Optional<String> size)
-      throws CommandFailure {
+      throws CommandFailedException {
     AdminClient client = access.client();
     if (size.isPresent()) {
       client
@@ -127,8 +131,8 @@ final class AccountCommands implements Runnable {
                   ? Optional.empty()
                   : Optional.of(octets(size.get())));
     }
-    AdminAccounts.Quota quota = client.accounts().quota(address);
-    String used = Amounts.bytes(quota.used());
+    AccountsClient.Quota quota = client.accounts().quota(address);
+    String used = QuantityFormat.bytes(quota.used());
     spec.commandLine()
         .getOut()
         .println(
@@ -136,11 +140,13 @@ final class AccountCommands implements Runnable {
                 ? used + ", no limit"
                 : "%s of %s, %d %%"
                     .formatted(
-                        used, Amounts.bytes(quota.limit()), 100 * quota.used() / quota.limit()));
+                        used,
+                        QuantityFormat.bytes(quota.limit()),
+                        100 * quota.used() / quota.limit()));
   }
 
   private long octets(String size) {
-    return Amounts.octets(size)
+    return QuantityFormat.parseBytes(size)
         .orElseThrow(
             () ->
                 new ParameterException(
@@ -150,10 +156,10 @@ final class AccountCommands implements Runnable {
 
   @Command(name = "last-login", description = "Tells on which day an account was used last.")
   void lastLogin(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
-      throws CommandFailure {
-    AdminAccounts.LastLogin last = access.client().accounts().lastLogin(address);
+      throws CommandFailedException {
+    AccountsClient.LastLogin last = access.client().accounts().lastLogin(address);
     spec.commandLine()
         .getOut()
         .println(
@@ -168,9 +174,9 @@ final class AccountCommands implements Runnable {
 
   @Command(name = "remove", description = "Removes an account with all its mail.")
   void remove(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
-      throws CommandFailure {
+      throws CommandFailedException {
     access.client().accounts().remove(address);
   }
 
@@ -190,7 +196,7 @@ final class AccountCommands implements Runnable {
         "A line that fails is told and costs only itself; the exit code is 1 then."
       })
   void importCsv(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(names = "--make-domains", description = "Makes the domains that are missing.")
           boolean makesDomains,
       @Option(
@@ -201,16 +207,17 @@ final class AccountCommands implements Runnable {
                       + " shows.")
           Optional<Charset> encoding,
       @Parameters(paramLabel = "FILE.csv", description = "The file.") Path file)
-      throws CommandFailure {
-    ImportRequests requests = new ImportRequests(access.client(), makesDomains);
+      throws CommandFailedException {
+    AccountImportUploader requests = new AccountImportUploader(access.client(), makesDomains);
     long began = System.nanoTime();
-    try (BufferedReader csv = AccountFile.open(file, encoding)) {
+    try (BufferedReader csv = ImportFileReader.open(file, encoding)) {
       requests.send(csv, failure -> tell(file, failure));
     } catch (IOException e) {
-      throw new CommandFailure("cannot read " + file + ": " + e, e);
+      throw new CommandFailedException("cannot read " + file + ": " + e, e);
     }
     if (requests.added() + requests.present() + requests.failed() == 0) {
-      throw new CommandFailure(file + " has no account in it; a line is 'address,password'");
+      throw new CommandFailedException(
+          file + " has no account in it; a line is 'address,password'");
     }
     double seconds = (System.nanoTime() - began) / 1e9;
     PrintWriter out = spec.commandLine().getOut();
@@ -218,20 +225,21 @@ final class AccountCommands implements Runnable {
         String.format(
             Locale.ROOT,
             "%s added in %.1f s, %.0f a second",
-            Amounts.count(requests.added(), "account"),
+            QuantityFormat.count(requests.added(), "account"),
             seconds,
             requests.added() / seconds));
     if (requests.present() > 0) {
-      out.println(Amounts.count(requests.present(), "account") + " there before, left as they are");
+      out.println(
+          QuantityFormat.count(requests.present(), "account") + " there before, left as they are");
     }
     if (requests.failed() > 0) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           "%s of %s failed; correct what is named above, and import it again"
-              .formatted(Amounts.count(requests.failed(), "line"), file));
+              .formatted(QuantityFormat.count(requests.failed(), "line"), file));
     }
   }
 
-  private void tell(Path file, AccountImport.Failure failure) {
+  private void tell(Path file, AccountImporter.Failure failure) {
     String address = failure.address().isEmpty() ? "" : failure.address() + ": ";
     spec.commandLine()
         .getErr()

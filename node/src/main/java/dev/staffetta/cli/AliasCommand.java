@@ -1,5 +1,7 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.AliasesClient;
+import dev.staffetta.cli.client.CommandFailedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +22,7 @@ final class AliasCommand implements Runnable {
 
   @Override
   public void run() {
-    throw Subcommands.missing(spec);
+    throw SubcommandUsage.missing(spec);
   }
 
   @Command(
@@ -31,7 +33,7 @@ final class AliasCommand implements Runnable {
             + " these only."
       })
   void add(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(
               index = "0",
               paramLabel = "ADDRESS",
@@ -46,37 +48,37 @@ final class AliasCommand implements Runnable {
           List<String> targets,
       @Option(names = "--replace", description = "Leads it no more to where it led before.")
           boolean replaces)
-      throws CommandFailure {
+      throws CommandFailedException {
     if (replaces) {
       access.client().addresses().setAlias(address, targets);
       return;
     }
-    AdminAddresses.Alias now = access.client().addresses().addAlias(address, targets);
+    AliasesClient.Alias now = access.client().addresses().addAlias(address, targets);
     if (now.targets().size() > Set.copyOf(targets).size()) {
       spec.commandLine().getOut().println(text(now));
     }
   }
 
-  private static String text(AdminAddresses.Alias alias) {
+  private static String text(AliasesClient.Alias alias) {
     return alias.address() + ": " + String.join(", ", alias.targets());
   }
 
   @Command(name = "list", description = "Lists the aliases: 'ADDRESS: TARGET, TARGET' a line.")
   void list(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "DOMAIN", arity = "0..1", description = "Only those of this domain.")
           Optional<String> domain)
-      throws CommandFailure {
-    for (AdminAddresses.Alias alias : access.client().addresses().aliases(domain)) {
+      throws CommandFailedException {
+    for (AliasesClient.Alias alias : access.client().addresses().aliases(domain)) {
       spec.commandLine().getOut().println(text(alias));
     }
   }
 
   @Command(name = "remove", description = "Removes an alias.")
   void remove(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address)
-      throws CommandFailure {
+      throws CommandFailedException {
     access.client().addresses().removeAlias(address);
   }
 }

@@ -1,7 +1,11 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.admin.AdminConsolePort;
 import dev.staffetta.admin.AdminToken;
-import dev.staffetta.admin.BrowserPort;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.local.LocalCluster;
+import dev.staffetta.cli.local.LocalNodeSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -29,8 +33,8 @@ import picocli.CommandLine.Spec;
       "Settings in DIR/staffetta.conf, if there is such a file, hold for every node."
     })
 final class ClusterCommand implements Callable<Integer> {
-  private static final int MOST_NODES = 5;
-  private static final int NEW_NODES = 3;
+  private static final int MAX_NODES = 5;
+  private static final int DEFAULT_NODES = 3;
   private static final Pattern NODE_DIRECTORY = Pattern.compile("node([1-9][0-9]*)");
 
   @Spec private CommandSpec spec;
@@ -54,9 +58,9 @@ final class ClusterCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Path directory = data.toAbsolutePath().normalize();
     int present = nodesIn(directory);
-    int wanted = nodes.orElse(present == 0 ? NEW_NODES : present);
-    if (wanted < 1 || wanted > MOST_NODES) {
-      throw usage("--nodes is from 1 to " + MOST_NODES + ", not " + wanted);
+    int wanted = nodes.orElse(present == 0 ? DEFAULT_NODES : present);
+    if (wanted < 1 || wanted > MAX_NODES) {
+      throw usage("--nodes is from 1 to " + MAX_NODES + ", not " + wanted);
     }
     if (wanted < present) {
       throw usage(
@@ -70,48 +74,48 @@ final class ClusterCommand implements Callable<Integer> {
               + " remove node%d' while it runs, then stop it and delete ".formatted(present)
               + directory.resolve("node" + present));
     }
-    KeptSettings.warnWhenPassedOver(directory, spec.commandLine().getErr());
+    ExistingSettings.warnIfIgnored(directory, spec.commandLine().getErr());
     PrintWriter out = spec.commandLine().getOut();
     String token = prepare(directory, present == 0);
     LocalCluster cluster = new LocalCluster(directory, wanted, out);
-    return new OrderlyEnd().run(() -> run(cluster, directory, token, out), cluster::close);
+    return new GracefulShutdown().run(() -> run(cluster, directory, token, out), cluster::close);
   }
 
   private static int run(LocalCluster cluster, Path directory, String token, PrintWriter out)
-      throws CommandFailure {
+      throws CommandFailedException {
     List<AdminClient> clients = cluster.start(token);
-    makeFirstAccounts(new FirstAccounts(directory, out), clients);
-    out.println("Mail in a browser: " + LocalSettings.mailPage(1));
+    makeFirstAccounts(new DemoAccounts(directory, out), clients);
+    out.println("Mail in a browser: " + LocalNodeSettings.webmailUrl(1));
     out.printf(
         "The cluster in a browser: %s/ with the token in %s%n",
-        BrowserPort.url(clients.get(0).url().toString()), directory.resolve("admin-token"));
+        AdminConsolePort.url(clients.get(0).url().toString()), directory.resolve("admin-token"));
     out.flush();
-    cluster.sayWhenReplicated(clients.get(0));
+    cluster.reportWhenReplicated(clients.get(0));
     cluster.awaitEnd();
     return Staffetta.DONE;
   }
 
   /** By the first node that lives: any of them may have died since it started. */
-  private static void makeFirstAccounts(FirstAccounts accounts, List<AdminClient> clients)
-      throws CommandFailure {
-    accounts.createIfExpected(
+  private static void makeFirstAccounts(DemoAccounts accounts, List<AdminClient> clients)
+      throws CommandFailedException {
+    accounts.createIfPending(
         () -> clients.stream().filter(AdminClient::isAlive).findFirst().orElse(clients.get(0)));
   }
 
   /** Makes what the nodes share; returns the admin token. */
-  private static String prepare(Path directory, boolean isNew) throws CommandFailure {
+  private static String prepare(Path directory, boolean isNew) throws CommandFailedException {
     try {
       if (isNew) {
-        FirstAccounts.expect(directory);
+        DemoAccounts.markPending(directory);
       }
       return AdminToken.readOrCreate(directory.resolve("admin-token")).value();
     } catch (IOException e) {
-      throw new CommandFailure("cannot use " + directory + ": " + e.getMessage(), e);
+      throw new CommandFailedException("cannot use " + directory + ": " + e.getMessage(), e);
     }
   }
 
   /** The highest number of a node there; 0: none. */
-  private static int nodesIn(Path directory) throws CommandFailure {
+  private static int nodesIn(Path directory) throws CommandFailedException {
     if (!Files.isDirectory(directory)) {
       return 0;
     }
@@ -123,7 +127,7 @@ final class ClusterCommand implements Callable<Integer> {
           .max()
           .orElse(0);
     } catch (IOException e) {
-      throw new CommandFailure("cannot read " + directory + ": " + e.getMessage(), e);
+      throw new CommandFailedException("cannot read " + directory + ": " + e.getMessage(), e);
     }
   }
 

@@ -1,8 +1,9 @@
 package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
-import dev.staffetta.zone.DomainReport;
-import dev.staffetta.zone.Finding;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.zone.DomainCheckFinding;
+import dev.staffetta.zone.DomainCheckReport;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
     })
 final class DomainCheckCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private AdminAccess access;
+  @Mixin private AdminApiOptions access;
 
   @Parameters(paramLabel = "NAME", description = "The domain.")
   private String name = "";
@@ -40,11 +41,11 @@ final class DomainCheckCommand implements Callable<Integer> {
   private boolean isJson;
 
   @Override
-  public Integer call() throws CommandFailure {
-    DomainReport report = access.client().domains().check(name);
+  public Integer call() throws CommandFailedException {
+    DomainCheckReport report = access.client().domains().check(name);
     PrintWriter out = spec.commandLine().getOut();
     boolean isAnswered =
-        report.findings().stream().anyMatch(one -> one.state() != Finding.State.UNKNOWN);
+        report.findings().stream().anyMatch(one -> one.state() != DomainCheckFinding.State.UNKNOWN);
     if (isJson) {
       out.println(AdminJson.write(report));
     } else if (isAnswered) {
@@ -52,21 +53,24 @@ final class DomainCheckCommand implements Callable<Integer> {
     }
     out.flush();
     if (!isAnswered) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           ("no name server answers, so nothing can be said of %s: %s; mend the node's way to DNS,"
                   + " or name other servers in 'relay.dns.servers', and type the same again")
               .formatted(
                   name,
-                  report.findings().stream().findFirst().map(Finding::remark).orElse("no node")));
+                  report.findings().stream()
+                      .findFirst()
+                      .map(DomainCheckFinding::remark)
+                      .orElse("no node")));
     }
     return report.right() ? Staffetta.DONE : Staffetta.FAILED;
   }
 
-  private static void print(DomainReport report, PrintWriter out) {
+  private static void print(DomainCheckReport report, PrintWriter out) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("STATE", "RECORD", "NAME", "REMARK"));
     report.findings().forEach(one -> rows.add(row(one)));
-    Table.print(out, rows);
+    TablePrinter.print(out, rows);
     List<String> lines =
         report.findings().stream().flatMap(one -> one.write().stream()).distinct().toList();
     if (!lines.isEmpty()) {
@@ -81,9 +85,9 @@ final class DomainCheckCommand implements Callable<Integer> {
     }
   }
 
-  private static List<String> row(Finding finding) {
+  private static List<String> row(DomainCheckFinding finding) {
     String state = finding.state().name().toLowerCase(Locale.ROOT);
-    boolean isRight = finding.state() == Finding.State.RIGHT;
+    boolean isRight = finding.state() == DomainCheckFinding.State.RIGHT;
     return List.of(
         isRight || finding.needed() ? state : state + " (better with it)",
         finding.what(),

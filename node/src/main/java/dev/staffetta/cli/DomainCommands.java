@@ -1,5 +1,8 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.DomainsClient;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +19,7 @@ import picocli.CommandLine.Spec;
     name = "domain",
     description = "Domains that this cluster takes mail for.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {DomainRecordsCommand.class, DomainCheckCommand.class, ReportsCommand.class})
+    subcommands = {DomainRecordsCommand.class, DomainCheckCommand.class, DmarcReportsCommand.class})
 final class DomainCommands implements Runnable {
   private static final int MAX_TXT_STRING = 255;
 
@@ -24,23 +27,23 @@ final class DomainCommands implements Runnable {
 
   @Override
   public void run() {
-    throw Subcommands.missing(spec);
+    throw SubcommandUsage.missing(spec);
   }
 
   @Command(
       name = "add",
       description = "Takes mail for a domain from now on, and tells who gets its postmaster's.")
   void add(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The domain, such as example.com.")
           String name)
-      throws CommandFailure {
+      throws CommandFailedException {
     AdminClient client = access.client();
     client.domains().add(name);
     PrintWriter out = spec.commandLine().getOut();
     try {
-      out.println(PostmasterText.line(client.domains().postmaster(name)));
-    } catch (CommandFailure notNow) {
+      out.println(PostmasterFormatter.line(client.domains().postmaster(name)));
+    } catch (CommandFailedException notNow) {
       out.println("postmaster@" + name + ": not known now");
     }
   }
@@ -53,7 +56,7 @@ final class DomainCommands implements Runnable {
             + " gets the mail."
       })
   void postmaster(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(index = "0", paramLabel = "NAME", description = "The domain.") String name,
       @Parameters(
               index = "1..*",
@@ -61,16 +64,18 @@ final class DomainCommands implements Runnable {
               paramLabel = "ADDRESS",
               description = "Who gets it from now on, and nobody else.")
           List<String> targets)
-      throws CommandFailure {
+      throws CommandFailedException {
     AdminClient client = access.client();
     if (targets != null && !targets.isEmpty()) {
       client.addresses().setAlias("postmaster@" + name, targets);
     }
-    spec.commandLine().getOut().println(PostmasterText.line(client.domains().postmaster(name)));
+    spec.commandLine()
+        .getOut()
+        .println(PostmasterFormatter.line(client.domains().postmaster(name)));
   }
 
   @Command(name = "list", description = "Lists the domains, one a line.")
-  void list(@Mixin AdminAccess access) throws CommandFailure {
+  void list(@Mixin AdminApiOptions access) throws CommandFailedException {
     access.client().domains().names().forEach(spec.commandLine().getOut()::println);
   }
 
@@ -81,7 +86,7 @@ final class DomainCommands implements Runnable {
         "A domain's first key of an algorithm signs at once, a later one when it is activated."
       })
   void dkim(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The domain.") String name,
       @Option(
               names = "--selector",
@@ -94,14 +99,14 @@ final class DomainCommands implements Runnable {
               defaultValue = "rsa",
               description = "rsa (2048 bits; the default) or ed25519.")
           String algorithm,
-      @ArgGroup DkimWish given)
-      throws CommandFailure {
+      @ArgGroup DkimAction given)
+      throws CommandFailedException {
     // Picocli leaves a group out that no option of was given.
-    Optional<DkimWish> wish = Optional.ofNullable(given);
+    Optional<DkimAction> wish = Optional.ofNullable(given);
     AdminClient client = access.client();
     PrintWriter out = spec.commandLine().getOut();
     if (wish.isEmpty()) {
-      AdminDomains.DkimKey key = client.domains().addDkimKey(name, selector, algorithm);
+      DomainsClient.DkimKey key = client.domains().addDkimKey(name, selector, algorithm);
       out.println(record(key));
       out.println(
           key.active()
@@ -109,15 +114,15 @@ final class DomainCommands implements Runnable {
               : "; signs after: staffetta domain dkim %s --activate %s"
                   .formatted(name, key.selector()));
     } else if (wish.get().remove.isPresent()) {
-      List<AdminDomains.DkimKey> before = client.domains().dkimKeys(name);
+      List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
       client.domains().removeDkimKey(name, wish.get().remove.get());
       tellWhatSignsNoMore(name, before, wish.get().remove.get(), true);
     } else if (wish.get().activate.isPresent()) {
-      List<AdminDomains.DkimKey> before = client.domains().dkimKeys(name);
+      List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
       client.domains().activateDkimKey(name, wish.get().activate.get());
       tellWhatSignsNoMore(name, before, wish.get().activate.get(), false);
     } else if (wish.get().list) {
-      for (AdminDomains.DkimKey key : client.domains().dkimKeys(name)) {
+      for (DomainsClient.DkimKey key : client.domains().dkimKeys(name)) {
         out.println(record(key) + (key.active() ? " ; signs" : " ; does not sign"));
       }
     }
@@ -125,10 +130,10 @@ final class DomainCommands implements Runnable {
 
   /** Tells what stops to sign when a key begins to, or goes. */
   private void tellWhatSignsNoMore(
-      String domain, List<AdminDomains.DkimKey> before, String selector, boolean isRemoved) {
-    List<AdminDomains.DkimKey> changed =
+      String domain, List<DomainsClient.DkimKey> before, String selector, boolean isRemoved) {
+    List<DomainsClient.DkimKey> changed =
         before.stream().filter(key -> key.selector().equals(selector)).toList();
-    for (AdminDomains.DkimKey key : before) {
+    for (DomainsClient.DkimKey key : before) {
       boolean isAlike = changed.stream().anyMatch(one -> one.algorithm().equals(key.algorithm()));
       if (key.active() && isAlike && key.selector().equals(selector) == isRemoved) {
         spec.commandLine()
@@ -144,7 +149,7 @@ final class DomainCommands implements Runnable {
   }
 
   /** Something else than a new key. */
-  static final class DkimWish {
+  static final class DkimAction {
     @Option(names = "--list", description = "Lists the domain's keys.")
     private boolean list;
 
@@ -159,7 +164,7 @@ final class DomainCommands implements Runnable {
   }
 
   /** A line for a zone file; a string in it has 255 octets at most (RFC 1035 3.3). */
-  private static String record(AdminDomains.DkimKey key) {
+  private static String record(DomainsClient.DkimKey key) {
     StringBuilder line = new StringBuilder(key.name()).append(". IN TXT (");
     for (int from = 0; from < key.record().length(); from += MAX_TXT_STRING) {
       int to = Math.min(key.record().length(), from + MAX_TXT_STRING);
@@ -172,9 +177,9 @@ final class DomainCommands implements Runnable {
       name = "remove",
       description = "Takes no more mail for a domain. Its accounts must be removed first.")
   void remove(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The domain.") String name)
-      throws CommandFailure {
+      throws CommandFailedException {
     access.client().domains().remove(name);
   }
 }

@@ -1,7 +1,8 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.zone.DomainZone;
-import dev.staffetta.zone.ZoneText;
+import dev.staffetta.zone.ZoneFileFormatter;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,19 +17,19 @@ import picocli.CommandLine.Spec;
     description = "Prints every DNS record that a domain should have, for its zone file.")
 final class DomainRecordsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private AdminAccess access;
+  @Mixin private AdminApiOptions access;
 
   @Parameters(paramLabel = "NAME", description = "The domain.")
   private String name = "";
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandFailedException {
     print(access.client().domains().records(name), spec.commandLine().getOut());
     return Staffetta.DONE;
   }
 
   static void print(DomainZone zone, PrintWriter out) {
-    ZoneText.of(zone.domain(), zone.records()).forEach(out::println);
+    ZoneFileFormatter.format(zone.domain(), zone.records()).forEach(out::println);
     sayWhoIsSilent(zone.silent(), out);
   }
 

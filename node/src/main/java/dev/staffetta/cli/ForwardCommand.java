@@ -1,6 +1,9 @@
 package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.AliasesClient;
+import dev.staffetta.cli.client.CommandFailedException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +26,7 @@ import picocli.CommandLine.Spec;
       "Where it goes already it still does, unless --replace is given."
     })
 final class ForwardCommand implements Callable<Integer> {
-  @Mixin private AdminAccess access;
+  @Mixin private AdminApiOptions access;
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "ADDRESS", description = "The account.")
   private Optional<String> address = Optional.empty();
@@ -50,7 +53,7 @@ final class ForwardCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandFailedException {
     if (targets.isEmpty() && (keeps || replaces)) {
       throw new ParameterException(
           spec.commandLine(), "say where the mail goes: ADDRESS TO, with --keep or --replace");
@@ -60,13 +63,13 @@ final class ForwardCommand implements Callable<Integer> {
     }
     AdminClient client = access.client();
     if (ends) {
-      client.addresses().endForward(address.get());
+      client.addresses().removeForward(address.get());
       return Staffetta.DONE;
     }
     if (!targets.isEmpty()) {
       client.addresses().forward(address.orElseThrow(), targets, keeps, replaces);
     }
-    List<AdminAddresses.Forward> forwards = known(client);
+    List<AliasesClient.Forward> forwards = known(client);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(forwards));
@@ -79,7 +82,7 @@ final class ForwardCommand implements Callable<Integer> {
     return Staffetta.DONE;
   }
 
-  private List<AdminAddresses.Forward> known(AdminClient client) throws CommandFailure {
+  private List<AliasesClient.Forward> known(AdminClient client) throws CommandFailedException {
     if (address.isEmpty()) {
       return client.addresses().forwards(Optional.empty());
     }
@@ -90,7 +93,7 @@ final class ForwardCommand implements Callable<Integer> {
         .toList();
   }
 
-  private static String text(AdminAddresses.Forward forward) {
+  private static String text(AliasesClient.Forward forward) {
     return "%s: %s%s"
         .formatted(
             forward.address(),

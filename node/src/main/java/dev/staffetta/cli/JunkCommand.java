@@ -1,7 +1,9 @@
 package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
-import dev.staffetta.node.VisibleText;
+import dev.staffetta.cli.client.AccountsClient;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.node.ControlCharacterEscaper;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Spec;
       "What was found when it came in is told first, then what the account's reader has taught."
     })
 final class JunkCommand implements Callable<Integer> {
-  @Mixin private AdminAccess access;
+  @Mixin private AdminApiOptions access;
 
   @Parameters(paramLabel = "ADDRESS", description = "The account.")
   private String address;
@@ -38,13 +40,15 @@ final class JunkCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws CommandFailure {
-    AdminAccounts.JunkReasons reasons = access.client().accounts().junkReasons(address, messageId);
+  public Integer call() throws CommandFailedException {
+    AccountsClient.SpamExplanation reasons =
+        access.client().accounts().explainSpam(address, messageId);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(reasons));
     } else {
-      out.println("in " + VisibleText.of(reasons.folder()) + ": " + subject(reasons));
+      out.println(
+          "in " + ControlCharacterEscaper.escape(reasons.folder()) + ": " + subject(reasons));
       print(out, "when it came in:", reasons.found());
       out.println(verdict(reasons));
       print(out, "for junk:", reasons.forJunk());
@@ -54,11 +58,13 @@ final class JunkCommand implements Callable<Integer> {
     return Staffetta.DONE;
   }
 
-  private static String subject(AdminAccounts.JunkReasons reasons) {
-    return reasons.subject().isEmpty() ? "(no subject)" : VisibleText.of(reasons.subject());
+  private static String subject(AccountsClient.SpamExplanation reasons) {
+    return reasons.subject().isEmpty()
+        ? "(no subject)"
+        : ControlCharacterEscaper.escape(reasons.subject());
   }
 
-  private static String verdict(AdminAccounts.JunkReasons reasons) {
+  private static String verdict(AccountsClient.SpamExplanation reasons) {
     if (reasons.isOwn()) {
       return "no junk: the reader writes to its author, or it answers him";
     }
@@ -70,7 +76,7 @@ final class JunkCommand implements Callable<Integer> {
   private static void print(PrintWriter out, String heading, List<String> lines) {
     if (!lines.isEmpty()) {
       out.println(heading);
-      lines.forEach(line -> out.println("  " + VisibleText.of(line)));
+      lines.forEach(line -> out.println("  " + ControlCharacterEscaper.escape(line)));
     }
   }
 }

@@ -2,14 +2,15 @@ package dev.staffetta.cli;
 
 import com.google.common.net.InetAddresses;
 import com.typesafe.config.ConfigUtil;
+import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.config.IpAddresses;
 import dev.staffetta.config.Settings;
-import dev.staffetta.setup.CertificateAuthority;
-import dev.staffetta.setup.Machine;
-import dev.staffetta.setup.NodeChoices;
+import dev.staffetta.setup.AcmeProviderChoice;
+import dev.staffetta.setup.HostInspector;
+import dev.staffetta.setup.NodeSetupOptions;
 import dev.staffetta.setup.SettingsFile;
-import dev.staffetta.setup.SetupFailure;
+import dev.staffetta.setup.SetupException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,17 +91,17 @@ final class MachineOptions {
   private Optional<String> certificates = Optional.empty();
 
   /** Fails with what no answer would mend: an option that is wrong, or a machine that cannot be. */
-  void requireFit() throws SetupFailure {
-    host.ifPresent(TypedNames::host);
-    clientHost.ifPresent(TypedNames::host);
+  void validate() throws SetupException {
+    host.ifPresent(DomainInputValidator::host);
+    clientHost.ifPresent(DomainInputValidator::host);
     addresses.forEach(MachineOptions::requireAddress);
-    certificates.ifPresent(CertificateAuthority::letsEncrypt);
-    NodeChoices.requireFit(directory(), portOffset);
+    certificates.ifPresent(AcmeProviderChoice::letsEncrypt);
+    NodeSetupOptions.validate(directory(), portOffset);
   }
 
   /** Fails where its data is not that of a cluster's first node. */
-  void requireOwn() throws SetupFailure {
-    Machine.requireOwn(directory());
+  void requireFounderData() throws SetupException {
+    HostInspector.requireFounderData(directory());
   }
 
   private static void requireAddress(String typed) {
@@ -117,13 +118,14 @@ final class MachineOptions {
   }
 
   /** The first node of a cluster, with a domain. */
-  NodeChoices founder(String domain, Questions questions) throws CommandFailure, SetupFailure {
-    String hostName = host(questions, Machine.fullName().orElse("node1." + domain));
+  NodeSetupOptions founder(String domain, TerminalPrompter questions)
+      throws CommandFailedException, SetupException {
+    String hostName = host(questions, HostInspector.fullName().orElse("node1." + domain));
     String clients =
         chosen(clientHost, questions, "Name that mail programs connect to", "mail." + domain);
     List<String> known = addresses(questions);
-    return choices("node1", place.orElseGet(Machine::likeliestPlace), authority(questions))
-        .knownAs(hostName, clients, known);
+    return choices("node1", place.orElseGet(HostInspector::likeliestAddress), authority(questions))
+        .withPublicNames(hostName, clients, known);
   }
 
   /**
@@ -131,50 +133,51 @@ final class MachineOptions {
    *
    * @param seen the address that they see it under
    */
-  NodeChoices newcomer(String seen) throws SetupFailure {
+  NodeSetupOptions joiner(String seen) throws SetupException {
     return choices("node", place.orElse(seen), Optional.empty());
   }
 
   /** The same with what other servers know it by. */
-  NodeChoices named(NodeChoices joined, Questions questions) throws CommandFailure {
+  NodeSetupOptions withPublicNames(NodeSetupOptions joined, TerminalPrompter questions)
+      throws CommandFailedException {
     String hostName =
         host(
             questions,
-            Machine.fullName()
-                .orElseGet(() -> TypedNames.sibling(joined.clientHost(), joined.name())));
-    return joined.knownAs(hostName, joined.clientHost(), addresses(questions));
+            HostInspector.fullName()
+                .orElseGet(() -> DomainInputValidator.sibling(joined.clientHost(), joined.name())));
+    return joined.withPublicNames(hostName, joined.clientHost(), addresses(questions));
   }
 
-  private NodeChoices choices(String node, String reached, Optional<CertificateAuthority> authority)
-      throws SetupFailure {
-    return new NodeChoices(
+  private NodeSetupOptions choices(
+      String node, String reached, Optional<AcmeProviderChoice> authority) throws SetupException {
+    return new NodeSetupOptions(
         node,
         directory(),
         "",
         "",
         List.of(),
         reached,
-        !Machine.isOwn(reached),
+        !HostInspector.isLocal(reached),
         portOffset,
         List.of(),
         authority);
   }
 
-  private String host(Questions questions, String proposal) throws CommandFailure {
+  private String host(TerminalPrompter questions, String proposal) throws CommandFailedException {
     return chosen(host, questions, HOST, proposal);
   }
 
   private static String chosen(
-      Optional<String> given, Questions questions, String question, String proposal)
-      throws CommandFailure {
+      Optional<String> given, TerminalPrompter questions, String question, String proposal)
+      throws CommandFailedException {
     return given.isPresent()
-        ? TypedNames.host(given.get())
-        : questions.ask(question, proposal, TypedNames::host);
+        ? DomainInputValidator.host(given.get())
+        : questions.ask(question, proposal, DomainInputValidator::host);
   }
 
   /** Behind address translation a machine cannot know them. */
-  private List<String> addresses(Questions questions) throws CommandFailure {
-    if (!addresses.isEmpty() || Machine.hasPublicAddress()) {
+  private List<String> addresses(TerminalPrompter questions) throws CommandFailedException {
+    if (!addresses.isEmpty() || HostInspector.hasPublicAddress()) {
       return addresses;
     }
     String known =
@@ -189,9 +192,10 @@ final class MachineOptions {
   }
 
   /** None could look at other ports than the well-known ones. */
-  private Optional<CertificateAuthority> authority(Questions questions) throws CommandFailure {
+  private Optional<AcmeProviderChoice> authority(TerminalPrompter questions)
+      throws CommandFailedException {
     if (certificates.isPresent() || portOffset > 0) {
-      return certificates.map(CertificateAuthority::letsEncrypt);
+      return certificates.map(AcmeProviderChoice::letsEncrypt);
     }
     String contact =
         questions.ask(
@@ -200,15 +204,15 @@ final class MachineOptions {
             typed ->
                 typed.toLowerCase(Locale.ROOT).equals(NO_ADDRESS)
                     ? NO_ADDRESS
-                    : CertificateAuthority.letsEncrypt(typed).contact());
+                    : AcmeProviderChoice.letsEncrypt(typed).contact());
     return Optional.of(contact)
         .filter(given -> !given.equals(NO_ADDRESS))
-        .map(CertificateAuthority::letsEncrypt);
+        .map(AcmeProviderChoice::letsEncrypt);
   }
 
   /** Settings that are there, which no option changes. */
-  KeptSettings kept(SettingsFile file) throws SetupFailure {
-    KeptSettings kept = new KeptSettings(file);
+  ExistingSettings existingSettings(SettingsFile file) throws SetupException {
+    ExistingSettings kept = new ExistingSettings(file);
     Settings there = kept.settings();
     return kept.requireFixed(
             "--data",
@@ -218,16 +222,16 @@ final class MachineOptions {
         .requireFixed(
             "--port-offset",
             typed("--port-offset", portOffset),
-            Integer.toString(there.admin().port() - NodeChoices.ADMIN_PORT))
+            Integer.toString(there.admin().port() - NodeSetupOptions.ADMIN_PORT))
         .require(
             "--host",
             "node.host-name",
-            host.map(TypedNames::host).map(ConfigUtil::quoteString),
-            ConfigUtil.quoteString(there.node().hostName().map(DomainName::of).orElse("")))
+            host.map(DomainInputValidator::host).map(ConfigUtil::quoteString),
+            ConfigUtil.quoteString(there.node().hostName().map(DomainName::normalize).orElse("")))
         .require(
             "--client-host",
             "domains.client-host",
-            clientHost.map(TypedNames::host).map(ConfigUtil::quoteString),
+            clientHost.map(DomainInputValidator::host).map(ConfigUtil::quoteString),
             ConfigUtil.quoteString(there.domains().clientHost().orElse("")))
         .require(
             "--address",
@@ -239,14 +243,14 @@ final class MachineOptions {
         .require(
             "--certificates",
             "tls.acme",
-            certificates.map(CertificateAuthority::letsEncrypt).map(CertificateAuthority::text),
+            certificates.map(AcmeProviderChoice::letsEncrypt).map(AcmeProviderChoice::text),
             there
                 .acme()
                 .directory()
                 .map(
                     url ->
-                        new CertificateAuthority(url.toString(), there.acme().contact().orElse("")))
-                .map(CertificateAuthority::text)
+                        new AcmeProviderChoice(url.toString(), there.acme().contact().orElse("")))
+                .map(AcmeProviderChoice::text)
                 .orElse(""));
   }
 

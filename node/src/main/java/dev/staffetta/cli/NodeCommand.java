@@ -2,10 +2,11 @@ package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.ClusterStatus.BalanceStatus;
 import dev.staffetta.admin.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
-import dev.staffetta.admin.ClusterStatus.SpreadStatus;
-import dev.staffetta.admin.InvitedNode;
+import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.cli.client.CommandFailedException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,14 +27,14 @@ final class NodeCommand implements Runnable {
 
   @Override
   public void run() {
-    throw Subcommands.missing(spec);
+    throw SubcommandUsage.missing(spec);
   }
 
   @Command(name = "list", description = "Lists the nodes, what they have, and what is being moved.")
   void list(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(names = "--json", description = "Writes JSON.") boolean isJson)
-      throws CommandFailure {
+      throws CommandFailedException {
     ClusterStatus status = access.client().status();
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
@@ -41,12 +42,12 @@ final class NodeCommand implements Runnable {
           AdminJson.write(
               Map.of("nodes", status.nodes(), "spread", status.spread(), "moves", status.moves())));
     } else {
-      Table.print(out, table(status.nodes()));
-      printSpread(out, status.spread());
+      TablePrinter.print(out, table(status.nodes()));
+      printBalance(out, status.spread());
       printMoves(out, status.moves());
     }
     out.flush();
-    new Diagnosis(status).outage().forEach(spec.commandLine().getErr()::println);
+    new ClusterDiagnosis(status).outage().forEach(spec.commandLine().getErr()::println);
   }
 
   @Command(
@@ -57,14 +58,14 @@ final class NodeCommand implements Runnable {
             + " nobody."
       })
   void invite(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(
               names = "--name",
               paramLabel = "NAME",
               description = "Name of the new node; default: the first free of node1, node2 …")
           Optional<String> name)
-      throws CommandFailure {
-    InvitedNode invited = access.client().inviteNode(name);
+      throws CommandFailedException {
+    NodeInvitation invited = access.client().inviteNode(name);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "On the new machine, once, within %d minutes; it will be %s:%n",
@@ -93,32 +94,32 @@ final class NodeCommand implements Runnable {
               node.reachable() ? "yes" : "no",
               Integer.toString(node.leads()),
               Integer.toString(node.replicas()),
-              Amounts.bytes(node.bytes()),
-              Amounts.bytes(node.freeBytes()),
-              Amounts.bytes(node.totalBytes())));
+              QuantityFormat.bytes(node.bytes()),
+              QuantityFormat.bytes(node.freeBytes()),
+              QuantityFormat.bytes(node.totalBytes())));
     }
     return rows;
   }
 
   /** How evenly what there is lies on the nodes. */
-  static void printSpread(PrintWriter out, List<SpreadStatus> spread) {
+  static void printBalance(PrintWriter out, List<BalanceStatus> spread) {
     if (!spread.isEmpty()) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("SPREAD", "MOST", "ON", "MEAN", "OVER MEAN"));
-      for (SpreadStatus one : spread) {
+      for (BalanceStatus one : spread) {
         boolean isBytes = one.of().equals("bytes");
         rows.add(
             List.of(
                 one.of(),
-                isBytes ? Amounts.bytes(one.most()) : Long.toString(one.most()),
+                isBytes ? QuantityFormat.bytes(one.most()) : Long.toString(one.most()),
                 one.node(),
                 isBytes
-                    ? Amounts.bytes(Math.round(one.mean()))
+                    ? QuantityFormat.bytes(Math.round(one.mean()))
                     : String.format(Locale.ROOT, "%.1f", one.mean()),
                 String.format(Locale.ROOT, "%.1f %%", one.overMean())));
       }
       out.println();
-      Table.print(out, rows);
+      TablePrinter.print(out, rows);
     }
   }
 
@@ -138,9 +139,9 @@ final class NodeCommand implements Runnable {
             + ", "
             + move.what()
             + ": "
-            + Amounts.bytes(move.bytes())
+            + QuantityFormat.bytes(move.bytes())
             + " of "
-            + Amounts.bytes(move.ofBytes())
+            + QuantityFormat.bytes(move.ofBytes())
             + (move.secondsLeft() < 0 ? "" : ", some " + move.secondsLeft() + " s left");
   }
 
@@ -152,13 +153,13 @@ final class NodeCommand implements Runnable {
         "It waits until that is done; when it is interrupted, the drain goes on."
       })
   void drain(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The node.") String name,
       @Option(names = "--no-wait", description = "Returns at once.") boolean isBrief)
-      throws CommandFailure {
+      throws CommandFailedException {
     tell(access.client().drainNode(name));
     if (!isBrief) {
-      new NodeProgress(access, spec.commandLine().getOut()).awaitDrained(name);
+      new NodeProgressPrinter(access, spec.commandLine().getOut()).awaitDrained(name);
     }
   }
 
@@ -166,9 +167,9 @@ final class NodeCommand implements Runnable {
       name = "resume",
       description = "Takes a node in again that was drained or removed, or was to be removed.")
   void resume(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The node.") String name)
-      throws CommandFailure {
+      throws CommandFailedException {
     tell(access.client().resumeNode(name));
   }
 
@@ -180,7 +181,7 @@ final class NodeCommand implements Runnable {
         "It waits until that is done; when it is interrupted, the removal goes on."
       })
   void remove(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The node.") String name,
       @Option(
               names = "--force",
@@ -189,10 +190,10 @@ final class NodeCommand implements Runnable {
                       + " have no majority now. Says what is lost.")
           boolean force,
       @Option(names = "--no-wait", description = "Returns at once.") boolean isBrief)
-      throws CommandFailure {
+      throws CommandFailedException {
     tell(access.client().removeNode(name, force));
     if (!isBrief) {
-      new NodeProgress(access, spec.commandLine().getOut()).awaitRemoved(name);
+      new NodeProgressPrinter(access, spec.commandLine().getOut()).awaitRemoved(name);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.local.LocalNodeSettings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.node.Node;
 import java.io.IOException;
@@ -30,14 +32,14 @@ final class PrepareCommand implements Callable<Integer> {
     Path directory = Files.createTempDirectory("staffetta-prepare");
     try {
       Path settings = directory.resolve("staffetta.conf");
-      Files.writeString(settings, LocalSettings.onFreePorts(directory.resolve("data")));
+      Files.writeString(settings, LocalNodeSettings.onFreePorts(directory.resolve("data")));
       Node node = Node.start(SettingsLoader.load(settings));
       try {
         AdminClient admin = new AdminClient(node.adminUrl(), node.token());
-        admin.domains().add(Rehearsal.DOMAIN);
-        admin.accounts().add(Rehearsal.ACCOUNT, Rehearsal.PASSWORD);
+        admin.domains().add(ProtocolWarmUp.DOMAIN);
+        admin.accounts().add(ProtocolWarmUp.ACCOUNT, ProtocolWarmUp.PASSWORD);
         admin.status();
-        new Rehearsal(node.listeners()).run();
+        new ProtocolWarmUp(node.listeners()).run();
       } finally {
         node.stop();
       }

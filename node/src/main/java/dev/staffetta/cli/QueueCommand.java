@@ -2,8 +2,9 @@ package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.QueueMessage;
-import dev.staffetta.ports.Queues;
-import dev.staffetta.ports.Queues.Change;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.QueueAdmin.Change;
 import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
@@ -26,7 +27,7 @@ final class QueueCommand implements Runnable {
   @Spec private CommandSpec spec;
 
   /** One message, all of a domain, or all that an account submitted. */
-  static final class Which {
+  static final class MessageSelector {
     @Parameters(index = "0", paramLabel = "ID", description = "A message, as 'queue list' has it.")
     private Optional<String> id = Optional.empty();
 
@@ -45,12 +46,12 @@ final class QueueCommand implements Runnable {
 
   @Override
   public void run() {
-    throw Subcommands.missing(spec);
+    throw SubcommandUsage.missing(spec);
   }
 
   @Command(name = "list", description = "Lists the messages that wait, in no particular order.")
   void list(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Option(
               names = "--domain",
               paramLabel = "D",
@@ -63,12 +64,12 @@ final class QueueCommand implements Runnable {
               description = "How many at most. Default: ${DEFAULT-VALUE}.")
           int limit,
       @Option(names = "--json", description = "Writes JSON.") boolean isJson)
-      throws CommandFailure {
+      throws CommandFailedException {
     if (limit < 1) {
       throw new ParameterException(spec.commandLine(), "--limit must be at least 1, not " + limit);
     }
     PrintWriter out = spec.commandLine().getOut();
-    QueueListing listing = new QueueListing(access.client(), domain, limit, out);
+    QueueListPrinter listing = new QueueListPrinter(access.client(), domain, limit, out);
     if (isJson) {
       listing.printJson();
     } else {
@@ -83,17 +84,17 @@ final class QueueCommand implements Runnable {
           "Shows a message: its envelope, how far it has come, the answers of other servers."
               + " Also one that has left the queue, as long as it is remembered.")
   void show(
-      @Mixin AdminAccess access,
+      @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ID", description = "The message, as 'queue list' has it.")
           String id,
       @Option(names = "--json", description = "Writes JSON.") boolean isJson)
-      throws CommandFailure {
+      throws CommandFailedException {
     QueueMessage message = access.client().queue().message(id);
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
       out.println(AdminJson.write(message));
     } else {
-      QueueText.print(out, message);
+      QueueFormatter.print(out, message);
     }
     out.flush();
   }
@@ -103,21 +104,22 @@ final class QueueCommand implements Runnable {
       description =
           "Tries messages now: one, a domain's, an account's, or, with none of these, all. Those"
               + " that are held stay.")
-  void retry(@Mixin AdminAccess access, @ArgGroup Which given) throws CommandFailure {
+  void retry(@Mixin AdminApiOptions access, @ArgGroup MessageSelector given)
+      throws CommandFailedException {
     // Picocli leaves a group out that nothing of was given.
-    Which which = Optional.ofNullable(given).orElseGet(Which::new);
+    MessageSelector which = Optional.ofNullable(given).orElseGet(MessageSelector::new);
     change(access, Change.RETRY, which, "due now");
   }
 
   @Command(name = "hold", description = "Keeps messages until they are released.")
-  void hold(@Mixin AdminAccess access, @ArgGroup(multiplicity = "1") Which which)
-      throws CommandFailure {
+  void hold(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
+      throws CommandFailedException {
     change(access, Change.HOLD, which, "held");
   }
 
   @Command(name = "release", description = "Lets messages go that were held.")
-  void release(@Mixin AdminAccess access, @ArgGroup(multiplicity = "1") Which which)
-      throws CommandFailure {
+  void release(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
+      throws CommandFailedException {
     change(access, Change.RELEASE, which, "released");
   }
 
@@ -125,13 +127,13 @@ final class QueueCommand implements Runnable {
       name = "cancel",
       description = "Takes messages out of the queue. Their senders hear of it only by --bounce.")
   void cancel(
-      @Mixin AdminAccess access,
-      @ArgGroup(multiplicity = "1") Which which,
+      @Mixin AdminApiOptions access,
+      @ArgGroup(multiplicity = "1") MessageSelector which,
       @Option(names = "--bounce", description = "Sends a report of failure to the sender.")
           boolean isBounced,
       @Option(names = "--json", description = "Writes JSON.") boolean isJson)
-      throws CommandFailure {
-    Queues.Changed changed = changed(access, isBounced ? Change.BOUNCE : Change.CANCEL, which);
+      throws CommandFailedException {
+    QueueAdmin.Changed changed = changed(access, isBounced ? Change.BOUNCE : Change.CANCEL, which);
     if (isJson) {
       spec.commandLine().getOut().println(AdminJson.write(changed));
       spec.commandLine().getOut().flush();
@@ -141,38 +143,38 @@ final class QueueCommand implements Runnable {
   }
 
   @Command(name = "flush", description = "Tries all messages now that are not held.")
-  void flush(@Mixin AdminAccess access) throws CommandFailure {
-    change(access, Change.RETRY, new Which(), "due now");
+  void flush(@Mixin AdminApiOptions access) throws CommandFailedException {
+    change(access, Change.RETRY, new MessageSelector(), "due now");
   }
 
-  private void change(AdminAccess access, Change change, Which which, String result)
-      throws CommandFailure {
+  private void change(AdminApiOptions access, Change change, MessageSelector which, String result)
+      throws CommandFailedException {
     print(changed(access, change, which), result);
   }
 
-  private static Queues.Changed changed(AdminAccess access, Change change, Which which)
-      throws CommandFailure {
+  private static QueueAdmin.Changed changed(
+      AdminApiOptions access, Change change, MessageSelector which) throws CommandFailedException {
     if (which.id.isEmpty()) {
       return access.client().queue().changeAll(change, which.domain, which.submitter);
     }
-    Queues.Changed changed = access.client().queue().change(change, which.id.get());
+    QueueAdmin.Changed changed = access.client().queue().change(change, which.id.get());
     if (changed.busy() > 0) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           which.id.get() + " is being sent just now; see what becomes of it with 'queue show'");
     }
     return changed;
   }
 
-  private void print(Queues.Changed changed, String result) {
+  private void print(QueueAdmin.Changed changed, String result) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(
-        Amounts.count(changed.changed(), "message")
+        QuantityFormat.count(changed.changed(), "message")
             + " "
             + result
             + (changed.busy() == 0
                 ? ""
                 : "; " + changed.busy() + " left alone that are being sent just now"));
-    QueueText.printSilent(out, changed.silent());
+    QueueFormatter.printUnavailableQueues(out, changed.silent());
     out.flush();
   }
 }

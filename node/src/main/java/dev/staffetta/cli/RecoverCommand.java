@@ -1,10 +1,11 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.config.Settings;
 import dev.staffetta.node.NodeDirectory;
-import dev.staffetta.node.StartFailure;
-import dev.staffetta.store.StoreException;
-import dev.staffetta.store.identity.SoleSurvivor;
+import dev.staffetta.node.NodeStartException;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.identity.SingleNodeRecovery;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ final class RecoverCommand implements Callable<Integer> {
   private Optional<String> id = Optional.empty();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandFailedException {
     if (!areOthersGone && !isRestored) {
       throw new ParameterException(
           spec.commandLine(),
@@ -65,14 +66,17 @@ final class RecoverCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "--id is for --restored alone");
     }
     Settings settings = ServeCommand.settings(file);
-    SoleSurvivor.Outcome outcome;
+    SingleNodeRecovery.Outcome outcome;
     try (NodeDirectory directory = NodeDirectory.open(settings.node().directory())) {
       Path store = directory.path().resolve("store");
-      outcome = areOthersGone ? SoleSurvivor.make(store) : SoleSurvivor.restored(store, id);
-    } catch (StartFailure | StoreException e) {
-      throw new CommandFailure(e.getMessage(), e);
+      outcome =
+          areOthersGone
+              ? SingleNodeRecovery.recover(store)
+              : SingleNodeRecovery.restored(store, id);
+    } catch (NodeStartException | StoreException e) {
+      throw new CommandFailedException(e.getMessage(), e);
     } catch (IOException e) {
-      throw new CommandFailure("the store cannot be changed: " + e, e);
+      throw new CommandFailedException("the store cannot be changed: " + e, e);
     }
     PrintWriter out = spec.commandLine().getOut();
     if (areOthersGone) {
@@ -84,7 +88,7 @@ final class RecoverCommand implements Callable<Integer> {
     return Staffetta.DONE;
   }
 
-  private void printRestored(PrintWriter out, SoleSurvivor.Outcome outcome) {
+  private void printRestored(PrintWriter out, SingleNodeRecovery.Outcome outcome) {
     out.printf(
         "%s may be started; its data is of cluster %s now.%n", outcome.node(), outcome.cluster());
     if (id.isEmpty()) {
@@ -93,7 +97,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private static void printSoleSurvivor(PrintWriter out, SoleSurvivor.Outcome outcome) {
+  private static void printSoleSurvivor(PrintWriter out, SingleNodeRecovery.Outcome outcome) {
     out.printf(
         "%s is the only node of its cluster now, with %d of %d partitions.%n",
         outcome.node(), outcome.kept().size(), outcome.kept().size() + outcome.lost().size());

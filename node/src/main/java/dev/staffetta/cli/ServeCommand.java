@@ -1,11 +1,13 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.config.InvalidSettingsException;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.listen.Listeners;
 import dev.staffetta.node.Node;
-import dev.staffetta.node.StartFailure;
+import dev.staffetta.node.NodeStartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -46,17 +48,17 @@ final class ServeCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Settings settings = settings(file);
     if (file.isEmpty()) {
-      KeptSettings.warnWhenPassedOver(settings.node().dataDirectory(), spec.commandLine().getErr());
+      ExistingSettings.warnIfIgnored(settings.node().dataDirectory(), spec.commandLine().getErr());
     }
     if (file.isEmpty() && !Files.exists(settings.node().directory())) {
       // Before the node starts: it makes the domain before it opens a port.
-      FirstAccounts.expect(settings.node().dataDirectory());
+      DemoAccounts.markPending(settings.node().dataDirectory());
     }
     Node node = begin(settings);
-    return new OrderlyEnd().run(() -> run(node, settings), node::stop);
+    return new GracefulShutdown().run(() -> run(node, settings), node::stop);
   }
 
-  private int run(Node node, Settings settings) throws CommandFailure {
+  private int run(Node node, Settings settings) throws CommandFailedException {
     if (stopsAtEndOfInput) {
       stopAtEndOfInput(node);
     }
@@ -67,13 +69,13 @@ final class ServeCommand implements Callable<Integer> {
     node.listeners().stream().map(ServeCommand::line).forEach(out::println);
     out.printf("  %-12s %s%n", "admin", node.adminUrl());
     if (file.isEmpty()) {
-      new FirstAccounts(settings.node().dataDirectory(), out)
-          .createIfExpected(() -> new AdminClient(node.adminUrl(), node.token()));
+      new DemoAccounts(settings.node().dataDirectory(), out)
+          .createIfPending(() -> new AdminClient(node.adminUrl(), node.token()));
     }
     out.flush();
     Optional<String> failure = node.awaitEnd();
     if (failure.isPresent()) {
-      throw new CommandFailure(failure.get());
+      throw new CommandFailedException(failure.get());
     }
     return Staffetta.DONE;
   }
@@ -89,36 +91,36 @@ final class ServeCommand implements Callable<Integer> {
   }
 
   /** Those of a file, or the defaults. */
-  static Settings settings(Optional<Path> file) throws CommandFailure {
+  static Settings settings(Optional<Path> file) throws CommandFailedException {
     if (file.isEmpty()) {
       return SettingsLoader.defaults();
     }
     if (Files.notExists(file.get())) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           "there is no file " + file.get() + "; 'staffetta setup example.com' makes one");
     }
     try {
       return SettingsLoader.load(file.get());
     } catch (InvalidSettingsException e) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           "the settings are not valid; nothing was done\n" + e.getMessage(), e);
     }
   }
 
-  private static Node begin(Settings settings) throws CommandFailure {
+  private static Node begin(Settings settings) throws CommandFailedException {
     try {
       return Node.begin(settings);
-    } catch (StartFailure e) {
-      throw new CommandFailure(e.getMessage(), e);
+    } catch (NodeStartException e) {
+      throw new CommandFailedException(e.getMessage(), e);
     }
   }
 
   /** However long it has to wait for its cluster. */
-  private static boolean awaitStart(Node node) throws CommandFailure {
+  private static boolean awaitStart(Node node) throws CommandFailedException {
     try {
       return node.awaitStart();
-    } catch (StartFailure e) {
-      throw new CommandFailure(e.getMessage(), e);
+    } catch (NodeStartException e) {
+      throw new CommandFailedException(e.getMessage(), e);
     }
   }
 

@@ -1,11 +1,12 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.config.Settings;
 import dev.staffetta.setup.Invitation;
-import dev.staffetta.setup.Joining;
-import dev.staffetta.setup.NodeChoices;
+import dev.staffetta.setup.InvitationClient;
+import dev.staffetta.setup.NodeSetupOptions;
 import dev.staffetta.setup.SettingsFile;
-import dev.staffetta.setup.SetupFailure;
+import dev.staffetta.setup.SetupException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,10 +35,10 @@ import picocli.CommandLine.Spec;
           + " prints the line to type here."
     })
 final class SetupCommand implements Callable<Integer> {
-  private final Supplier<Optional<Questions.Terminal>> terminal;
+  private final Supplier<Optional<TerminalPrompter.Terminal>> terminal;
 
   @Spec private CommandSpec spec;
-  @Mixin private NewPassword password;
+  @Mixin private PasswordInput password;
   @Mixin private MachineOptions machine;
 
   @Parameters(arity = "0..1", paramLabel = "DOMAIN", description = "Such as example.com.")
@@ -63,94 +64,96 @@ final class SetupCommand implements Callable<Integer> {
   private Optional<String> account = Optional.empty();
 
   SetupCommand() {
-    this(Questions::terminal);
+    this(TerminalPrompter::terminal);
   }
 
   /**
    * @param terminal who answers
    */
-  SetupCommand(Supplier<Optional<Questions.Terminal>> terminal) {
+  SetupCommand(Supplier<Optional<TerminalPrompter.Terminal>> terminal) {
     this.terminal = terminal;
   }
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandFailedException {
     if (domain.isEmpty() == invitation.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "say either DOMAIN, or --join with an invitation");
     }
     SettingsFile file = new SettingsFile(config);
     PrintWriter out = spec.commandLine().getOut();
-    Questions questions = new Questions(terminal.get(), out);
-    try (WordAtStop word =
-        new WordAtStop(
+    TerminalPrompter questions = new TerminalPrompter(terminal.get(), out);
+    try (InterruptMessageHook word =
+        new InterruptMessageHook(
             spec.commandLine().getErr(),
             "stopped; type the same again, and it goes on with what is there")) {
       if (invitation.isPresent()) {
         join(file, Invitation.parse(invitation.get()), questions, out);
       } else {
-        found(file, TypedNames.domain(domain.get()), questions, out);
+        found(file, DomainInputValidator.domain(domain.get()), questions, out);
       }
       return Staffetta.DONE;
-    } catch (SetupFailure | IllegalArgumentException e) {
-      throw new CommandFailure(e.getMessage(), e);
-    } catch (CommandFailure e) {
-      throw e.isPassing()
-          ? new CommandFailure(e.getMessage() + "; type the same again, and it goes on", e, true)
+    } catch (SetupException | IllegalArgumentException e) {
+      throw new CommandFailedException(e.getMessage(), e);
+    } catch (CommandFailedException e) {
+      throw e.isTransient()
+          ? new CommandFailedException(
+              e.getMessage() + "; type the same again, and it goes on", e, true)
           : e;
     }
   }
 
-  private void found(SettingsFile file, String name, Questions questions, PrintWriter out)
-      throws CommandFailure, SetupFailure {
-    Optional<String> first = account.map(typed -> FirstSteps.address(typed, name));
+  private void found(SettingsFile file, String name, TerminalPrompter questions, PrintWriter out)
+      throws CommandFailedException, SetupException {
+    Optional<String> first = account.map(typed -> DomainProvisioner.address(typed, name));
     Optional<String> secret = password.readIfGiven();
     file.requireUsable();
     Settings settings;
-    if (file.isThere()) {
+    if (file.exists()) {
       settings = kept(file, out);
     } else {
-      machine.requireOwn();
-      machine.requireFit();
-      NodeChoices choices = machine.founder(name, questions);
+      machine.requireFounderData();
+      machine.validate();
+      NodeSetupOptions choices = machine.founder(name, questions);
       if (first.isEmpty() && Files.notExists(choices.data())) {
-        first = Optional.of(FirstSteps.askAccount(questions, name));
+        first = Optional.of(DomainProvisioner.askAccount(questions, name));
       }
       file.write(choices);
       out.println("Settings: " + file.path() + " (new)");
       settings = file.load();
     }
-    new FirstSteps(settings, file, questions, out).take(name, first, secret);
+    new DomainProvisioner(settings, file, questions, out).provision(name, first, secret);
   }
 
   /** Those that are there, which no option changes. */
-  private Settings kept(SettingsFile file, PrintWriter out) throws SetupFailure {
-    Settings settings = machine.kept(file).settings();
+  private Settings kept(SettingsFile file, PrintWriter out) throws SetupException {
+    Settings settings = machine.existingSettings(file).settings();
     out.println("Settings: " + file.path() + " (kept)");
     return settings;
   }
 
-  private void join(SettingsFile file, Invitation invited, Questions questions, PrintWriter out)
-      throws CommandFailure, SetupFailure {
+  private void join(
+      SettingsFile file, Invitation invited, TerminalPrompter questions, PrintWriter out)
+      throws CommandFailedException, SetupException {
     file.requireUsable();
-    if (file.isThere()) {
-      if (KeptSettings.isFounder(kept(file, out))) {
-        throw new SetupFailure(
+    if (file.exists()) {
+      if (ExistingSettings.isFounder(kept(file, out))) {
+        throw new SetupException(
             ("this machine has a cluster of its own, by %s and the file beside it; to join another,"
                     + " move both away, and the data directory")
                 .formatted(file.path()));
       }
     } else {
-      machine.requireFit();
-      Joining joining = new Joining(invited);
-      NodeChoices joined = joining.join(machine.newcomer(joining.ownAddress()));
-      file.write(machine.named(joined, questions));
+      machine.validate();
+      InvitationClient joining = new InvitationClient(invited);
+      NodeSetupOptions joined = joining.join(machine.joiner(joining.ownAddress()));
+      file.write(machine.withPublicNames(joined, questions));
       out.println("Settings: " + file.path() + " (new); this will be " + joined.name());
       file.load();
     }
     out.println();
     out.println("Start it; it joins and gets its share of the mail by itself:");
-    out.println("  " + FirstSteps.start(file));
+    out.println("  " + DomainProvisioner.startCommand(file));
     out.println(
         "Then publish what 'staffetta domain records DOMAIN' prints anew. Settings of your own that"
             + " the other nodes have belong into "

@@ -1,6 +1,7 @@
 package dev.staffetta.cli;
 
-import dev.staffetta.node.VisibleText;
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.node.ControlCharacterEscaper;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Spec;
     description = "A mail server that can be a cluster: SMTP, POP3 and IMAP.",
     scope = CommandLine.ScopeType.INHERIT,
     mixinStandardHelpOptions = true,
-    versionProvider = Staffetta.Version.class,
+    versionProvider = Staffetta.VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ClusterCommand.class,
@@ -103,14 +104,14 @@ public final class Staffetta implements Runnable {
     if (helped != null) {
       return helped;
     }
-    VisibleOutput.of(parsed.commandSpec().commandLine());
+    EscapedOutput.install(parsed.commandSpec().commandLine());
     return new CommandLine.RunLast().execute(parsed);
   }
 
   private static int failed(
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
     String line =
-        failure instanceof CommandFailure
+        failure instanceof CommandFailedException
             ? failure.getMessage()
             : "unexpected failure in '" + command.getCommandName() + "': " + failure;
     command.getErr().println("staffetta: " + line);
@@ -119,7 +120,9 @@ public final class Staffetta implements Runnable {
 
   private static int wrongUsage(ParameterException wrong, String[] arguments) {
     CommandLine command = wrong.getCommandLine();
-    command.getErr().println("staffetta: " + VisibleText.ofLines(wrong.getMessage()));
+    command
+        .getErr()
+        .println("staffetta: " + ControlCharacterEscaper.escapeLines(wrong.getMessage()));
     CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr());
     command
         .getErr()
@@ -128,7 +131,7 @@ public final class Staffetta implements Runnable {
   }
 
   /** The version in the jar's manifest. */
-  static final class Version implements IVersionProvider {
+  static final class VersionProvider implements IVersionProvider {
     @Override
     public String[] getVersion() {
       String version = Staffetta.class.getPackage().getImplementationVersion();

@@ -8,7 +8,9 @@ import dev.staffetta.admin.ClusterStatus.ListenerStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.ClusterStatus.PartitionStatus;
 import dev.staffetta.admin.ClusterStatus.QueueStatus;
-import dev.staffetta.admin.Postmasters;
+import dev.staffetta.admin.PostmasterLookup;
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Spec;
           + " stopped now."
     })
 final class StatusCommand implements Callable<Integer> {
-  @Mixin private AdminAccess access;
+  @Mixin private AdminApiOptions access;
 
   @Option(names = "--json", description = "Writes JSON.")
   private boolean isJson;
@@ -42,12 +44,12 @@ final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandFailedException {
     AdminClient client = access.client();
     ClusterStatus status = client.status();
     PrintWriter out = spec.commandLine().getOut();
     if (isJson) {
-      out.println(AdminJson.write(new WithPostmasters(status, postmasters(client))));
+      out.println(AdminJson.write(new StatusOutput(status, postmasters(client))));
       out.flush();
       return isWell(status) ? Staffetta.DONE : Staffetta.FAILED;
     }
@@ -73,12 +75,12 @@ final class StatusCommand implements Callable<Integer> {
               node.reachable() ? "yes" : "no",
               Integer.toString(node.leads()),
               Integer.toString(node.replicas()),
-              Amounts.bytes(node.bytes()),
-              Amounts.bytes(node.freeBytes()),
-              Amounts.bytes(node.totalBytes()),
+              QuantityFormat.bytes(node.bytes()),
+              QuantityFormat.bytes(node.freeBytes()),
+              QuantityFormat.bytes(node.totalBytes()),
               node.version(),
               Long.toString(node.pid()),
-              Amounts.duration(Duration.ofSeconds(node.uptimeSeconds()))));
+              QuantityFormat.duration(Duration.ofSeconds(node.uptimeSeconds()))));
     }
     List<List<String>> partitions = new ArrayList<>();
     partitions.add(
@@ -92,7 +94,7 @@ final class StatusCommand implements Callable<Integer> {
               Long.toString(partition.term()),
               Long.toString(partition.appliedIndex()),
               Long.toString(partition.lag()),
-              Amounts.bytes(partition.bytes()),
+              QuantityFormat.bytes(partition.bytes()),
               replicas(partition)));
     }
     List<List<String>> listeners = new ArrayList<>();
@@ -106,14 +108,14 @@ final class StatusCommand implements Callable<Integer> {
               listener.tls(),
               Long.toString(listener.connections())));
     }
-    Table.print(out, nodes);
-    NodeCommand.printSpread(out, status.spread());
+    TablePrinter.print(out, nodes);
+    NodeCommand.printBalance(out, status.spread());
     out.println();
-    Table.print(out, partitions);
+    TablePrinter.print(out, partitions);
     out.println();
-    Table.print(out, listeners);
+    TablePrinter.print(out, listeners);
     printQueue(out, status.queue());
-    PostmasterText.print(out, postmasters(client));
+    PostmasterFormatter.print(out, postmasters(client));
     NodeCommand.printMoves(out, status.moves());
     out.flush();
     return isWell(status) ? Staffetta.DONE : Staffetta.FAILED;
@@ -124,13 +126,13 @@ final class StatusCommand implements Callable<Integer> {
    *
    * @param postmasters null in JSON while nobody can tell
    */
-  private record WithPostmasters(
-      @JsonUnwrapped ClusterStatus status, Optional<Postmasters.Some> postmasters) {}
+  private record StatusOutput(
+      @JsonUnwrapped ClusterStatus status, Optional<PostmasterLookup.PostmasterList> postmasters) {}
 
-  private static Optional<Postmasters.Some> postmasters(AdminClient client) {
+  private static Optional<PostmasterLookup.PostmasterList> postmasters(AdminClient client) {
     try {
       return Optional.of(client.domains().postmasters());
-    } catch (CommandFailure notNow) {
+    } catch (CommandFailedException notNow) {
       return Optional.empty();
     }
   }
@@ -154,7 +156,7 @@ final class StatusCommand implements Callable<Integer> {
                 queue.held(),
                 queue.oldestSeconds())));
     queue.top().forEach(destination -> rows.add(row(destination)));
-    Table.print(out, rows);
+    TablePrinter.print(out, rows);
     if (queue.silent() > 0) {
       out.println("not counted: " + queue.silent() + " queues that do not answer");
     }
@@ -168,7 +170,7 @@ final class StatusCommand implements Callable<Integer> {
         Long.toString(waiting.held()),
         waiting.messages() == 0
             ? "-"
-            : Amounts.duration(Duration.ofSeconds(waiting.oldestSeconds())));
+            : QuantityFormat.duration(Duration.ofSeconds(waiting.oldestSeconds())));
   }
 
   /** Each replica, with what it has still to take. */
@@ -183,7 +185,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean isWell(ClusterStatus status) {
-    Diagnosis diagnosis = new Diagnosis(status);
+    ClusterDiagnosis diagnosis = new ClusterDiagnosis(status);
     List<String> ills = diagnosis.all();
     PrintWriter err = spec.commandLine().getErr();
     if (ills.isEmpty()) {

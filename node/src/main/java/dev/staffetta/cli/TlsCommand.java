@@ -1,5 +1,7 @@
 package dev.staffetta.cli;
 
+import dev.staffetta.cli.client.AdminClient;
+import dev.staffetta.cli.client.CommandFailedException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,7 +17,7 @@ final class TlsCommand implements Runnable {
 
   @Override
   public void run() {
-    throw Subcommands.missing(spec);
+    throw SubcommandUsage.missing(spec);
   }
 
   @Command(
@@ -23,8 +25,8 @@ final class TlsCommand implements Runnable {
       description =
           "Has all nodes on the data directory, or the one that --url names, read the certificate's"
               + " files again, for connections from now on.")
-  void reload(@Mixin AdminAccess access) throws CommandFailure {
-    for (AdminClient node : access.answering()) {
+  void reload(@Mixin AdminApiOptions access) throws CommandFailedException {
+    for (AdminClient node : access.reachableClients()) {
       spec.commandLine().getOut().println(node.reloadTls());
     }
   }

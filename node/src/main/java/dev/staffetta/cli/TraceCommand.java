@@ -2,6 +2,7 @@ package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.QueueMessage;
+import dev.staffetta.cli.client.CommandFailedException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Spec;
       "It is remembered for 'relay.schedule.trace-days'."
     })
 final class TraceCommand implements Callable<Integer> {
-  @Mixin private AdminAccess access;
+  @Mixin private AdminApiOptions access;
 
   @Parameters(
       paramLabel = "MESSAGE-ID",
@@ -35,7 +36,7 @@ final class TraceCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() throws CommandFailedException {
     QueueMessage.Page page = access.client().queue().trace(message);
     List<QueueMessage> found = page.messages();
     PrintWriter out = spec.commandLine().getOut();
@@ -44,7 +45,7 @@ final class TraceCommand implements Callable<Integer> {
       out.flush();
     }
     if (found.isEmpty()) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           "nothing is known of "
               + message
               + " on its way to other servers; "
@@ -57,11 +58,11 @@ final class TraceCommand implements Callable<Integer> {
         if (i > 0) {
           out.println();
         }
-        QueueText.print(out, found.get(i));
+        QueueFormatter.print(out, found.get(i));
       }
       out.flush();
     }
-    QueueText.printSilent(spec.commandLine().getErr(), page.silent());
+    QueueFormatter.printUnavailableQueues(spec.commandLine().getErr(), page.silent());
     return Staffetta.DONE;
   }
 }

@@ -16,7 +16,7 @@ final class Callers {
   private final Map<NodeAddress, String> clusters = new ConcurrentHashMap<>();
 
   /** Notes a node that has asked. */
-  void add(Applicant caller) {
+  void add(JoinCandidate caller) {
     if (clusters.size() < MAX_NODES) {
       caller.cluster().ifPresent(cluster -> clusters.put(caller.address(), cluster));
     }

@@ -19,7 +19,7 @@ public final class CannotJoinException extends Exception {
   }
 
   /** Whether nothing is wrong but that the cluster lost sight of it on its way in. */
-  public boolean isWorthAnother() {
+  public boolean isRetryable() {
     return isWorthAnother;
   }
 }

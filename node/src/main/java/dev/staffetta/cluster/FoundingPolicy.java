@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether a node without data may found a cluster at all; {@link Formation} decides when.
+ * Whether a node without data may found a cluster at all; {@link ClusterFormation} decides when.
  *
  * <p>The first node of a cluster has the same settings after it has lost its disk as before its
  * first start, and an empty cluster beside the real one would reject its mail. So {@code staffetta

@@ -15,21 +15,21 @@ import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
  * The actor that records cluster membership and logs which nodes are lost and found again. It owns
- * {@link KnownMembers}. A crash between two changes loses the last line of that file, which is only
- * a hint; the actor is then restarted, since the disk may have been full only briefly.
+ * {@link KnownMembersFile}. A crash between two changes loses the last line of that file, which is
+ * only a hint; the actor is then restarted, since the disk may have been full only briefly.
  */
 final class MemberRecorder {
   private MemberRecorder() {}
 
   /** Starts it, where it may block. */
-  static void start(ActorSystem<?> system, KnownMembers known) {
+  static void start(ActorSystem<?> system, KnownMembersFile known) {
     system.systemActorOf(
         Behaviors.supervise(create(known)).onFailure(SupervisorStrategy.restart()),
         "member-recorder",
         DispatcherSelector.blocking());
   }
 
-  private static Behavior<ClusterEvent.ClusterDomainEvent> create(KnownMembers known) {
+  private static Behavior<ClusterEvent.ClusterDomainEvent> create(KnownMembersFile known) {
     return Behaviors.setup(
         context -> {
           Cluster cluster = Cluster.get(context.getSystem());
@@ -60,14 +60,14 @@ final class MemberRecorder {
         });
   }
 
-  private static void record(Cluster cluster, KnownMembers known) {
+  private static void record(Cluster cluster, KnownMembersFile known) {
     Map<String, NodeAddress> present = new LinkedHashMap<>();
     String self = NodeNames.of(cluster.selfMember());
-    for (AdmissionRules.Neighbour member : Members.present(cluster.state())) {
+    for (JoinPolicy.ExistingMember member : ClusterMembers.present(cluster.state())) {
       if (!self.equals(member.node())) {
         present.put(member.node(), member.address());
       }
     }
-    known.seen(present);
+    known.recordPresent(present);
   }
 }

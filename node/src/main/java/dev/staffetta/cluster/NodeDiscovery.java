@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ServiceDiscovery service;
   private final Lookup lookup;
@@ -91,9 +91,9 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
     try {
       List<NodeAddress> found =
           service
-              .lookup(lookup, PATIENCE)
+              .lookup(lookup, TIMEOUT)
               .toCompletableFuture()
-              .get(2 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+              .get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
               .getAddresses()
               .stream()
               .map(this::address)

@@ -4,7 +4,7 @@ import dev.staffetta.config.ClusterSettings;
 import dev.staffetta.config.Settings;
 import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.PeerCertificate;
-import dev.staffetta.listen.PeerCertificates;
+import dev.staffetta.listen.PeerCertificateProvider;
 import dev.staffetta.store.link.LinkTls;
 import dev.staffetta.store.link.TransportSecurity;
 import java.util.Arrays;
@@ -34,7 +34,7 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   private record Current(
       PeerCertificate certificate, LinkTls.Identity identity, SSLContext context) {
     static Current of(PeerCertificate certificate) throws InvalidCertificateException {
-      PeerTrust trust = new PeerTrust(certificate.trust());
+      LoggingTrustManager trust = new LoggingTrustManager(certificate.trust());
       return new Current(
           certificate,
           new LinkTls.Identity(certificate.key(), certificate.chain(), trust),
@@ -42,12 +42,12 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
     }
   }
 
-  private final PeerCertificates certificates;
+  private final PeerCertificateProvider certificates;
 
   /** Changes with the certificate. */
   private volatile Current last;
 
-  private PeerTls(PeerCertificates certificates) throws InvalidCertificateException {
+  private PeerTls(PeerCertificateProvider certificates) throws InvalidCertificateException {
     this.certificates = certificates;
     this.last = Current.of(certificates.current());
   }
@@ -59,20 +59,20 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   public static Optional<PeerTls> of(Settings settings) throws InvalidCertificateException {
     ClusterSettings cluster = settings.cluster();
     if (cluster.tls().isPresent()) {
-      return Optional.of(new PeerTls(PeerCertificates.in(cluster.tls().get())));
+      return Optional.of(new PeerTls(PeerCertificateProvider.fromFiles(cluster.tls().get())));
     }
     if (cluster.allowPlaintext()) {
       return Optional.empty();
     }
     return Optional.of(
         new PeerTls(
-            PeerCertificates.ofDirectory(
+            PeerCertificateProvider.ofDirectory(
                 settings.node(),
                 List.of(cluster.actors().host(), settings.store().raft().host()))));
   }
 
   /** The certificates, to be looked at now and then. */
-  public PeerCertificates certificates() {
+  public PeerCertificateProvider certificates() {
     return certificates;
   }
 

@@ -28,13 +28,14 @@ import scala.concurrent.duration.FiniteDuration;
  */
 public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
   /** For so many acceptable pauses a sign of life stands for heartbeats: its actors may hang. */
-  private static final int PAUSES_BELIEVED = 5;
+  private static final int MAX_TOLERATED_PAUSES = 5;
 
   /** By address, as Pekko writes them; what one of this process's nodes saw is true for all. */
-  private static final Set<String> GONE = ConcurrentHashMap.newKeySet();
+  private static final Set<String> GONE_ADDRESSES = ConcurrentHashMap.newKeySet();
 
   /** What says whether the node at an address lives, by the events of the system that watches. */
-  private static final Map<EventStream, Predicate<String>> LIFE = new ConcurrentHashMap<>();
+  private static final Map<EventStream, Predicate<String>> LIVENESS_CHECKS =
+      new ConcurrentHashMap<>();
 
   private final EventStream events;
   private final long believedNanos;
@@ -60,7 +61,7 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
         FailureDetector.defaultClock());
     this.events = events;
     this.believedNanos =
-        PAUSES_BELIEVED * config.getDuration("acceptable-heartbeat-pause").toNanos();
+        MAX_TOLERATED_PAUSES * config.getDuration("acceptable-heartbeat-pause").toNanos();
   }
 
   private static FiniteDuration duration(Config config, String key) {
@@ -68,8 +69,8 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
   }
 
   /** The process at an address is gone. */
-  static void gone(Address address) {
-    GONE.add(address.toString());
+  static void markGone(Address address) {
+    GONE_ADDRESSES.add(address.toString());
   }
 
   /**
@@ -77,23 +78,23 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
    *
    * @param lives whether anything was lately heard of the node at an address, as Pekko writes it
    */
-  static void witness(ActorSystem<?> system, Predicate<String> lives) {
+  static void registerLivenessCheck(ActorSystem<?> system, Predicate<String> lives) {
     EventStream events = Adapter.toClassic(system).eventStream();
-    LIFE.put(events, lives);
-    system.getWhenTerminated().thenRun(() -> LIFE.remove(events));
+    LIVENESS_CHECKS.put(events, lives);
+    system.getWhenTerminated().thenRun(() -> LIVENESS_CHECKS.remove(events));
   }
 
   /** It begins to watch a node: whatever was there before, this is another. */
   @Override
   public void setAddress(String watched) {
     super.setAddress(watched);
-    GONE.remove(watched);
+    GONE_ADDRESSES.remove(watched);
     address = watched;
   }
 
   @Override
   public boolean isAvailable() {
-    if (GONE.contains(address)) {
+    if (GONE_ADDRESSES.contains(address)) {
       return false;
     }
     if (super.isAvailable()) {
@@ -105,6 +106,6 @@ public final class WitnessedFailureDetector extends PhiAccrualFailureDetector {
       isMissing = true;
     }
     return System.nanoTime() - missingSinceNanos < believedNanos
-        && LIFE.getOrDefault(events, none -> false).test(address);
+        && LIVENESS_CHECKS.getOrDefault(events, none -> false).test(address);
   }
 }

@@ -1,17 +1,17 @@
 package dev.staffetta.listen;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** The connection metrics of a listener. */
 record ConnectionMeters(Counter admitted, Counter refused) {
-  static ConnectionMeters of(MeterRegistry registry, Service service) {
+  static ConnectionMeters of(MeterRegistry registry, ListenerService service) {
     return new ConnectionMeters(
         counter(registry, service, "admitted"), counter(registry, service, "refused"));
   }
 
-  private static Counter counter(MeterRegistry registry, Service service, String result) {
+  private static Counter counter(MeterRegistry registry, ListenerService service, String result) {
     return Counter.builder("staffetta.connections")
         .description("Connections of clients; refused: there were too many")
         .tag("service", service.key())

@@ -1,15 +1,15 @@
 package dev.staffetta.listen;
 
+import dev.staffetta.config.IpNetwork;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.ListenerSettings;
-import dev.staffetta.config.Network;
-import dev.staffetta.config.Service;
-import dev.staffetta.wire.Connection;
 import dev.staffetta.wire.ConnectionFlow;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.ProxyHeader;
 import dev.staffetta.wire.ProxyHeaderStage;
-import dev.staffetta.wire.socket.Binding;
-import dev.staffetta.wire.socket.Socket;
-import dev.staffetta.wire.socket.Sockets;
+import dev.staffetta.wire.socket.SocketBinding;
+import dev.staffetta.wire.socket.TcpConnection;
+import dev.staffetta.wire.socket.TcpSockets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnsupportedAddressTypeException;
@@ -39,14 +39,14 @@ final class Listener {
   private static final int MAX_REFUSALS = 100;
 
   /** For a balancer's header, which it sends before anything else. */
-  private static final Duration PROXY_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PROXY_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Service service;
+  private final ListenerService service;
   private final ListenerSettings settings;
-  private final List<Network> proxies;
+  private final List<IpNetwork> proxies;
   private final ConnectionFlow flow;
   private final SessionFactory protocols;
-  private final OpenConnections connections;
+  private final ConnectionLimiter connections;
   private final ConnectionMeters meters;
   private final Materializer materializer;
   private final AtomicLong accepted = new AtomicLong();
@@ -54,12 +54,12 @@ final class Listener {
 
   Listener(
       ActorSystem<?> system,
-      Service service,
+      ListenerService service,
       ListenerSettings settings,
-      List<Network> proxies,
+      List<IpNetwork> proxies,
       ConnectionFlow flow,
       SessionFactory protocols,
-      OpenConnections connections,
+      ConnectionLimiter connections,
       ConnectionMeters meters) {
     this.service = service;
     this.settings = settings;
@@ -78,9 +78,9 @@ final class Listener {
    * @param sendBufferInBytes of the operating system, a connection
    * @return fails with a sentence for the operator
    */
-  CompletionStage<Binding> bind(Sockets sockets, int backlog, int sendBufferInBytes) {
+  CompletionStage<SocketBinding> bind(TcpSockets sockets, int backlog, int sendBufferInBytes) {
     try {
-      Binding binding =
+      SocketBinding binding =
           sockets.listen(
               new InetSocketAddress(settings.address(), settings.port()),
               backlog,
@@ -99,11 +99,11 @@ final class Listener {
             settings.address(),
             settings.port(),
             service.key(),
-            BindFailure.explain(failure),
+            BindErrorFormatter.explain(failure),
             service.key());
   }
 
-  private void accept(Socket incoming) {
+  private void accept(TcpConnection incoming) {
     boolean isProxied = proxies.stream().anyMatch(p -> p.contains(incoming.remote().getAddress()));
     ConnectionFlow.serve(
         incoming,
@@ -112,9 +112,9 @@ final class Listener {
   }
 
   /** Of a balancer: whose connection it is, is known when it has said so. */
-  private Flow<ByteString, ByteString, NotUsed> proxied(Socket incoming) {
+  private Flow<ByteString, ByteString, NotUsed> proxied(TcpConnection incoming) {
     InetSocketAddress proxy = incoming.remote();
-    return Flow.fromGraph(new ProxyHeaderStage(PROXY_PATIENCE))
+    return Flow.fromGraph(new ProxyHeaderStage(PROXY_TIMEOUT))
         .mapError(
             IllegalArgumentException.class,
             why -> {
@@ -134,15 +134,15 @@ final class Listener {
 
   /** A session, or a refusal. */
   private Flow<ByteString, ByteString, NotUsed> connection(
-      Socket incoming, InetSocketAddress client) {
-    Connection connection =
-        new Connection(
+      TcpConnection incoming, InetSocketAddress client) {
+    ConnectionInfo connection =
+        new ConnectionInfo(
             service.key() + "-" + Long.toString(accepted.incrementAndGet(), Character.MAX_RADIX),
             incoming.local(),
             client,
             service.startsWithTls(),
             service.canStartTls());
-    Optional<OpenConnections.Place> place =
+    Optional<ConnectionLimiter.Slot> place =
         connections.admit(service, settings.maxConnections(), client.getAddress());
     if (place.isPresent()) {
       meters.admitted().increment();
@@ -153,7 +153,7 @@ final class Listener {
   }
 
   private Flow<ByteString, ByteString, NotUsed> session(
-      Connection connection, OpenConnections.Place place) {
+      ConnectionInfo connection, ConnectionLimiter.Slot place) {
     LOG.debug("{}: from {}", connection.id(), text(connection.remote()));
     try {
       return protocols
@@ -166,12 +166,12 @@ final class Listener {
     } catch (RuntimeException bug) {
       // One connection is lost; the listener is not.
       LOG.error("{}: a bug in opening the session", connection.id(), bug);
-      place.giveBack();
+      place.release();
       return Flow.fromSinkAndSource(Sink.cancelled(), Source.empty());
     }
   }
 
-  private Flow<ByteString, ByteString, NotUsed> refusal(Connection connection) {
+  private Flow<ByteString, ByteString, NotUsed> refusal(ConnectionInfo connection) {
     LOG.info(
         "{}: {} refused: {}",
         connection.id(),

@@ -1,14 +1,14 @@
 package dev.staffetta.listen;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.ListenerSettings;
 import dev.staffetta.config.ListenersSettings;
-import dev.staffetta.config.Service;
 import dev.staffetta.config.TlsSettings;
 import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ConnectionLimits;
-import dev.staffetta.wire.socket.Binding;
-import dev.staffetta.wire.socket.Sockets;
+import dev.staffetta.wire.socket.SocketBinding;
+import dev.staffetta.wire.socket.TcpSockets;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -49,25 +49,25 @@ public final class Listeners {
    * @param maxConnections of this listener
    */
   public record Status(
-      Service service, InetSocketAddress address, int connections, int maxConnections) {}
+      ListenerService service, InetSocketAddress address, int connections, int maxConnections) {}
 
   private final ActorSystem<?> system;
   private final ListenersSettings settings;
-  private final OpenConnections connections;
+  private final ConnectionLimiter connections;
   private final ExecutorService handshakes;
   private final Cancellable reloading;
-  private final Map<Service, Binding> bindings =
-      Collections.synchronizedMap(new EnumMap<>(Service.class));
+  private final Map<ListenerService, SocketBinding> bindings =
+      Collections.synchronizedMap(new EnumMap<>(ListenerService.class));
 
   private Listeners(
       ActorSystem<?> system,
       ListenersSettings settings,
       TlsSettings tls,
-      ServerCertificates certificates) {
+      ServerCertificateProvider certificates) {
     this.system = system;
     this.settings = settings;
     this.connections =
-        new OpenConnections(
+        new ConnectionLimiter(
             affordable(settings.maxConnections()), settings.maxConnectionsPerAddress());
     this.handshakes = handshakeThreads();
     this.reloading =
@@ -90,8 +90,8 @@ public final class Listeners {
       ActorSystem<?> system,
       ListenersSettings settings,
       TlsSettings tls,
-      ServerCertificates certificates,
-      Map<Service, ? extends SessionFactory> protocols,
+      ServerCertificateProvider certificates,
+      Map<ListenerService, ? extends SessionFactory> protocols,
       MeterRegistry meters) {
     Listeners listeners = new Listeners(system, settings, tls, certificates);
     ConnectionFlow flow =
@@ -125,21 +125,21 @@ public final class Listeners {
   }
 
   private CompletionStage<Void> bind(
-      Service service,
+      ListenerService service,
       ListenerSettings listener,
       ConnectionFlow flow,
       SessionFactory protocols,
       ConnectionMeters meters) {
     return new Listener(
             system, service, listener, settings.proxies(), flow, protocols, connections, meters)
-        .bind(Sockets.of(system), settings.backlog(), settings.sendBufferInBytes())
+        .bind(TcpSockets.of(system), settings.backlog(), settings.sendBufferInBytes())
         .thenAccept(binding -> bindings.put(service, binding))
         .exceptionally(failure -> withoutIt(service, failure));
   }
 
   /** Mail goes on where another program has a port that is not needed for it. */
-  private static Void withoutIt(Service service, Throwable failure) {
-    if (!service.isWeb() && service != Service.SIEVE) {
+  private static Void withoutIt(ListenerService service, Throwable failure) {
+    if (!service.isWeb() && service != ListenerService.SIEVE) {
       throw new CompletionException(failure);
     }
     LOG.warn(
@@ -157,7 +157,7 @@ public final class Listeners {
     }
   }
 
-  private Status status(Service service, InetSocketAddress address) {
+  private Status status(ListenerService service, InetSocketAddress address) {
     return new Status(
         service,
         address,
@@ -193,7 +193,7 @@ public final class Listeners {
 
   /** Takes no new connections; those that are open go on. */
   public CompletionStage<Done> unbind() {
-    List<Binding> open;
+    List<SocketBinding> open;
     synchronized (bindings) {
       open = List.copyOf(bindings.values());
       bindings.clear();

@@ -23,7 +23,7 @@ public final class OwnerOnlyFile {
   private static final String OWNER_ONLY = "rw-------";
 
   /** What follows the file's name in that of a draft: whose it is, and a random number. */
-  private static final Pattern DRAFT = Pattern.compile("\\.(\\d{1,18})-\\d+\\.draft");
+  private static final Pattern TEMP_FILE_SUFFIX = Pattern.compile("\\.(\\d{1,18})-\\d+\\.draft");
 
   private OwnerOnlyFile() {}
 
@@ -51,14 +51,15 @@ public final class OwnerOnlyFile {
   }
 
   /** Removes what processes left that died over a file. */
-  public static void tidy(Path file) {
+  public static void deleteStaleTempFiles(Path file) {
     Path directory = file.toAbsolutePath().getParent();
     String beginning = "." + file.getFileName();
     try (DirectoryStream<Path> drafts =
         Files.newDirectoryStream(
             directory, path -> path.getFileName().toString().startsWith(beginning))) {
       for (Path draft : drafts) {
-        Matcher end = DRAFT.matcher(draft.getFileName().toString().substring(beginning.length()));
+        Matcher end =
+            TEMP_FILE_SUFFIX.matcher(draft.getFileName().toString().substring(beginning.length()));
         if (end.matches() && isOfTheDead(Long.parseLong(end.group(1)), draft)) {
           Files.deleteIfExists(draft);
         }
@@ -78,7 +79,7 @@ public final class OwnerOnlyFile {
   private static Path draft(Path file, String text) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     Files.createDirectories(directory);
-    tidy(file);
+    deleteStaleTempFiles(file);
     boolean isPosix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
     FileAttribute<?>[] attributes =
         isPosix

@@ -55,8 +55,8 @@ public final class PeerCertificate {
   }
 
   /** Of the chain, the one that ends first. */
-  public X509Certificate firstToEnd() {
-    return own.firstToEnd();
+  public X509Certificate firstToExpire() {
+    return own.firstToExpire();
   }
 
   /** Believes whom one of the authorities has given a certificate. */

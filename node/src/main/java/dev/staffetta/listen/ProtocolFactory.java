@@ -1,20 +1,20 @@
 package dev.staffetta.listen;
 
-import dev.staffetta.wire.Connection;
 import dev.staffetta.wire.ConnectionFlow;
-import dev.staffetta.wire.Protocol;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.RunningSession;
+import dev.staffetta.wire.SessionProtocol;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /** Creates the protocol for each connection of a service whose protocol we implement ourselves. */
 public interface ProtocolFactory extends SessionFactory {
   /** A protocol for one connection. Called on a stream's thread: must not block. */
-  Protocol<?, ?, ?, ?, ?> open(Connection connection);
+  SessionProtocol<?, ?, ?, ?, ?> open(ConnectionInfo connection);
 
   @Override
   default Flow<ByteString, ByteString, RunningSession> session(
-      ConnectionFlow terms, Connection connection) {
+      ConnectionFlow terms, ConnectionInfo connection) {
     return terms.session(connection, open(connection));
   }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SelfSignedCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(SelfSignedCertificate.class);
-  private static final int YEARS = 10;
+  private static final int VALIDITY_YEARS = 10;
 
   private SelfSignedCertificate() {}
 
@@ -30,17 +30,17 @@ final class SelfSignedCertificate {
     Path keyFile = directory.resolve("tls.key");
     if (Files.exists(certificateFile) && Files.exists(keyFile)) {
       ServerCertificate found = ServerCertificate.read(certificateFile, keyFile);
-      if (found.own().getNotAfter().toInstant().isAfter(Instant.now())) {
+      if (found.leaf().getNotAfter().toInstant().isAfter(Instant.now())) {
         LOG.info("TLS with the node's own {} ({})", found, certificateFile);
         return found;
       }
     }
     try {
-      NewCertificate made = make(node.hostName().orElse(machineName()));
+      GeneratedCertificate made = make(node.hostName().orElse(machineName()));
       // Never a key beside the certificate of another, whenever the process dies.
       Files.deleteIfExists(certificateFile);
-      OwnerOnlyFile.replace(keyFile, made.keyText());
-      OwnerOnlyFile.replace(certificateFile, made.certificateText());
+      OwnerOnlyFile.replace(keyFile, made.keyPem());
+      OwnerOnlyFile.replace(certificateFile, made.certificatePem());
     } catch (IOException e) {
       throw new InvalidCertificateException(
           "cannot make a certificate in " + directory + ": " + e.getMessage(), e);
@@ -54,11 +54,11 @@ final class SelfSignedCertificate {
     return made;
   }
 
-  private static NewCertificate make(String host) throws InvalidCertificateException {
+  private static GeneratedCertificate make(String host) throws InvalidCertificateException {
     Instant now = Instant.now();
-    Instant end = now.atOffset(ZoneOffset.UTC).plusYears(YEARS).toInstant();
-    return NewCertificate.ofServer(
-        host, List.of(host), new NewCertificate.Validity(now.minusSeconds(3600), end));
+    Instant end = now.atOffset(ZoneOffset.UTC).plusYears(VALIDITY_YEARS).toInstant();
+    return GeneratedCertificate.ofServer(
+        host, List.of(host), new GeneratedCertificate.Validity(now.minusSeconds(3600), end));
   }
 
   private static String machineName() {

@@ -199,14 +199,14 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /** The server's own certificate. */
-  X509Certificate own() {
+  X509Certificate leaf() {
     return chain.get(0);
   }
 
   /** Of the chain, without a root that signs itself, the one that ends first. */
-  X509Certificate firstToEnd() {
+  X509Certificate firstToExpire() {
     return chain.stream()
-        .filter(each -> each.equals(own()) || !isRoot(each))
+        .filter(each -> each.equals(leaf()) || !isRoot(each))
         .min(Comparator.comparing(X509Certificate::getNotAfter))
         .orElseThrow();
   }
@@ -221,7 +221,7 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
       return context(keys().getKeyManagers());
     } catch (GeneralSecurityException | IOException e) {
       throw new InvalidCertificateException(
-          "no TLS with the certificate of " + own().getSubjectX500Principal(), e);
+          "no TLS with the certificate of " + leaf().getSubjectX500Principal(), e);
     }
   }
 
@@ -265,8 +265,8 @@ record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
   public String toString() {
     return "certificate of %s issued by %s, valid until %s"
         .formatted(
-            own().getSubjectX500Principal(),
-            own().getIssuerX500Principal(),
-            own().getNotAfter().toInstant());
+            leaf().getSubjectX500Principal(),
+            leaf().getIssuerX500Principal(),
+            leaf().getNotAfter().toInstant());
   }
 }

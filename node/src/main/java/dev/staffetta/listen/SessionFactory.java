@@ -1,7 +1,7 @@
 package dev.staffetta.listen;
 
-import dev.staffetta.wire.Connection;
 import dev.staffetta.wire.ConnectionFlow;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.RunningSession;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
@@ -13,7 +13,8 @@ public interface SessionFactory {
    *
    * @param terms what every connection has, whatever is spoken on it
    */
-  Flow<ByteString, ByteString, RunningSession> session(ConnectionFlow terms, Connection connection);
+  Flow<ByteString, ByteString, RunningSession> session(
+      ConnectionFlow terms, ConnectionInfo connection);
 
   /**
    * What a client is told that comes when too many are there already, with its line end: {@code

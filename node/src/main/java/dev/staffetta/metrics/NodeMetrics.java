@@ -51,7 +51,7 @@ public final class NodeMetrics implements AutoCloseable {
    * @param use what it is shown for
    * @param certificate as it is now
    */
-  public void certificateEnds(String use, Supplier<X509Certificate> certificate) {
+  public void registerCertificateExpiry(String use, Supplier<X509Certificate> certificate) {
     Gauge.builder(
             "staffetta.certificate.end",
             () -> certificate.get().getNotAfter().toInstant().getEpochSecond())
@@ -71,7 +71,7 @@ public final class NodeMetrics implements AutoCloseable {
    * The page that is read, in Prometheus' text format 0.0.4. May ask the store: not on a
    * dispatcher.
    */
-  public String page() {
+  public String scrape() {
     return registry.scrape();
   }
 

@@ -1,8 +1,8 @@
 package dev.staffetta.metrics;
 
-import dev.staffetta.store.DiskState;
-import dev.staffetta.store.PartitionStatus;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.PartitionStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -19,17 +19,17 @@ import java.util.function.ToLongFunction;
  */
 public final class StoreMeters implements MeterBinder {
   /** What is read together is of one moment. */
-  private static final long SAME_MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long SNAPSHOT_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Store store;
-  private Moment last;
+  private StatusSnapshot last;
 
-  private record Moment(long nanos, List<PartitionStatus> partitions) {}
+  private record StatusSnapshot(long nanos, List<PartitionStatus> partitions) {}
 
   /** Of a store that is open. */
   public StoreMeters(Store store) {
     this.store = store;
-    this.last = new Moment(System.nanoTime(), store.status());
+    this.last = new StatusSnapshot(System.nanoTime(), store.status());
   }
 
   @Override
@@ -147,8 +147,8 @@ public final class StoreMeters implements MeterBinder {
 
   private synchronized List<PartitionStatus> partitions() {
     long now = System.nanoTime();
-    if (now - last.nanos() > SAME_MOMENT_NANOS) {
-      last = new Moment(now, store.status());
+    if (now - last.nanos() > SNAPSHOT_TTL_NANOS) {
+      last = new StatusSnapshot(now, store.status());
     }
     return last.partitions();
   }

@@ -1,16 +1,16 @@
 package dev.staffetta.node;
 
+import dev.staffetta.admin.ClusterStatus.BalanceStatus;
 import dev.staffetta.admin.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
-import dev.staffetta.admin.ClusterStatus.SpreadStatus;
+import dev.staffetta.placement.ClusterNodeService.NodeMember;
+import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
-import dev.staffetta.placement.NodeReport;
-import dev.staffetta.placement.NodeState;
-import dev.staffetta.placement.Nodes.NodeMember;
-import dev.staffetta.placement.Step;
-import dev.staffetta.store.PartitionStatus;
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.placement.NodeStatusReport;
+import dev.staffetta.placement.PlacementStep;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StorePeer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +47,7 @@ record ClusterOverview(
    *
    * @param self how it stands
    */
-  static ClusterOverview ofOneThatWaits(NodeReport self, Map<String, Instant> lastHeard) {
+  static ClusterOverview ofWaitingNode(NodeStatusReport self, Map<String, Instant> lastHeard) {
     return new ClusterOverview(
         List.of(new NodeMember(self.node(), NO_MEMBER, false, Optional.of(self))),
         List.of(),
@@ -67,31 +67,31 @@ record ClusterOverview(
   }
 
   /** How even they are; a node that is drained or leaves is not to have its share. */
-  List<SpreadStatus> spread() {
+  List<BalanceStatus> balance() {
     List<NodeStatus> up = nodes().stream().filter(node -> node.state().equals("up")).toList();
     return up.isEmpty()
         ? List.of()
         : List.of(
-            spread("replicas", up, NodeStatus::replicas),
-            spread("leads", up, NodeStatus::leads),
-            spread("bytes", up, NodeStatus::bytes));
+            balance("replicas", up, NodeStatus::replicas),
+            balance("leads", up, NodeStatus::leads),
+            balance("bytes", up, NodeStatus::bytes));
   }
 
-  private static SpreadStatus spread(
+  private static BalanceStatus balance(
       String of, List<NodeStatus> nodes, ToLongFunction<NodeStatus> amount) {
     NodeStatus most = nodes.stream().max(Comparator.comparingLong(amount)).orElseThrow();
     double mean = nodes.stream().mapToLong(amount).average().orElseThrow();
     long highest = amount.applyAsLong(most);
     double overMean = mean == 0 ? 0 : Math.round((highest / mean - 1) * 1_000) / 10.0;
-    return new SpreadStatus(of, highest, most.name(), mean, overMean);
+    return new BalanceStatus(of, highest, most.name(), mean, overMean);
   }
 
   private NodeStatus node(String name) {
     Optional<NodeMember> member = members.stream().filter(m -> m.node().equals(name)).findFirst();
-    Optional<NodeReport> report = member.flatMap(NodeMember::report);
+    Optional<NodeStatusReport> report = member.flatMap(NodeMember::report);
     Optional<NodeRecord> record = records.stream().filter(r -> r.node().equals(name)).findFirst();
     List<PartitionStatus> replicas =
-        report.map(NodeReport::partitions).orElse(List.of()).stream()
+        report.map(NodeStatusReport::partitions).orElse(List.of()).stream()
             .filter(PartitionStatus::hasReplica)
             .toList();
     Set<Integer> counted =
@@ -105,9 +105,9 @@ record ClusterOverview(
         record.map(r -> word(r.state())).orElse("unknown"),
         member.map(NodeMember::status).orElse(NO_MEMBER),
         member.filter(NodeMember::isReachable).isPresent(),
-        report.map(NodeReport::version).orElse(""),
-        report.map(NodeReport::pid).orElse(0L),
-        report.map(NodeReport::uptimeSeconds).orElse(0L),
+        report.map(NodeStatusReport::version).orElse(""),
+        report.map(NodeStatusReport::pid).orElse(0L),
+        report.map(NodeStatusReport::uptimeSeconds).orElse(0L),
         (int) replicas.stream().filter(PartitionStatus::leads).count(),
         counted.size(),
         replicas.stream().mapToLong(PartitionStatus::diskBytes).sum(),
@@ -118,10 +118,10 @@ record ClusterOverview(
   }
 
   private static String state(
-      Optional<NodeMember> member, Optional<NodeReport> report, Optional<NodeRecord> record) {
-    NodeState wanted = record.map(NodeRecord::state).orElse(NodeState.JOINED);
+      Optional<NodeMember> member, Optional<NodeStatusReport> report, Optional<NodeRecord> record) {
+    DesiredNodeState wanted = record.map(NodeRecord::state).orElse(DesiredNodeState.JOINED);
     if (member.isEmpty()) {
-      return wanted == NodeState.REMOVED ? "removed" : "down";
+      return wanted == DesiredNodeState.REMOVED ? "removed" : "down";
     }
     if (report.isEmpty()) {
       return member.get().isReachable() ? "silent" : "unreachable";
@@ -135,10 +135,10 @@ record ClusterOverview(
     if (!report.get().disk().equals("roomy")) {
       return "disk " + report.get().disk();
     }
-    return wanted == NodeState.JOINED ? "up" : word(wanted);
+    return wanted == DesiredNodeState.JOINED ? "up" : word(wanted);
   }
 
-  private static String word(NodeState state) {
+  private static String word(DesiredNodeState state) {
     return state.name().toLowerCase(Locale.ROOT);
   }
 
@@ -235,8 +235,8 @@ record ClusterOverview(
   /** What is being done and copied. */
   List<MoveStatus> moves() {
     List<MoveStatus> moves = new ArrayList<>();
-    for (NodeReport report : reports()) {
-      for (NodeReport.Progress progress : report.progress()) {
+    for (NodeStatusReport report : reports()) {
+      for (NodeStatusReport.CopyProgress progress : report.progress()) {
         moves.add(
             new MoveStatus(
                 progress.partition(),
@@ -246,14 +246,14 @@ record ClusterOverview(
                 progress.ofBytes(),
                 progress.secondsLeft()));
       }
-      for (Step step : report.running()) {
+      for (PlacementStep step : report.running()) {
         moves.add(new MoveStatus(step.partition(), step.node(), step.toString(), 0, 0, -1));
       }
     }
     return moves;
   }
 
-  private List<NodeReport> reports() {
+  private List<NodeStatusReport> reports() {
     return members.stream().flatMap(member -> member.report().stream()).toList();
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.node;
 
 import dev.staffetta.listen.Listeners;
-import dev.staffetta.placement.NodeState;
+import dev.staffetta.placement.DesiredNodeState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,14 +48,15 @@ final class DrainableListeners {
   }
 
   /** Closes or opens them, as the state of the node wants it. */
-  synchronized void follow(NodeState state) {
+  synchronized void applyState(DesiredNodeState state) {
     if (isStopped) {
       return;
     }
     changes =
         changes
             .exceptionally(before -> Done.getInstance())
-            .thenCompose(done -> state == NodeState.JOINED ? openNow() : closeNow(drainDeadline));
+            .thenCompose(
+                done -> state == DesiredNodeState.JOINED ? openNow() : closeNow(drainDeadline));
     var unused =
         changes.whenComplete(
             (done, failure) -> {

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.level.ClosedReplicaException;
 import org.apache.pekko.persistence.typed.internal.JournalFailureException;
 import org.slf4j.Marker;

@@ -1,12 +1,12 @@
 package dev.staffetta.node;
 
 import dev.staffetta.admin.AdminToken;
-import dev.staffetta.cluster.LinkSecurity;
+import dev.staffetta.cluster.PeerSecurityCheck;
 import dev.staffetta.cluster.PeerTls;
 import dev.staffetta.config.Settings;
 import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.Listeners;
-import dev.staffetta.listen.ServerCertificates;
+import dev.staffetta.listen.ServerCertificateProvider;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.store.Store;
 import java.io.IOException;
@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * One node in this process, holding the lock on its data directory from start to stop.
  *
- * <p>It may go through several incarnations ({@link NodeRun}): when its cluster has marked it down,
- * by mistake or because it was cut off, it stops everything that it runs and rejoins. Its own
- * thread starts and stops the incarnations.
+ * <p>It may go through several incarnations ({@link NodeIncarnation}): when its cluster has marked
+ * it down, by mistake or because it was cut off, it stops everything that it runs and rejoins. Its
+ * own thread starts and stops the incarnations.
  */
 public final class Node {
   /** How long a node may take to start on much data. */
@@ -37,7 +37,7 @@ public final class Node {
 
   private final Settings settings;
   private final NodeDirectory directory;
-  private final NodeRun.Setup setup;
+  private final NodeIncarnation.Setup setup;
   private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
 
   /** Completes when it takes mail for the first time, or cannot. */
@@ -49,13 +49,14 @@ public final class Node {
   private final Thread living = new Thread(this::live, "node");
 
   /** The life that it lives, or the last one; written by the node's thread only. */
-  private volatile NodeRun run;
+  private volatile NodeIncarnation run;
 
-  private Node(Settings settings, NodeDirectory directory, boolean isClosed) throws StartFailure {
+  private Node(Settings settings, NodeDirectory directory, boolean isClosed)
+      throws NodeStartException {
     this.settings = settings;
     this.directory = directory;
     this.setup =
-        new NodeRun.Setup(
+        new NodeIncarnation.Setup(
             settings,
             directory,
             readToken(settings, settings.admin().tokenFile()),
@@ -68,23 +69,23 @@ public final class Node {
   /**
    * Takes its data directory and begins to start; {@link #awaitStart} tells when it takes mail.
    *
-   * @throws StartFailure when it cannot even begin
+   * @throws NodeStartException when it cannot even begin
    */
-  public static Node begin(Settings settings) throws StartFailure {
+  public static Node begin(Settings settings) throws NodeStartException {
     return begin(settings, false);
   }
 
-  private static Node begin(Settings settings, boolean isClosed) throws StartFailure {
-    Optional<String> objection = LinkSecurity.objection(settings);
+  private static Node begin(Settings settings, boolean isClosed) throws NodeStartException {
+    Optional<String> objection = PeerSecurityCheck.findProblem(settings);
     if (objection.isPresent()) {
-      throw new StartFailure(objection.get());
+      throw new NodeStartException(objection.get());
     }
     NodeDirectory directory = NodeDirectory.open(settings.node().directory());
     try {
       Node node = new Node(settings, directory, isClosed);
       node.living.start();
       return node;
-    } catch (StartFailure | RuntimeException e) {
+    } catch (NodeStartException | RuntimeException e) {
       close(directory);
       throw e;
     }
@@ -93,51 +94,52 @@ public final class Node {
   /**
    * Starts a node and returns when it takes mail.
    *
-   * @throws StartFailure when it cannot; nothing of it is left running
+   * @throws NodeStartException when it cannot; nothing of it is left running
    */
-  public static Node start(Settings settings) throws StartFailure {
+  public static Node start(Settings settings) throws NodeStartException {
     return started(begin(settings));
   }
 
   /** The same of one that lets nobody in but who administers it. */
-  public static Node startWithoutListeners(Settings settings) throws StartFailure {
+  public static Node startWithoutListeners(Settings settings) throws NodeStartException {
     return started(begin(settings, true));
   }
 
   /** Whether the node of these settings has a store already. */
   public static boolean hasData(Settings settings) {
-    return StoreOpening.hasData(settings.node().directory());
+    return StoreOpener.hasData(settings.node().directory());
   }
 
-  private static Node started(Node node) throws StartFailure {
+  private static Node started(Node node) throws NodeStartException {
     if (!node.awaitStart()) {
-      throw new StartFailure("asked to stop while it started");
+      throw new NodeStartException("asked to stop while it started");
     }
     return node;
   }
 
-  private static AdminToken readToken(Settings settings, Path name) throws StartFailure {
+  private static AdminToken readToken(Settings settings, Path name) throws NodeStartException {
     Path file = settings.node().dataDirectory().resolve(name);
     try {
       return AdminToken.readOrCreate(file);
     } catch (IOException e) {
-      throw new StartFailure("cannot use the token in " + file + ": " + e.getMessage(), e);
+      throw new NodeStartException("cannot use the token in " + file + ": " + e.getMessage(), e);
     }
   }
 
-  private static ServerCertificates openCertificates(Settings settings) throws StartFailure {
+  private static ServerCertificateProvider openCertificates(Settings settings)
+      throws NodeStartException {
     try {
-      return ServerCertificates.open(settings.tls(), settings.node());
+      return ServerCertificateProvider.open(settings.tls(), settings.node());
     } catch (InvalidCertificateException e) {
-      throw new StartFailure("cannot offer TLS: " + e.getMessage(), e);
+      throw new NodeStartException("cannot offer TLS: " + e.getMessage(), e);
     }
   }
 
-  private static Optional<PeerTls> openPeerTls(Settings settings) throws StartFailure {
+  private static Optional<PeerTls> openPeerTls(Settings settings) throws NodeStartException {
     try {
       return PeerTls.of(settings);
     } catch (InvalidCertificateException e) {
-      throw new StartFailure("cannot talk to other nodes: " + e.getMessage(), e);
+      throw new NodeStartException("cannot talk to other nodes: " + e.getMessage(), e);
     }
   }
 
@@ -158,12 +160,12 @@ public final class Node {
       while (goesOn) {
         run = startRun();
         started.complete(null);
-        Optional<NodeRun.Ending> ending = awaitEnding(run);
+        Optional<NodeIncarnation.StopReason> ending = awaitEnding(run);
         List<String> open = stopRun();
         reason = ending.flatMap(Node::failure).or(() -> hangs(open));
         goesOn = ending.isPresent() && reason.isEmpty() && !stopAsked.isDone();
       }
-    } catch (StartFailure e) {
+    } catch (NodeStartException e) {
       if (!stopAsked.isDone()) {
         reason = Optional.of(e.getMessage());
       }
@@ -180,12 +182,12 @@ public final class Node {
   }
 
   /** A node that is given up on its way in begins anew, as one that is given up later does. */
-  private NodeRun startRun() throws StartFailure {
+  private NodeIncarnation startRun() throws NodeStartException {
     while (true) {
       try {
-        return NodeRun.start(setup, stopAsked);
-      } catch (StartFailure e) {
-        if (stopAsked.isDone() || !e.isWorthAnother()) {
+        return NodeIncarnation.start(setup, stopAsked);
+      } catch (NodeStartException e) {
+        if (stopAsked.isDone() || !e.isRetryable()) {
           throw e;
         }
         LOG.warn("{} joins again: {}", settings.node().name(), e.getMessage());
@@ -193,22 +195,22 @@ public final class Node {
     }
   }
 
-  private Optional<NodeRun.Ending> awaitEnding(NodeRun run) {
-    CompletableFuture<NodeRun.Ending> ending = run.ended().toCompletableFuture();
+  private Optional<NodeIncarnation.StopReason> awaitEnding(NodeIncarnation run) {
+    CompletableFuture<NodeIncarnation.StopReason> ending = run.ended().toCompletableFuture();
     CompletableFuture.anyOf(stopAsked, ending).join();
     if (stopAsked.isDone()) {
       return Optional.empty();
     }
-    if (ending.join() instanceof NodeRun.Ending.GivenUp givenUp) {
+    if (ending.join() instanceof NodeIncarnation.StopReason.Downed givenUp) {
       LOG.warn("{} ends and joins again: {}", settings.node().name(), givenUp.why());
-    } else if (ending.join() instanceof NodeRun.Ending.Failure failure) {
+    } else if (ending.join() instanceof NodeIncarnation.StopReason.Failure failure) {
       LOG.error("{}; the node stops", failure.why());
     }
     return Optional.of(ending.join());
   }
 
-  private static Optional<String> failure(NodeRun.Ending ending) {
-    return ending instanceof NodeRun.Ending.Failure failure
+  private static Optional<String> failure(NodeIncarnation.StopReason ending) {
+    return ending instanceof NodeIncarnation.StopReason.Failure failure
         ? Optional.of(failure.why())
         : Optional.empty();
   }
@@ -235,9 +237,9 @@ public final class Node {
    * Waits until it takes mail, however long that is.
    *
    * @return false: it was asked to stop before
-   * @throws StartFailure when it cannot; nothing of it is left running
+   * @throws NodeStartException when it cannot; nothing of it is left running
    */
-  public boolean awaitStart() throws StartFailure {
+  public boolean awaitStart() throws NodeStartException {
     try {
       started.get();
       return true;
@@ -246,12 +248,12 @@ public final class Node {
       if (stopAsked.isDone()) {
         return false;
       }
-      throw e.getCause() instanceof StartFailure failure
+      throw e.getCause() instanceof NodeStartException failure
           ? failure
-          : new StartFailure("unexpected failure: " + e.getCause(), e.getCause());
+          : new NodeStartException("unexpected failure: " + e.getCause(), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StartFailure("interrupted", e);
+      throw new NodeStartException("interrupted", e);
     }
   }
 

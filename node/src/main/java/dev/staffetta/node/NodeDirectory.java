@@ -38,7 +38,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /** Makes the directory if it is missing and locks it. */
-  public static NodeDirectory open(Path path) throws StartFailure {
+  public static NodeDirectory open(Path path) throws NodeStartException {
     boolean isNew = !Files.exists(path);
     try {
       if (isNew) {
@@ -55,7 +55,7 @@ public final class NodeDirectory implements AutoCloseable {
       }
       return directory;
     } catch (IOException e) {
-      throw new StartFailure(
+      throw new NodeStartException(
           "cannot use the data directory " + path.toAbsolutePath() + ": " + reason(e), e);
     }
   }
@@ -70,14 +70,14 @@ public final class NodeDirectory implements AutoCloseable {
         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
-  private static StartFailure inUse(Path path) {
+  private static NodeStartException inUse(Path path) {
     String holder;
     try {
       holder = "process " + Files.readString(path.resolve(PID)).strip();
     } catch (IOException e) {
       holder = "another process";
     }
-    return new StartFailure(
+    return new NodeStartException(
         "the data directory "
             + path.toAbsolutePath()
             + " is in use by "

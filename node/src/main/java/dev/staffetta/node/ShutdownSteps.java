@@ -23,10 +23,10 @@ final class ShutdownSteps {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSteps.class);
 
   /** How long a step may take when the time is over. */
-  private static final Duration LEAST = Duration.ofSeconds(1);
+  private static final Duration MIN_STEP_TIMEOUT = Duration.ofSeconds(1);
 
   /** The same for what has to be closed: files are left as a kill leaves them otherwise. */
-  private static final Duration LEAST_FOR_CLOSING = Duration.ofSeconds(15);
+  private static final Duration MIN_CLOSE_TIMEOUT = Duration.ofSeconds(15);
 
   private final Duration leastForClosing;
   private final Deque<Step> steps = new ArrayDeque<>();
@@ -49,7 +49,7 @@ final class ShutdownSteps {
   private record Step(String what, Stop stop, Duration least, boolean isClosing) {}
 
   ShutdownSteps() {
-    this(LEAST_FOR_CLOSING);
+    this(MIN_CLOSE_TIMEOUT);
   }
 
   /** With another patience for what is to be closed. */
@@ -59,7 +59,7 @@ final class ShutdownSteps {
 
   /** Something was started; it will be stopped before what was added earlier. */
   void add(String what, Stop stop) {
-    steps.push(new Step(what, stop, LEAST, false));
+    steps.push(new Step(what, stop, MIN_STEP_TIMEOUT, false));
   }
 
   /** Something was opened that closes at once, if nothing is wrong with it. */

@@ -10,7 +10,7 @@ import dev.staffetta.config.NodeAddress;
  */
 public record Invitation(NodeAddress inviter, String secret) {
   /** Reads what {@link #text} wrote. */
-  public static Invitation parse(String typed) throws SetupFailure {
+  public static Invitation parse(String typed) throws SetupException {
     String text = typed.strip();
     int slash = text.indexOf('/');
     if (slash > 0 && text.substring(slash + 1).matches("[A-Za-z0-9_-]{32}")) {
@@ -21,7 +21,7 @@ public record Invitation(NodeAddress inviter, String secret) {
         // Said below.
       }
     }
-    throw new SetupFailure(
+    throw new SetupException(
         "'"
             + text
             + "' is no whole invitation; copy the line that 'staffetta node invite' printed");

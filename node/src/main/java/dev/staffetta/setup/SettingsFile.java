@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
  */
 public final class SettingsFile {
   /** Beside the operator's file. */
-  public static final String CHOSEN = "setup.conf";
+  public static final String SETUP_FILE = "setup.conf";
 
   private static final Pattern INCLUDES =
-      Pattern.compile("(?m)^\\s*include\\b.*\\b" + Pattern.quote(CHOSEN) + "\\b");
+      Pattern.compile("(?m)^\\s*include\\b.*\\b" + Pattern.quote(SETUP_FILE) + "\\b");
 
   private final Path file;
 
@@ -35,35 +35,35 @@ public final class SettingsFile {
   }
 
   private Path chosen() {
-    return file.resolveSibling(CHOSEN);
+    return file.resolveSibling(SETUP_FILE);
   }
 
   /** Whether the node was made before. */
-  public boolean isThere() {
+  public boolean exists() {
     return Files.exists(chosen());
   }
 
   /** Fails where the operator's file is there and knows nothing of the other one. */
-  public void requireUsable() throws SetupFailure {
+  public void requireUsable() throws SetupException {
     Path directory = file.getParent();
-    OwnerOnlyFile.tidy(file);
-    OwnerOnlyFile.tidy(chosen());
+    OwnerOnlyFile.deleteStaleTempFiles(file);
+    OwnerOnlyFile.deleteStaleTempFiles(chosen());
     if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
-      throw new SetupFailure(
+      throw new SetupException(
           "cannot look into "
               + directory
               + "; type the same as root, or choose another place with --config");
     }
     try {
       if (Files.exists(file) && !INCLUDES.matcher(Files.readString(file)).find()) {
-        throw new SetupFailure(
+        throw new SetupException(
             file
                 + " is there and would not be heeded as it is: write the line 'include \""
-                + CHOSEN
+                + SETUP_FILE
                 + "\"' at its beginning, or name another file with --config");
       }
     } catch (IOException e) {
-      throw new SetupFailure("cannot read " + file + ": " + Reason.of(e), e);
+      throw new SetupException("cannot read " + file + ": " + FailureDescription.of(e), e);
     }
   }
 
@@ -71,7 +71,7 @@ public final class SettingsFile {
    * Writes what was chosen, unless somebody was quicker, whose choice counts. What no node would
    * start with is told, and not written.
    */
-  public void write(NodeChoices choices) throws SetupFailure {
+  public void write(NodeSetupOptions choices) throws SetupException {
     requireUsable();
     requireValid(choices);
     try {
@@ -81,21 +81,21 @@ public final class SettingsFile {
             "# Settings of this node; conf/reference.conf explains all there are.\n"
                 // Who starts a node before setting up has ended hears of it.
                 + "include required(\""
-                + CHOSEN
+                + SETUP_FILE
                 + "\")\n");
       }
       permitFounding(choices);
       OwnerOnlyFile.createIfMissing(chosen(), choices.text());
     } catch (IOException e) {
-      throw new SetupFailure(
+      throw new SetupException(
           "cannot write to %s: %s; mend that or choose another place with --config"
-              .formatted(file.getParent(), Reason.of(e)),
+              .formatted(file.getParent(), FailureDescription.of(e)),
           e);
     }
   }
 
   /** Before the settings, so that a setup that is interrupted can be finished. */
-  private static void permitFounding(NodeChoices choices) throws SetupFailure {
+  private static void permitFounding(NodeSetupOptions choices) throws SetupException {
     Path permit = choices.data().resolve(FoundingPolicy.PERMIT);
     try {
       if (choices.seeds().isEmpty()) {
@@ -105,18 +105,18 @@ public final class SettingsFile {
         Files.deleteIfExists(permit);
       }
     } catch (IOException e) {
-      throw new SetupFailure(
+      throw new SetupException(
           "cannot write to %s: %s; fix that or choose another place with --data"
-              .formatted(choices.data(), Reason.of(e)),
+              .formatted(choices.data(), FailureDescription.of(e)),
           e);
     }
   }
 
-  private static void requireValid(NodeChoices choices) throws SetupFailure {
+  private static void requireValid(NodeSetupOptions choices) throws SetupException {
     try {
       SettingsLoader.parse(choices.text());
     } catch (InvalidSettingsException e) {
-      throw new SetupFailure(
+      throw new SetupException(
           "these settings would not be valid; nothing was written. Correct the options:\n"
               + e.getMessage(),
           e);
@@ -124,11 +124,11 @@ public final class SettingsFile {
   }
 
   /** All settings of the node. */
-  public Settings load() throws SetupFailure {
+  public Settings load() throws SetupException {
     try {
       return SettingsLoader.load(file);
     } catch (InvalidSettingsException e) {
-      throw new SetupFailure("the settings are not valid; correct them:\n" + e.getMessage(), e);
+      throw new SetupException("the settings are not valid; correct them:\n" + e.getMessage(), e);
     }
   }
 }

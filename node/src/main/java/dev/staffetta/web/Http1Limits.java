@@ -1,6 +1,6 @@
 package dev.staffetta.web;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -35,7 +35,7 @@ final class Http1Limits {
   }
 
   /** The same bytes, if they are not too late. */
-  synchronized ByteString checked(ByteString bytes) {
+  synchronized ByteString check(ByteString bytes) {
     if (isHeader) {
       long now = nanoTime.getAsLong();
       if (now - since.orElse(now) > longest) {
@@ -47,13 +47,13 @@ final class Http1Limits {
   }
 
   /** A request is there; its body may follow. */
-  synchronized void begun() {
+  synchronized void onRequestStarted() {
     isHeader = false;
     since = OptionalLong.empty();
   }
 
   /** It has its answer, and the next request may come. */
-  synchronized void answered() {
+  synchronized void onResponseSent() {
     isHeader = true;
   }
 }

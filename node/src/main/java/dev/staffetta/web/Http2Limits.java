@@ -12,10 +12,10 @@ import org.apache.pekko.util.ByteString;
  */
 final class Http2Limits {
   /** No client may send larger ones, since this server does not say that it takes them. */
-  private static final int LARGEST_FRAME = 16_384; // RFC 9113 4.2
+  private static final int MAX_FRAME_SIZE = 16_384; // RFC 9113 4.2
 
   /** With all the frames that go on with it (RFC 9113 6.10, 10.5). */
-  private static final int LARGEST_HEADER = 65_536;
+  private static final int MAX_HEADER_SIZE = 65_536;
 
   private static final int PREFACE = 24; // RFC 9113 3.4
   private static final int HEADERS = 1;
@@ -57,7 +57,7 @@ final class Http2Limits {
    * The same bytes, if they are within the limits. Else it fails as a broken connection does: after
    * errors of the protocol the library says GOAWAY, and waits for the client to go.
    */
-  ByteString checked(ByteString bytes) {
+  ByteString check(ByteString bytes) {
     long now = nanoTime.getAsLong();
     if (!isBetweenFrames() && now - since > longest) {
       throw new StreamTcpException("a frame or a header takes too long");
@@ -90,15 +90,15 @@ final class Http2Limits {
 
   private void begin() {
     rest = (beginning[0] & 0xff) << 16 | (beginning[1] & 0xff) << 8 | (beginning[2] & 0xff);
-    if (rest > LARGEST_FRAME) {
+    if (rest > MAX_FRAME_SIZE) {
       throw new StreamTcpException("a frame of " + rest + " bytes");
     }
     int type = beginning[3];
     if (type == HEADERS || type == CONTINUATION) {
       // Empty frames count, too: there could be any number.
       header += beginning.length + rest;
-      if (header > LARGEST_HEADER) {
-        throw new StreamTcpException("a header of more than " + LARGEST_HEADER + " bytes");
+      if (header > MAX_HEADER_SIZE) {
+        throw new StreamTcpException("a header of more than " + MAX_HEADER_SIZE + " bytes");
       }
       if ((beginning[4] & END_HEADERS) != 0) {
         header = 0;

@@ -74,7 +74,7 @@ final class HttpLayers {
       (AttributeKey<Object>) (Object) Http2.streamId();
 
   /** For what is under way when the server stops; its own deadline comes first. */
-  private static final FiniteDuration LAST_ANSWERS =
+  private static final FiniteDuration TERMINATION_TIMEOUT =
       scala.jdk.javaapi.DurationConverters.toScala(Duration.ofMinutes(1));
 
   private final ActorSystem system;
@@ -131,7 +131,7 @@ final class HttpLayers {
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     Http1Limits limits = new Http1Limits(headerTimeout);
     return Flow.of(ByteString.class)
-        .map(limits::checked)
+        .map(limits::check)
         .viaMat(
             Flow.of(HttpRequest.class)
                 .viaMat(KillSwitches.single(), Keep.right())
@@ -146,13 +146,13 @@ final class HttpLayers {
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
       Http1Limits limits)
       throws Exception {
-    limits.begun();
+    limits.onRequestStarted();
     return handler
         .apply(request)
         .thenApply(
             response -> {
               if (!response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
-                limits.answered();
+                limits.onResponseSent();
               }
               return response;
             });
@@ -178,8 +178,8 @@ final class HttpLayers {
                                     .orElse(response)))
             .joinMat(http2, Keep.right());
     return Flow.of(ByteString.class)
-        .map(limits::checked)
+        .map(limits::check)
         .viaMat(requests, Keep.right())
-        .mapMaterializedValue(end -> () -> end.terminate(LAST_ANSWERS, dispatcher));
+        .mapMaterializedValue(end -> () -> end.terminate(TERMINATION_TIMEOUT, dispatcher));
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.RequestError;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.model.AccountId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -18,22 +18,24 @@ import org.apache.pekko.stream.javadsl.Source;
 final class SocketMessageReader {
   private final WebContext context;
   private final int maxLength;
-  private final PerAccount buffered;
+  private final AccountConcurrencyLimiter buffered;
 
   SocketMessageReader(WebContext context) {
     this.context = context;
     this.maxLength = context.settings().jmap().maxRequestSizeInBytes();
     this.buffered =
-        new PerAccount("maxConcurrentRequests", context.settings().jmap().maxConcurrentRequests());
+        new AccountConcurrencyLimiter(
+            "maxConcurrentRequests", context.settings().jmap().maxConcurrentRequests());
   }
 
   /**
    * Reads a message to its end.
    *
-   * @return gives the text, or throws {@link RequestError}; the text counts against the account
-   *     until then. Fails, and so closes the socket, when the message stalls
+   * @return gives the text, or throws {@link JmapRequestException}; the text counts against the
+   *     account until then. Fails, and so closes the socket, when the message stalls
    */
-  CompletionStage<Supplier<String>> read(Message message, AccountId account, Farewell connection) {
+  CompletionStage<Supplier<String>> read(
+      Message message, AccountId account, CloseSignal connection) {
     if (!message.isText()) {
       return refuse(message.asBinaryMessage().getStreamedData(), notText());
     }
@@ -46,13 +48,13 @@ final class SocketMessageReader {
     try {
       return buffered.run(
           account, release -> collect(pieces).thenApply(text -> held(text, release, connection)));
-    } catch (RequestError tooMany) {
+    } catch (JmapRequestException tooMany) {
       return refuse(pieces, tooMany);
     }
   }
 
   private static Supplier<String> held(
-      Optional<String> text, Runnable release, Farewell connection) {
+      Optional<String> text, Runnable release, CloseSignal connection) {
     Runnable forget = connection.listen(release);
     return () -> {
       forget.run();
@@ -73,7 +75,8 @@ final class SocketMessageReader {
         .thenApply(all -> all.map(StringBuilder::toString));
   }
 
-  private <T> CompletionStage<Supplier<String>> refuse(Source<T, ?> pieces, RequestError error) {
+  private <T> CompletionStage<Supplier<String>> refuse(
+      Source<T, ?> pieces, JmapRequestException error) {
     return withDeadline(pieces)
         .runWith(Sink.ignore(), context.system())
         .thenApply(
@@ -85,10 +88,12 @@ final class SocketMessageReader {
 
   private <T> Source<T, ?> withDeadline(Source<T, ?> pieces) {
     Duration pause = context.settings().web().headerTimeout();
-    return pieces.idleTimeout(pause).completionTimeout(JmapReplies.longest(maxLength, context));
+    return pieces
+        .idleTimeout(pause)
+        .completionTimeout(JmapHttpResponses.bodyTimeout(maxLength, context));
   }
 
-  private static RequestError notText() {
-    return RequestError.limit("maxSizeRequest", "a text, and no larger than that");
+  private static JmapRequestException notText() {
+    return JmapRequestException.limit("maxSizeRequest", "a text, and no larger than that");
   }
 }

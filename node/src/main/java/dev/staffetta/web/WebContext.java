@@ -2,14 +2,14 @@ package dev.staffetta.web;
 
 import dev.staffetta.config.Settings;
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.jmap.SessionObject;
-import dev.staffetta.jmap.Uploads;
+import dev.staffetta.jmap.JmapSessionResource;
+import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.push.VapidKey;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.PageLogins;
-import dev.staffetta.ports.SecondFactors;
-import dev.staffetta.setup.FrontDesk;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.setup.PublicServices;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -27,38 +27,39 @@ public record WebContext(
     ActorSystem<?> system,
     Settings settings,
     JmapPorts ports,
-    WebLogins logins,
+    WebAuthenticator logins,
     Access access,
-    Feeds feeds,
-    Uploads uploads,
-    FrontDesk desk,
-    PushKey pushKey) {
+    AccountChangeFeeds feeds,
+    UploadHandler uploads,
+    PublicServices desk,
+    VapidKeyProvider pushKey) {
   /** With feeds and a count of uploads of its own. */
   public WebContext(
       ActorSystem<?> system,
       Settings settings,
       JmapPorts ports,
-      WebLogins logins,
+      WebAuthenticator logins,
       Access access,
-      FrontDesk desk,
-      PushKey pushKey) {
+      PublicServices desk,
+      VapidKeyProvider pushKey) {
     this(
         system,
         settings,
         ports,
         logins,
         access,
-        new Feeds(ports),
-        new Uploads(settings.jmap(), ports),
+        new AccountChangeFeeds(ports),
+        new UploadHandler(settings.jmap(), ports),
         desk,
         pushKey);
   }
 
   /** What a client learns first. */
-  SessionObject session(AccountId account) {
-    return SessionObject.of(account, settings.jmap(), pushKey.get().map(VapidKey::publicKey));
+  JmapSessionResource session(AccountId account) {
+    return JmapSessionResource.of(account, settings.jmap(), pushKey.get().map(VapidKey::publicKey));
   }
 
   /** What opens accounts, besides their passwords. */
-  public record Access(PageLogins pages, AppPasswords appPasswords, SecondFactors secondFactors) {}
+  public record Access(
+      BrowserSessions pages, AppPasswords appPasswords, TwoFactorAuth secondFactors) {}
 }

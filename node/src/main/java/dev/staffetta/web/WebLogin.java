@@ -1,13 +1,13 @@
 package dev.staffetta.web;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 
 /** An authenticated user, whatever the authentication method. Thread-safe. */
 public final class WebLogin {
   private final AccountId account;
   private final String credential;
   private final boolean isOfPage;
-  private final Farewell farewell = new Farewell();
+  private final CloseSignal farewell = new CloseSignal();
 
   /**
    * Of an account whose password, or what stands for it, was right.
@@ -30,7 +30,7 @@ public final class WebLogin {
   }
 
   /** Whether it may change what opens the account; app passwords may not. */
-  public boolean isOfPage() {
+  public boolean isBrowserSession() {
     return isOfPage;
   }
 
@@ -46,11 +46,11 @@ public final class WebLogin {
 
   /** It counts no more. */
   void end() {
-    farewell.say();
+    farewell.fire();
   }
 
   /** Whether something goes on for it. */
   boolean isHeld() {
-    return farewell.isAwaited();
+    return farewell.hasListeners();
   }
 }

@@ -1,10 +1,10 @@
 package dev.staffetta.web;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.WebSettings;
 import dev.staffetta.listen.SessionFactory;
-import dev.staffetta.wire.Connection;
 import dev.staffetta.wire.ConnectionFlow;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.RunningSession;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -60,20 +60,20 @@ public final class WebService implements SessionFactory {
   /**
    * What a listener serves.
    *
-   * @param service {@link Service#WEB} or {@link Service#HTTP}
+   * @param service {@link ListenerService#WEB} or {@link ListenerService#HTTP}
    */
-  public static WebService of(Service service, WebContext context) {
+  public static WebService of(ListenerService service, WebContext context) {
     Route[] routes =
-        WebPaths.of(service, context).stream().map(WebPath::route).toArray(Route[]::new);
+        WebRoutes.of(service, context).stream().map(WebRoute::route).toArray(Route[]::new);
     WebSettings settings = context.settings().web();
-    UnreadBody unread =
-        new UnreadBody(
+    RequestBodyDrainer unread =
+        new RequestBodyDrainer(
             2 * context.settings().jmap().maxUploadSizeInBytes(),
             settings.headerTimeout(),
             Materializer.matFromSystem(context.system()));
     Function<HttpRequest, CompletionStage<HttpResponse>> answers =
         new Cors(settings.origins())
-            .around(new WebRoot(context, routes).route().handler(context.system()));
+            .around(new RootRoute(context, routes).route().handler(context.system()));
     return new WebService(
         settings,
         new HttpLayers(context.system().classicSystem(), settings),
@@ -82,7 +82,7 @@ public final class WebService implements SessionFactory {
 
   @Override
   public Flow<ByteString, ByteString, RunningSession> session(
-      ConnectionFlow terms, Connection connection) {
+      ConnectionFlow terms, ConnectionInfo connection) {
     // Written when TLS starts, read when the first request comes.
     AtomicReference<Optional<SSLEngine>> engine = new AtomicReference<>(Optional.empty());
     ConnectionFlow offering =
@@ -94,7 +94,7 @@ public final class WebService implements SessionFactory {
             },
             terms.handshakes(),
             terms.limits());
-    Farewell farewell = new Farewell();
+    CloseSignal farewell = new CloseSignal();
     Flow<ByteString, ByteString, Runnable> http =
         Flow.of(ByteString.class)
             .viaMat(KillSwitches.single(), Keep.right())
@@ -114,7 +114,7 @@ public final class WebService implements SessionFactory {
                 .onErrorComplete())
         .mapMaterializedValue(
             session -> {
-              session.ended().whenComplete((done, failure) -> farewell.say());
+              session.ended().whenComplete((done, failure) -> farewell.fire());
               return session;
             });
   }
@@ -127,14 +127,14 @@ public final class WebService implements SessionFactory {
   }
 
   private Flow<ByteString, ByteString, Runnable> chosen(
-      Optional<SSLEngine> engine, Connection connection, Farewell farewell) {
+      Optional<SSLEngine> engine, ConnectionInfo connection, CloseSignal farewell) {
     RemoteAddress client = RemoteAddress.create(connection.remote());
     Function<HttpRequest, CompletionStage<HttpResponse>> handling =
         request ->
             handler.apply(
                 request
                     .addAttribute(AttributeKeys.remoteAddress, client)
-                    .addAttribute(Farewell.OF_CONNECTION, farewell));
+                    .addAttribute(CloseSignal.OF_CONNECTION, farewell));
     return engine.map(SSLEngine::getApplicationProtocol).filter(HTTP2::equals).isPresent()
         ? layers.http2(handling)
         : layers.http1(handling);
@@ -142,9 +142,9 @@ public final class WebService implements SessionFactory {
 
   /** Requests under way get their answers; a client that has not asked for anything has none. */
   private static Runnable ending(
-      KillSwitch input, CompletionStage<Runnable> requests, Farewell farewell) {
+      KillSwitch input, CompletionStage<Runnable> requests, CloseSignal farewell) {
     return () -> {
-      farewell.say();
+      farewell.fire();
       if (requests.toCompletableFuture().isDone()) {
         requests.thenAccept(Runnable::run);
       } else {

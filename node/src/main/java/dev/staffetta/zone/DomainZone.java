@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param silent nodes that did not say how they are seen, and so are missing in the records
  */
-public record DomainZone(String domain, List<String> silent, List<WantedRecords> records) {
+public record DomainZone(String domain, List<String> silent, List<ExpectedRecordSet> records) {
   public DomainZone {
     silent = List.copyOf(silent);
     records = List.copyOf(records);

@@ -57,7 +57,7 @@ final class Pebble implements AutoCloseable {
       throws Exception {
     ExternalTools.require("Pebble", Files.isExecutable(PROGRAM));
     List<Integer> ports = FreePorts.take(2);
-    Path files = OwnServer.write(directory, ADDRESS);
+    Path files = AcmeServerCertificate.write(directory, ADDRESS);
     Path settings =
         Files.writeString(
             directory.resolve("pebble.json"),

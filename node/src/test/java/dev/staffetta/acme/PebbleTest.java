@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.relay.route.ZoneServer;
@@ -101,7 +101,7 @@ class PebbleTest {
         (SSLSocket)
             anybody()
                 .getSocketFactory()
-                .createSocket(InetAddress.getLoopbackAddress(), node.port(Service.IMAPS))) {
+                .createSocket(InetAddress.getLoopbackAddress(), node.port(ListenerService.IMAPS))) {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(name)));
       socket.setSSLParameters(parameters);
@@ -159,7 +159,7 @@ class PebbleTest {
   void anotherNodeGoesOnWhereTheOneThatAsksStopsAndAllHaveTheCertificate() throws Exception {
     CountDownLatch ordered = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
-    try (WatchedAuthority authority = WatchedAuthority.start(pebble)) {
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
       authority.onStep(
           () -> {
             if (authority.count("/order-plz", 201) > 0) {
@@ -218,13 +218,13 @@ class PebbleTest {
 
   @Test
   void twoThirdsOfALifeAreEnoughWhereTheAuthorityDoesNotSay() throws Exception {
-    X509Certificate certificate = OwnServer.certificate(directory);
+    X509Certificate certificate = AcmeServerCertificate.certificate(directory);
     Duration life =
         Duration.between(
             certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
     assertThat(
             Duration.between(
-                certificate.getNotBefore().toInstant(), RenewalTimes.twoThirds(certificate)))
+                certificate.getNotBefore().toInstant(), RenewalSchedule.twoThirds(certificate)))
         .isEqualTo(life.multipliedBy(2).dividedBy(3));
   }
 }

@@ -7,11 +7,11 @@ import com.typesafe.config.ConfigFactory;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.Scripts;
-import dev.staffetta.ports.SecondFactors;
-import dev.staffetta.ports.memory.MemoryMail;
-import dev.staffetta.ports.memory.MemoryScripts;
-import dev.staffetta.zone.DomainAdvice;
+import dev.staffetta.ports.SieveScriptStore;
+import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySieveScriptStore;
+import dev.staffetta.zone.DomainDnsAdvisor;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,9 +36,9 @@ class AdminServerTest {
   @TempDir private Path directory;
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final MemoryMail mail = new MemoryMail();
-  private final MemoryScripts scripts = new MemoryScripts();
-  private final FixedQueues queues = new FixedQueues();
+  private final MemoryMailSystem mail = new MemoryMailSystem();
+  private final MemorySieveScriptStore scripts = new MemorySieveScriptStore();
+  private final StubQueueAdmin queues = new StubQueueAdmin();
   private volatile boolean isReady = true;
   private ActorTestKit kit;
   private AdminToken token;
@@ -67,7 +67,7 @@ class AdminServerTest {
                 mail.directory(),
                 queues,
                 new FixedOperations(),
-                new MetricsPage(metricsToken, () -> "staffetta_build 1.0\n"))
+                new MetricsEndpoint(metricsToken, () -> "staffetta_build 1.0\n"))
             .toCompletableFuture()
             .get();
   }
@@ -82,19 +82,19 @@ class AdminServerTest {
       new NodeStatus(
           "node1", "up", "joined", "up", true, "1", 7, 5, 1, 1, 1, 1, 1, 1, Optional.empty());
 
-  private final class FixedOperations implements Operations {
+  private final class FixedOperations implements AdminOperations {
     @Override
     public AppPasswords appPasswords() {
       return mail.appPasswords();
     }
 
     @Override
-    public Scripts scripts() {
+    public SieveScriptStore scripts() {
       return scripts;
     }
 
     @Override
-    public SecondFactors secondFactors() {
+    public TwoFactorAuth secondFactors() {
       return mail.secondFactors();
     }
 
@@ -116,19 +116,19 @@ class AdminServerTest {
     }
 
     @Override
-    public CompletionStage<InvitedNode> inviteNode(Optional<String> name) {
+    public CompletionStage<NodeInvitation> inviteNode(Optional<String> name) {
       return CompletableFuture.completedFuture(
-          new InvitedNode(name.orElse("node2"), "192.0.2.1:443/secret", 60));
+          new NodeInvitation(name.orElse("node2"), "192.0.2.1:443/secret", 60));
     }
 
     @Override
-    public DomainAdvice domainAdvice() {
-      return new FixedAdvice();
+    public DomainDnsAdvisor domainAdvice() {
+      return new StubDomainDnsAdvisor();
     }
 
     @Override
-    public IncomingMail incomingMail() {
-      return new FixedIncomingMail();
+    public InboundMailQueries incomingMail() {
+      return new StubInboundMailQueries();
     }
 
     @Override
@@ -269,10 +269,10 @@ class AdminServerTest {
     String csv =
         "address,password\r\nalice@example.com,one\r\n\r\nbob,two\nbob@example.com,\"a,b\"\n"
             + "carol@other.example,x\nno-comma\ndave@example.com,a,b";
-    AccountImport.Result result = imported("/v1/accounts/import", csv);
+    AccountImporter.Result result = imported("/v1/accounts/import", csv);
     assertThat(result.added()).isEqualTo(2);
     assertThat(result.failures())
-        .extracting(AccountImport.Failure::line)
+        .extracting(AccountImporter.Failure::line)
         .containsExactly(4L, 6L, 7L, 8L);
     assertThat(result.failures().get(0).error()).contains("'bob' is not an address");
     assertThat(result.failures().get(1).address()).isEqualTo("carol@other.example");
@@ -288,17 +288,17 @@ class AdminServerTest {
         "a@new.example,{SSHA}HvyxYCu5nv8Wiidb+NfGzRYdlCbRfOTV\nb@new.example,{PLAIN}{x}y\n"
             + "c@new.example,{CRAM-MD5}5ca4c2d6";
     assertThat(imported("/v1/accounts/import", csv).added()).isZero();
-    AccountImport.Result result = imported("/v1/accounts/import?make-domains=true", csv);
+    AccountImporter.Result result = imported("/v1/accounts/import?make-domains=true", csv);
     assertThat(call("GET", "/v1/domains", "").body()).isEqualTo("[\"new.example\"]");
-    assertThat(result.failures()).extracting(AccountImport.Failure::line).doesNotContain(2L);
+    assertThat(result.failures()).extracting(AccountImporter.Failure::line).doesNotContain(2L);
   }
 
   @Test
   void aFileMayComeInSeveralRequests() throws Exception {
-    AccountImport.Result result =
+    AccountImporter.Result result =
         imported("/v1/accounts/import?first-line=101", "address,password\nx");
     assertThat(result.failures())
-        .extracting(AccountImport.Failure::line)
+        .extracting(AccountImporter.Failure::line)
         .containsExactly(101L, 102L);
   }
 
@@ -309,8 +309,8 @@ class AdminServerTest {
     assertThat(message(response)).isEqualTo("at most 100 lines a request, not 101");
   }
 
-  private AccountImport.Result imported(String path, String csv) throws Exception {
-    return AdminJson.read(call("POST", path, csv).body(), AccountImport.Result.class);
+  private AccountImporter.Result imported(String path, String csv) throws Exception {
+    return AdminJson.read(call("POST", path, csv).body(), AccountImporter.Result.class);
   }
 
   @Test
@@ -340,7 +340,7 @@ class AdminServerTest {
         AdminJson.read(call("GET", "/v1/queue?limit=1", "").body(), QueueMessage.Page.class);
     assertThat(page.next()).contains("2");
     QueueMessage message = page.messages().get(0);
-    assertThat(message.id()).isEqualTo(FixedQueues.FIRST);
+    assertThat(message.id()).isEqualTo(StubQueueAdmin.FIRST);
     assertThat(message.state()).isEqualTo("waiting");
     assertThat(message.nextAttempt()).contains("2026-01-02T03:09:05Z");
     assertThat(message.recipients().get(0).reply()).isEqualTo("450 4.2.0 greylisted");
@@ -353,20 +353,20 @@ class AdminServerTest {
         .isEqualTo("{\"messages\":[],\"next\":null,\"silent\":0}");
     assertThat(
             AdminJson.read(
-                call("GET", "/v1/queue/" + FixedQueues.FIRST, "").body(), QueueMessage.class))
+                call("GET", "/v1/queue/" + StubQueueAdmin.FIRST, "").body(), QueueMessage.class))
         .isEqualTo(message);
   }
 
   @Test
   void messagesOfTheQueueAreChanged() throws Exception {
-    assertThat(call("POST", "/v1/queue/" + FixedQueues.FIRST + "/hold", "").body())
+    assertThat(call("POST", "/v1/queue/" + StubQueueAdmin.FIRST + "/hold", "").body())
         .isEqualTo("{\"changed\":1,\"busy\":0,\"next\":null,\"silent\":0}");
     assertThat(call("POST", "/v1/queue/bounce?domain=One.Example", "").body())
         .isEqualTo("{\"changed\":2,\"busy\":0,\"next\":\"half\",\"silent\":0}");
     call("POST", "/v1/queue/retry?after=half", "");
     assertThat(queues.changes())
         .containsExactly(
-            "HOLD Single[id=" + FixedQueues.FIRST + "]",
+            "HOLD Single[id=" + StubQueueAdmin.FIRST + "]",
             "BOUNCE OfDomain[domain=one.example]",
             "RETRY All[] after half");
   }

@@ -10,11 +10,11 @@ public final class ImportedFields {
   private ImportedFields() {}
 
   /** Parses the fields as an import does, and the address also as the target of an alias. */
-  public static void validate(AccountTable.Row.Account row) {
+  public static void validate(AccountCsvParser.Row.Account row) {
     List<Supplier<?>> parsers =
         List.of(
-            () -> AddressSyntax.account(row.address()),
-            () -> TargetSyntax.address(row.address()),
+            () -> AddressValidator.account(row.address()),
+            () -> ForwardTargetParser.address(row.address()),
             () -> ImportedPassword.of(row.password()));
     for (Supplier<?> parser : parsers) {
       try {

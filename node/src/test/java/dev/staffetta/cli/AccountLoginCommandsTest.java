@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class AccountLoginCommandsTest {
   private static final String ALICE = "alice@example.com";
 
-  @RegisterExtension final AdministeredNode node = new AdministeredNode();
+  @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
 
   @BeforeEach
   void makeAccount() {

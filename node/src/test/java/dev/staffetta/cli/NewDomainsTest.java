@@ -24,7 +24,7 @@ import picocli.CommandLine;
 
 /** What {@code setup} prints is all that DNS needs for one new domain to believe the other. */
 class NewDomainsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** A record as it is printed; those for other zones are comments. */
   private static final Pattern RECORD = Pattern.compile("(?m)^(?:; )?(\\S+)\\. IN ([A-Z]+) (.+)$");
@@ -102,7 +102,7 @@ class NewDomainsTest {
   }
 
   private static void send(NewDomain from, String to) throws IOException {
-    try (SmtpClient smtp = new SmtpClient(587 + from.offset(), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(587 + from.offset(), TIMEOUT)) {
       String anna = "anna@" + from.name();
       smtp.login(anna, from.password());
       String message =
@@ -113,10 +113,10 @@ class NewDomainsTest {
 
   private static String received(NewDomain at) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
-              try (ImapClient imap = new ImapClient(143 + at.offset(), PATIENCE)) {
+              try (ImapClient imap = new ImapClient(143 + at.offset(), TIMEOUT)) {
                 imap.login("anna@" + at.name(), at.password());
                 imap.ok("EXAMINE INBOX");
                 return String.join("", imap.ok("UID FETCH 1:* (BODY.PEEK[])").untagged());

@@ -20,7 +20,7 @@ import picocli.CommandLine;
 /** {@code staffetta node} against three nodes that run. */
 @Tag("cluster")
 class NodeCommandTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @TempDir Path data;
   private StringWriter out = new StringWriter();
@@ -30,7 +30,7 @@ class NodeCommandTest {
   void aNodeIsDrainedTakenInAgainAndRemoved() throws Exception {
     try (TestCluster cluster = TestCluster.start(data, 3, "staffetta.store.partitions = 3\n")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   status().nodes().stream()
@@ -39,9 +39,9 @@ class NodeCommandTest {
 
       assertThat(run("node", "drain", "node2")).as(() -> err.toString()).isZero();
       assertThat(out.toString()).contains("node2 leads nothing any more");
-      await().atMost(PATIENCE).until(() -> cluster.node(2).node().listeners().isEmpty());
+      await().atMost(TIMEOUT).until(() -> cluster.node(2).node().listeners().isEmpty());
       assertThat(run("node", "resume", "node2")).isZero();
-      await().atMost(PATIENCE).until(() -> !cluster.node(2).node().listeners().isEmpty());
+      await().atMost(TIMEOUT).until(() -> !cluster.node(2).node().listeners().isEmpty());
 
       assertThat(run("node", "remove", "node3")).as(() -> err.toString()).isZero();
       assertThat(out.toString()).contains("node3 is removed");

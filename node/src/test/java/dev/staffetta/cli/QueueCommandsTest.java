@@ -2,13 +2,13 @@ package dev.staffetta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.admin.FixedQueues;
+import dev.staffetta.admin.StubQueueAdmin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What is printed of mail that waits for other servers, and what becomes of it. */
 class QueueCommandsTest {
-  @RegisterExtension final AdministeredNode node = new AdministeredNode();
+  @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
 
   @Test
   void theQueueIsListed() {
@@ -18,10 +18,10 @@ class QueueCommandsTest {
         .containsExactly(
             "ID                                AGE  SIZE     TRIES  NEXT  SENDER             "
                 + "RECIPIENTS       LAST ANSWER",
-            FixedQueues.FIRST
+            StubQueueAdmin.FIRST
                 + "  AGE  1.2 KiB  1      due   alice@example.com  bob@one.example  450 4.2.0"
                 + " greylisted",
-            FixedQueues.BUSY
+            StubQueueAdmin.BUSY
                 + "  AGE  1.2 KiB  1      due   alice@example.com  bob@one.example  450 4.2.0"
                 + " greylisted",
             "and more: see --limit and --domain, and 'staffetta status' for the numbers");
@@ -35,10 +35,10 @@ class QueueCommandsTest {
 
   @Test
   void aMessageIsShownAndTraced() {
-    assertThat(node.run("queue", "show", FixedQueues.FIRST)).as(() -> node.err()).isZero();
+    assertThat(node.run("queue", "show", StubQueueAdmin.FIRST)).as(() -> node.err()).isZero();
     assertThat(node.out().lines())
         .containsExactly(
-            "message       " + FixedQueues.FIRST,
+            "message       " + StubQueueAdmin.FIRST,
             "message-id    <m1@example.com>",
             "content       00000000000000000000000000000001, 1.2 KiB",
             "sender        alice@example.com",
@@ -58,7 +58,7 @@ class QueueCommandsTest {
     assertThat(node.run("trace", "<m1@example.com>")).isZero();
     assertThat(node.out()).isEqualTo(shown);
     assertThat(node.run("trace", "<m1@example.com>", "--json")).isZero();
-    assertThat(node.run("queue", "show", FixedQueues.FIRST, "--json")).isZero();
+    assertThat(node.run("queue", "show", StubQueueAdmin.FIRST, "--json")).isZero();
   }
 
   @Test
@@ -82,7 +82,7 @@ class QueueCommandsTest {
   @Test
   void strangersWordsDoNotSteerTheTerminal() {
     node.queues.strangersWords = "\n\u001b[2J\u009b1m\u202e\u2028ü";
-    for (String command : new String[] {"queue show " + FixedQueues.FIRST, "trace x"}) {
+    for (String command : new String[] {"queue show " + StubQueueAdmin.FIRST, "trace x"}) {
       node.forgetOutput();
       assertThat(node.run(command.split(" "))).isZero();
       assertThat(node.out())
@@ -103,19 +103,19 @@ class QueueCommandsTest {
 
   @Test
   void messagesOfTheQueueAreChanged() {
-    assertThat(node.run("queue", "hold", FixedQueues.FIRST)).as(() -> node.err()).isZero();
+    assertThat(node.run("queue", "hold", StubQueueAdmin.FIRST)).as(() -> node.err()).isZero();
     assertThat(node.run("queue", "release", "--domain", "one.example")).isZero();
-    assertThat(node.run("queue", "cancel", FixedQueues.FIRST)).isZero();
-    assertThat(node.run("queue", "cancel", FixedQueues.FIRST, "--bounce")).isZero();
+    assertThat(node.run("queue", "cancel", StubQueueAdmin.FIRST)).isZero();
+    assertThat(node.run("queue", "cancel", StubQueueAdmin.FIRST, "--bounce")).isZero();
     assertThat(node.run("queue", "retry")).isZero();
     assertThat(node.run("queue", "flush")).isZero();
     assertThat(node.queues.changes())
         .containsExactly(
-            "HOLD Single[id=" + FixedQueues.FIRST + "]",
+            "HOLD Single[id=" + StubQueueAdmin.FIRST + "]",
             "RELEASE OfDomain[domain=one.example]",
             "RELEASE OfDomain[domain=one.example] after half",
-            "CANCEL Single[id=" + FixedQueues.FIRST + "]",
-            "BOUNCE Single[id=" + FixedQueues.FIRST + "]",
+            "CANCEL Single[id=" + StubQueueAdmin.FIRST + "]",
+            "BOUNCE Single[id=" + StubQueueAdmin.FIRST + "]",
             "RETRY All[]",
             "RETRY All[] after half",
             "RETRY All[]",

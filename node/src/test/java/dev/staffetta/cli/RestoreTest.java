@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.Pop3Client;
-import dev.staffetta.config.Service;
-import dev.staffetta.jmap.Ids;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.ports.AccountId;
 import dev.staffetta.web.WebClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -169,7 +169,7 @@ class RestoreTest {
   }
 
   private static Collection<String> uidls(TestNode node) throws IOException {
-    try (Pop3Client pop3 = new Pop3Client(node.port(Service.POP3), TIMEOUT)) {
+    try (Pop3Client pop3 = new Pop3Client(node.port(ListenerService.POP3), TIMEOUT)) {
       pop3.login(TestNode.ALICE, TestNode.PASSWORD);
       Collection<String> all = pop3.uidl().values();
       pop3.ok("QUIT");
@@ -178,7 +178,7 @@ class RestoreTest {
   }
 
   private static ImapClient imap(TestNode node, String user) throws IOException {
-    ImapClient imap = new ImapClient(node.port(Service.IMAP), TIMEOUT);
+    ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT);
     imap.login(user, TestNode.PASSWORD);
     return imap;
   }
@@ -216,7 +216,7 @@ class RestoreTest {
           "urn:ietf:params:jmap:sieve", "urn:ietf:params:jmap:vacationresponse"],
          "methodCalls": [["%s", {"accountId": "%s", %s}, "c"]]}
         """
-            .formatted(method, Ids.of(new AccountId(TestNode.ALICE)), arguments);
+            .formatted(method, JmapIds.of(new AccountId(TestNode.ALICE)), arguments);
     return WebClient.json(WebClient.of(node, data, HttpClient.Version.HTTP_1_1).jmap(request))
         .at("/methodResponses/0/1");
   }

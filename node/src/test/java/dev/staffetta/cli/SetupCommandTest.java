@@ -35,7 +35,7 @@ class SetupCommandTest {
   private static final List<Integer> PORTS =
       List.of(25, 80, 110, 143, 443, 465, 587, 993, 995, 4190, 10_071, 10_072, 10_080);
 
-  private static final int LEAST_OFFSET = 12_000;
+  private static final int MIN_OFFSET = 12_000;
 
   /** With the greatest port still below those that Linux takes for outgoing connections. */
   private static final int GREATEST_OFFSET = 32_768 - 10_080;
@@ -79,7 +79,7 @@ class SetupCommandTest {
 
   static int freeOffset() {
     return new Random()
-        .ints(LEAST_OFFSET, GREATEST_OFFSET)
+        .ints(MIN_OFFSET, GREATEST_OFFSET)
         .filter(offset -> PORTS.stream().allMatch(port -> isFree(port + offset)))
         // They are free until somebody listens: two nodes of one test may not share any.
         .filter(offset -> PORTS.stream().noneMatch(port -> GIVEN.contains(port + offset)))

@@ -21,7 +21,7 @@ import picocli.CommandLine;
 
 /** The command line: domains, accounts and aliases, exit codes, and what an error says. */
 class StaffettaTest {
-  @RegisterExtension final AdministeredNode node = new AdministeredNode();
+  @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
 
   @Test
   void keysOfDomainsAreMadeAndTheirRecordsPrinted() {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The state of a cluster and of its nodes, as tables and as JSON. */
 class StatusCommandsTest {
-  @RegisterExtension final AdministeredNode node = new AdministeredNode();
+  @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
 
   @Test
   void theStatusIsATable() {

@@ -23,7 +23,7 @@ public final class ImapClient implements AutoCloseable {
     socket = new LineSocket(port, replyTimeout);
     String greeting = socket.readLine();
     if (!greeting.startsWith("* OK")) {
-      throw new UnexpectedReply("connect", greeting);
+      throw new UnexpectedReplyException("connect", greeting);
     }
   }
 
@@ -58,7 +58,7 @@ public final class ImapClient implements AutoCloseable {
   public Response ok(String command) throws IOException {
     Response response = command(command);
     if (!response.tagged().startsWith("OK")) {
-      throw new UnexpectedReply(command, response.tagged());
+      throw new UnexpectedReplyException(command, response.tagged());
     }
     return response;
   }
@@ -98,7 +98,7 @@ public final class ImapClient implements AutoCloseable {
 
   private static Response taken(Response response) throws IOException {
     if (!response.tagged().startsWith("OK")) {
-      throw new UnexpectedReply("APPEND", response.tagged());
+      throw new UnexpectedReplyException("APPEND", response.tagged());
     }
     return response;
   }
@@ -113,7 +113,7 @@ public final class ImapClient implements AutoCloseable {
       line = readResponse();
     }
     if (!line.startsWith("+")) {
-      throw new UnexpectedReply("IDLE", line);
+      throw new UnexpectedReplyException("IDLE", line);
     }
   }
 

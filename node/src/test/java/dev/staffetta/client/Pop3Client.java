@@ -61,7 +61,7 @@ public final class Pop3Client implements AutoCloseable {
   private String expectOk(String command) throws IOException {
     String line = socket.readLine();
     if (!line.startsWith("+OK")) {
-      throw new UnexpectedReply(command, line);
+      throw new UnexpectedReplyException(command, line);
     }
     return line.substring(3).trim();
   }

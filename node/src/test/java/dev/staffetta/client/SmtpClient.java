@@ -31,7 +31,7 @@ public final class SmtpClient implements AutoCloseable {
    * Sends one message and waits for the reply to its end.
    *
    * @param message whole lines ended by CRLF, none of which begins with a dot
-   * @throws UnexpectedReply when the server did not take it
+   * @throws UnexpectedReplyException when the server did not take it
    */
   public void send(String from, List<String> recipients, byte[] message) throws IOException {
     begin(from, recipients);
@@ -68,7 +68,7 @@ public final class SmtpClient implements AutoCloseable {
       line = socket.readLine();
     }
     if (line.isEmpty() || line.charAt(0) != firstDigit) {
-      throw new UnexpectedReply(command, line);
+      throw new UnexpectedReplyException(command, line);
     }
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.staffetta.wire.QuietSystem;
+import dev.staffetta.wire.TestActorSystemConfig;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class WitnessedFailureDetectorTest {
   private static final String NODE = "pekko://staffetta@127.0.0.1:17071";
   private static final Duration PAUSE = Duration.ofMillis(600);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Set<String> living = ConcurrentHashMap.newKeySet();
   private ActorSystem<Void> system;
@@ -32,8 +32,8 @@ class WitnessedFailureDetectorTest {
 
   @BeforeEach
   void watch() {
-    system = ActorSystem.create(Behaviors.empty(), "watching", QuietSystem.CONFIG);
-    WitnessedFailureDetector.witness(system, living::contains);
+    system = ActorSystem.create(Behaviors.empty(), "watching", TestActorSystemConfig.CONFIG);
+    WitnessedFailureDetector.registerLivenessCheck(system, living::contains);
     detector = watching(NODE);
   }
 
@@ -80,7 +80,7 @@ class WitnessedFailureDetectorTest {
     await().pollInterval(Duration.ofMillis(10)).until(() -> System.nanoTime() - late > 0);
     detector.heartbeat();
     events.publish(new Logging.Warning("test", getClass(), "the last"));
-    await().atMost(PATIENCE).until(() -> !warnings.isEmpty());
+    await().atMost(TIMEOUT).until(() -> !warnings.isEmpty());
     assertThat(warnings)
         .singleElement()
         .satisfies(last -> assertThat(((Logging.Warning) last).message()).isEqualTo("the last"));
@@ -88,14 +88,14 @@ class WitnessedFailureDetectorTest {
 
   @Test
   void oneWithoutHeartbeatsIsUnreachable() {
-    await().atMost(PATIENCE).until(() -> !detector.isAvailable());
+    await().atMost(TIMEOUT).until(() -> !detector.isAvailable());
   }
 
   @Test
   void oneWhoseStoreTalksIsReachableWithoutThemForAWhile() {
     living.add(NODE);
     long begin = System.nanoTime();
-    await().atMost(PATIENCE).until(() -> !detector.isAvailable());
+    await().atMost(TIMEOUT).until(() -> !detector.isAvailable());
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(PAUSE.multipliedBy(5));
   }
 
@@ -103,7 +103,7 @@ class WitnessedFailureDetectorTest {
   void oneThatFallsSilentAltogetherIsUnreachableAtOnce() {
     living.add(NODE);
     WitnessedFailureDetector silent = watching("pekko://staffetta@127.0.0.1:27071");
-    await().atMost(PATIENCE).until(() -> !silent.isAvailable());
+    await().atMost(TIMEOUT).until(() -> !silent.isAvailable());
     assertThat(detector.isAvailable()).isTrue();
     living.clear();
     assertThat(detector.isAvailable()).isFalse();

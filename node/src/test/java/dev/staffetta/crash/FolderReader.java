@@ -17,20 +17,20 @@ final class FolderReader {
 
   private FolderReader() {}
 
-  static Checker.FolderState read(ImapClient imap, String folder) throws IOException {
+  static DurabilityChecker.FolderState read(ImapClient imap, String folder) throws IOException {
     ImapClient.Response selected = imap.ok("EXAMINE " + folder);
     String text = String.join("\n", selected.untagged());
     long uidValidity = number(text, Pattern.compile("UIDVALIDITY (\\d+)"));
     long uidNext = number(text, Pattern.compile("UIDNEXT (\\d+)"));
     long exists = number(text, Pattern.compile("\\* (\\d+) EXISTS"));
-    List<Sighting> messages = new ArrayList<>();
+    List<ObservedMessage> messages = new ArrayList<>();
     if (exists > 0) {
       ImapClient.Response fetched =
           imap.ok("FETCH 1:* (UID FLAGS RFC822.SIZE BODY.PEEK[HEADER.FIELDS (X-Token)])");
       for (String line : fetched.untagged()) {
         if (line.contains(" FETCH ") && TOKEN.matcher(line).find()) {
           messages.add(
-              new Sighting(
+              new ObservedMessage(
                   folder,
                   number(line, UID),
                   text(line, TOKEN),
@@ -43,7 +43,7 @@ final class FolderReader {
             folder + " has " + exists + " messages, FETCH gave " + messages.size());
       }
     }
-    return new Checker.FolderState(uidValidity, uidNext, messages);
+    return new DurabilityChecker.FolderState(uidValidity, uidNext, messages);
   }
 
   private static long number(String text, Pattern pattern) throws IOException {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class KillIT {
   private static final String ACCOUNT = "alice@example.com";
-  private static final List<String> FOLDERS = List.of("INBOX", "Work", Letter.ARCHIVE);
+  private static final List<String> FOLDERS = List.of("INBOX", "Work", TrackedMessage.ARCHIVE);
   private static final Duration SETTLED = Duration.ofMinutes(1);
 
   /** The same moments at every build. */
@@ -41,8 +41,8 @@ class KillIT {
     long seed = Long.getLong("staffetta.kill.seed", SEED);
     System.out.println("KillIT: " + rounds + " rounds, seed " + seed);
     Random dice = new Random(seed);
-    ConcurrentLinkedQueue<Letter> letters = new ConcurrentLinkedQueue<>();
-    Checker checker = new Checker();
+    ConcurrentLinkedQueue<TrackedMessage> letters = new ConcurrentLinkedQueue<>();
+    DurabilityChecker checker = new DurabilityChecker();
     try (ServerProcess server = new ServerProcess(directory, "-Xmx512m")) {
       server.start();
       String password = "kept-through-kill-9";
@@ -64,7 +64,10 @@ class KillIT {
   }
 
   private static int loadUntilKilled(
-      ServerProcess server, String password, Random dice, ConcurrentLinkedQueue<Letter> letters)
+      ServerProcess server,
+      String password,
+      Random dice,
+      ConcurrentLinkedQueue<TrackedMessage> letters)
       throws Exception {
     AtomicBoolean goOn = new AtomicBoolean(true);
     int clients = 6;
@@ -104,11 +107,11 @@ class KillIT {
   private static void verify(
       ServerProcess server,
       String password,
-      ConcurrentLinkedQueue<Letter> letters,
-      Checker checker,
+      ConcurrentLinkedQueue<TrackedMessage> letters,
+      DurabilityChecker checker,
       int round,
       long seed) {
-    Map<String, Checker.FolderState> folders = new HashMap<>();
+    Map<String, DurabilityChecker.FolderState> folders = new HashMap<>();
     // A move that was cut off is finished after the start, not before the greeting.
     Awaitility.await("promises after round " + round + ", seed " + seed)
         .atMost(SETTLED)

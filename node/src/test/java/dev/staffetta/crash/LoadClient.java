@@ -2,7 +2,7 @@ package dev.staffetta.crash;
 
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.client.UnexpectedReply;
+import dev.staffetta.client.UnexpectedReplyException;
 import dev.staffetta.process.ServerPorts;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 /**
  * One client that places letters, one after the other, and does to each what its dice say, writing
  * down how far each operation got. It ends at the first broken connection: whatever was under way
- * then stays {@link Fate#OPEN}.
+ * then stays {@link OperationOutcome#OPEN}.
  */
 final class LoadClient implements Callable<Integer> {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
@@ -28,7 +28,7 @@ final class LoadClient implements Callable<Integer> {
   private final String password;
   private final String folder;
   private final Random dice;
-  private final ConcurrentLinkedQueue<Letter> letters;
+  private final ConcurrentLinkedQueue<TrackedMessage> letters;
   private final BooleanSupplier goOn;
 
   /** The UID of its letter before: its next one lies above. */
@@ -47,7 +47,7 @@ final class LoadClient implements Callable<Integer> {
       String password,
       String folder,
       Random dice,
-      ConcurrentLinkedQueue<Letter> letters,
+      ConcurrentLinkedQueue<TrackedMessage> letters,
       BooleanSupplier goOn) {
     this.ports = ports;
     this.account = account;
@@ -69,14 +69,14 @@ final class LoadClient implements Callable<Integer> {
       while (goOn.getAsBoolean()) {
         // Mostly small; one in ten too large to ride in its event's batch.
         int bodyLines = dice.nextInt(10) == 0 ? 2_000 : dice.nextInt(40);
-        Letter letter =
-            new Letter(String.format("t%09d", TOKENS.incrementAndGet()), folder, bodyLines);
+        TrackedMessage letter =
+            new TrackedMessage(String.format("t%09d", TOKENS.incrementAndGet()), folder, bodyLines);
         letters.add(letter);
         place(letter, smtp, imap);
         placed++;
         treat(letter, imap);
       }
-    } catch (UnexpectedReply refused) {
+    } catch (UnexpectedReplyException refused) {
       throw new IllegalStateException("a healthy server refused", refused);
     } catch (IOException cutOff) {
       // The kill, as a client sees it.
@@ -84,17 +84,17 @@ final class LoadClient implements Callable<Integer> {
     return placed;
   }
 
-  private void place(Letter letter, SmtpClient smtp, ImapClient imap) throws IOException {
-    letter.placed = Fate.OPEN;
+  private void place(TrackedMessage letter, SmtpClient smtp, ImapClient imap) throws IOException {
+    letter.placed = OperationOutcome.OPEN;
     if (folder.equals("INBOX")) {
       smtp.send("load@client.example.net", List.of(account), letter.bytes());
     } else {
       imap.append(folder, "", letter.bytes());
     }
-    letter.placed = Fate.DONE;
+    letter.placed = OperationOutcome.DONE;
   }
 
-  private void treat(Letter letter, ImapClient imap) throws IOException {
+  private void treat(TrackedMessage letter, ImapClient imap) throws IOException {
     int throwOf = dice.nextInt(10);
     if (throwOf >= 7) {
       return;
@@ -108,27 +108,27 @@ final class LoadClient implements Callable<Integer> {
     long uid = uids.get(0);
     lowestUid = uid;
     if (throwOf < 3) {
-      letter.flagged = Fate.OPEN;
+      letter.flagged = OperationOutcome.OPEN;
       imap.ok("UID STORE " + uid + " +FLAGS (\\Flagged)");
-      letter.flagged = Fate.DONE;
+      letter.flagged = OperationOutcome.DONE;
     }
     if (throwOf == 2 || throwOf == 3) {
-      letter.moved = Fate.OPEN;
-      imap.ok("UID MOVE " + uid + " " + Letter.ARCHIVE);
-      letter.moved = Fate.DONE;
+      letter.moved = OperationOutcome.OPEN;
+      imap.ok("UID MOVE " + uid + " " + TrackedMessage.ARCHIVE);
+      letter.moved = OperationOutcome.DONE;
     } else if (throwOf == 4) {
-      letter.copied = Fate.OPEN;
-      imap.ok("UID COPY " + uid + " " + Letter.ARCHIVE);
-      letter.copied = Fate.DONE;
+      letter.copied = OperationOutcome.OPEN;
+      imap.ok("UID COPY " + uid + " " + TrackedMessage.ARCHIVE);
+      letter.copied = OperationOutcome.DONE;
     } else if (throwOf == 5) {
-      letter.expunged = Fate.OPEN;
+      letter.expunged = OperationOutcome.OPEN;
       imap.ok("UID STORE " + uid + " +FLAGS.SILENT (\\Deleted)");
       imap.ok("UID EXPUNGE " + uid);
-      letter.expunged = Fate.DONE;
+      letter.expunged = OperationOutcome.DONE;
     }
   }
 
-  private List<Long> uidsOf(Letter letter, ImapClient imap) throws IOException {
+  private List<Long> uidsOf(TrackedMessage letter, ImapClient imap) throws IOException {
     List<Long> uids = new ArrayList<>();
     for (String line :
         imap.ok("UID SEARCH UID " + lowestUid + ":* HEADER X-Token " + letter.token).untagged()) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.nemesis.fault.Cluster;
+import dev.staffetta.nemesis.fault.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -38,14 +38,14 @@ class SearchIT {
   private static final String PASSWORD = "kept-through-kill-9";
   private static final int LETTERS = 300;
   private static final int WORDS = 5;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   private final AtomicInteger written = new AtomicInteger();
 
-  private ImapClient session(Cluster cluster, int node) throws IOException {
+  private ImapClient session(ProcessCluster cluster, int node) throws IOException {
     ImapClient imap = new ImapClient(cluster.process(node).ports().imap(), Duration.ofSeconds(30));
     try {
       imap.login(ACCOUNT, PASSWORD);
@@ -67,10 +67,10 @@ class SearchIT {
   }
 
   /** Nothing is found that has not the word, and all that has it, whatever comes meanwhile. */
-  private void search(Cluster cluster, int node) {
+  private void search(ProcessCluster cluster, int node) {
     List<String> wrong =
         Awaitility.await("a search on node " + node)
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptionsMatching(
                 e -> e instanceof IOException || e instanceof UncheckedIOException)
             .until(() -> wrong(cluster, node), answers -> true);
@@ -79,7 +79,7 @@ class SearchIT {
         .allMatch(line -> line.equals("* SEARCH"));
   }
 
-  private List<String> wrong(Cluster cluster, int node) throws IOException {
+  private List<String> wrong(ProcessCluster cluster, int node) throws IOException {
     try (ImapClient imap = session(cluster, node)) {
       return Stream.of(0, 1, WORDS - 1)
           .map(
@@ -109,19 +109,20 @@ class SearchIT {
 
   private void awaitFiles(int node, boolean areThere) {
     Awaitility.await("files of words of node " + node)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> files(node).isEmpty() != areThere);
   }
 
   @Test
   void searchesFindWhatIsThereWhateverBecomesOfTheIndex() throws Exception {
-    try (Cluster cluster = new Cluster(directory, Cluster.JAVA_OPTIONS, true)) {
+    try (ProcessCluster cluster =
+        new ProcessCluster(directory, ProcessCluster.JAVA_OPTIONS, true)) {
       assumeThat(cluster.hasSmallDisks()).isTrue();
       cluster.add(1, 2, 3);
-      assertThat(cluster.awaitReady(PATIENCE)).isEmpty();
-      cluster.administer(PATIENCE, said -> {}, "", "domain", "add", "example.com");
+      assertThat(cluster.awaitReady(TIMEOUT)).isEmpty();
+      cluster.administer(TIMEOUT, said -> {}, "", "domain", "add", "example.com");
       cluster.administer(
-          PATIENCE, said -> {}, PASSWORD + "\n", "account", "add", ACCOUNT, "--password-stdin");
+          TIMEOUT, said -> {}, PASSWORD + "\n", "account", "add", ACCOUNT, "--password-stdin");
       try (ImapClient imap = session(cluster, 1)) {
         for (int i = 0; i < LETTERS; i++) {
           write(imap);
@@ -133,7 +134,7 @@ class SearchIT {
     }
   }
 
-  private void bringDown(Cluster cluster, Writer writer) throws Exception {
+  private void bringDown(ProcessCluster cluster, Writer writer) throws Exception {
     // The first search has the words written down, and one node dies over it.
     search(cluster, 1);
     awaitFiles(3, true);
@@ -155,12 +156,12 @@ class SearchIT {
     search(cluster, 2);
     int before = writer.placed.get();
     Awaitility.await("mail comes meanwhile")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> writer.placed.get() > before);
     cluster.clearDisk(2);
     awaitFiles(2, true);
     Awaitility.await("what was cut is written down again")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> files(1).stream().anyMatch(file -> !cut.contains(file)));
     for (int node : cluster.numbers()) {
       search(cluster, node);
@@ -181,7 +182,7 @@ class SearchIT {
   /** Somebody who writes twenty letters a second, by node 1, which never dies here. */
   private final class Writer implements AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-    private final Cluster cluster;
+    private final ProcessCluster cluster;
 
     /** How many letters were taken. */
     private final AtomicInteger placed = new AtomicInteger();
@@ -189,7 +190,7 @@ class SearchIT {
     /** Used by the thread only; empty while there is none. */
     private Optional<ImapClient> session = Optional.empty();
 
-    Writer(Cluster cluster) {
+    Writer(ProcessCluster cluster) {
       this.cluster = cluster;
       var unused = thread.scheduleWithFixedDelay(this::writeOne, 0, 50, TimeUnit.MILLISECONDS);
     }

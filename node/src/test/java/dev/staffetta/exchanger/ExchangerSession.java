@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 final class ExchangerSession {
   private static final String HELLO =
       "250-exchanger\r\n250-PIPELINING\r\n250-8BITMIME\r\n250-SIZE 100000000\r\n250 ENHANCEDSTATUSCODES";
-  private static final int LONGEST_LINE = 1 << 20;
+  private static final int MAX_LINE_LENGTH = 1 << 20;
 
   private final Socket socket;
   private final InputStream in;
   private final OutputStream out;
-  private final Conduct conduct;
-  private final Consumer<Arrival> arrivals;
+  private final ExchangerBehavior conduct;
+  private final Consumer<ReceivedMessage> arrivals;
   private final List<String> recipients = new ArrayList<>();
 
   private final byte[] buffer = new byte[64 * 1024];
@@ -30,7 +30,8 @@ final class ExchangerSession {
 
   private final StringBuilder unsent = new StringBuilder();
 
-  ExchangerSession(Socket socket, Conduct conduct, Consumer<Arrival> arrivals) throws IOException {
+  ExchangerSession(Socket socket, ExchangerBehavior conduct, Consumer<ReceivedMessage> arrivals)
+      throws IOException {
     this.socket = socket;
     this.in = socket.getInputStream();
     this.out = socket.getOutputStream();
@@ -88,7 +89,7 @@ final class ExchangerSession {
     for (String line = line(); !line.equals("."); line = line()) {
       text.append(line, line.startsWith(".") ? 1 : 0, line.length()).append("\r\n");
     }
-    Ending ending = conduct.end(recipients);
+    EndOfDataOutcome ending = conduct.end(recipients);
     List<String> kept = List.copyOf(recipients);
     recipients.clear();
     boolean goesOn = false;
@@ -106,7 +107,7 @@ final class ExchangerSession {
     }
     if (ending.isKept()) {
       arrivals.accept(
-          new Arrival(
+          new ReceivedMessage(
               kept, text.toString(), System.nanoTime(), isSaid && ending.answer().startsWith("2")));
     }
     return goesOn;
@@ -140,7 +141,7 @@ final class ExchangerSession {
             ? line.substring(0, end - 1)
             : line.toString();
       }
-      if (line.length() > LONGEST_LINE) {
+      if (line.length() > MAX_LINE_LENGTH) {
         throw new IOException("a line without an end");
       }
       flush();

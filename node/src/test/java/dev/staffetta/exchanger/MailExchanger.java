@@ -18,13 +18,14 @@ public final class MailExchanger implements AutoCloseable {
   private static final int BACKLOG = 500;
 
   private final String domain;
-  private final Conduct conduct;
-  private final Arrivals arrivals;
+  private final ExchangerBehavior conduct;
+  private final ExchangerListener arrivals;
   private final int port;
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
   private ServerSocket listener;
 
-  private MailExchanger(String domain, Conduct conduct, Arrivals arrivals) throws IOException {
+  private MailExchanger(String domain, ExchangerBehavior conduct, ExchangerListener arrivals)
+      throws IOException {
     this.domain = domain;
     this.conduct = conduct;
     this.arrivals = arrivals;
@@ -34,8 +35,8 @@ public final class MailExchanger implements AutoCloseable {
   }
 
   /** Opens on a port that it finds again after {@link #close}. */
-  public static MailExchanger open(String domain, Conduct conduct, Arrivals arrivals)
-      throws IOException {
+  public static MailExchanger open(
+      String domain, ExchangerBehavior conduct, ExchangerListener arrivals) throws IOException {
     return new MailExchanger(domain, conduct, arrivals);
   }
 

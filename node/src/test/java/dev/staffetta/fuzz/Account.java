@@ -8,30 +8,30 @@ import dev.staffetta.config.ImapSettings;
 import dev.staffetta.config.JmapSettings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.config.SmtpSettings;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.ImapPorts;
 import dev.staffetta.imap.ImapProtocol;
-import dev.staffetta.jmap.Capabilities;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Ids;
+import dev.staffetta.jmap.JmapCapabilities;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.JmapProcessor;
 import dev.staffetta.jmap.JmapRequest;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Uploads;
-import dev.staffetta.jmap.blob.Blobs;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Signatures;
-import dev.staffetta.ports.memory.MemoryAbsence;
-import dev.staffetta.ports.memory.MemoryMail;
-import dev.staffetta.ports.memory.MemoryNotes;
-import dev.staffetta.ports.memory.MemoryScripts;
-import dev.staffetta.smtp.DirectSubmission;
+import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.jmap.blob.BlobResolver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySieveScriptStore;
+import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
 import dev.staffetta.smtp.session.SmtpFixture;
+import dev.staffetta.smtp.submission.DirectSubmission;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
@@ -57,8 +57,8 @@ final class Account {
               .substring(0, 16);
   private static final Instant RECEIVED = Instant.parse("2026-01-02T03:04:05Z");
 
-  private final Materializer materializer = PureConnection.materializer();
-  private final MemoryMail mail = new MemoryMail();
+  private final Materializer materializer = InMemoryConnection.materializer();
+  private final MemoryMailSystem mail = new MemoryMailSystem();
   private final AccountId id = mail.addAccount("alice@example.com", "secret");
   private final JmapPorts ports;
   private ContentId newest = new ContentId(0, 0);
@@ -74,7 +74,7 @@ final class Account {
             mail.deliveries(),
             mail.spool(),
             mail.directory(),
-            Signatures.NONE,
+            DkimSigningService.NONE,
             Optional.empty());
     ports =
         new JmapPorts(
@@ -87,9 +87,9 @@ final class Account {
             mail.spool(),
             mail.deliveries(),
             new DirectSubmission(submission, materializer, Clock.systemUTC()),
-            new MemoryNotes(),
-            new MemoryScripts(),
-            new MemoryAbsence(),
+            new MemoryAccountNoteStore(),
+            new MemorySieveScriptStore(),
+            new MemoryVacationSettingsStore(),
             materializer);
   }
 
@@ -100,7 +100,7 @@ final class Account {
     return account;
   }
 
-  MemoryMail mail() {
+  MemoryMailSystem mail() {
     return mail;
   }
 
@@ -110,7 +110,7 @@ final class Account {
     newest = mail.view(inbox).messages().find(uid).orElseThrow().content();
   }
 
-  PureConnection<?, ?, ?, ?, ?> imap() {
+  InMemoryConnection<?, ?, ?, ?, ?> imap() {
     ImapPorts imap =
         new ImapPorts(
             mail.accounts(),
@@ -121,38 +121,39 @@ final class Account {
             ports.mails(),
             mail.contents(),
             mail.spool());
-    return PureConnection.open(
-        new ImapProtocol(IMAP, imap, materializer), PureConnection.fromLoopback());
+    return InMemoryConnection.open(
+        new ImapProtocol(IMAP, imap, materializer), InMemoryConnection.fromLoopback());
   }
 
   /** Fills in what differs from run to run: the ids of the account and of its newest message. */
   String withIds(String text) {
-    return text.replace("$ACCOUNT", Ids.of(id))
+    return text.replace("$ACCOUNT", JmapIds.of(id))
         .replace("$EMAIL", "M" + newest)
-        .replace("$BLOB", Ids.ofBlob(newest))
+        .replace("$BLOB", JmapIds.ofBlob(newest))
         .replace("$IDENTITY", IDENTITY)
         .replace("$INBOX", "F" + MailboxId.inboxOf(id).number())
         .replace(
             "$USING",
-            Json.strings(Capabilities.ALL.stream().map(Capability::uri).toList()).toString());
+            JmapJson.strings(JmapCapabilities.ALL.stream().map(JmapCapability::uri).toList())
+                .toString());
   }
 
   /** The method responses to a JMAP request; throws {@link RequestError} if it is refused. */
   JsonNode jmap(ByteString request) {
-    JsonNode json = Json.read(Inputs.bytes(withIds(Inputs.octets(request))).toArrayUnsafe());
+    JsonNode json = JmapJson.read(Inputs.bytes(withIds(Inputs.octets(request))).toArrayUnsafe());
     JsonNode response =
-        new JmapProcessor(ports, JMAP, new Uploads(JMAP, ports))
-            .answer(JmapRequest.read(json), id, "state")
+        new JmapProcessor(ports, JMAP, new UploadHandler(JMAP, ports))
+            .process(JmapRequest.read(json), id, "state")
             .toCompletableFuture()
             .join()
             .json();
-    assertThat(Json.write(response)).isNotEmpty();
+    assertThat(JmapJson.write(response)).isNotEmpty();
     return response.get("methodResponses");
   }
 
   /** Reads a blob to its end, as a download does; empty if there is none. */
   Optional<Long> download(String blobId) {
-    return Blobs.open(ports, id, blobId)
+    return BlobResolver.open(ports, id, blobId)
         .toCompletableFuture()
         .join()
         .map(

@@ -4,21 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
-import dev.staffetta.authentication.AuthenticationResults;
-import dev.staffetta.authentication.ForgedResults;
-import dev.staffetta.authentication.MethodResult;
+import dev.staffetta.authentication.AuthMethodResult;
+import dev.staffetta.authentication.AuthenticationResultsWriter;
+import dev.staffetta.authentication.ForgedResultsFilter;
+import dev.staffetta.dkim.DkimMessageVerifier;
 import dev.staffetta.dkim.DkimResult;
 import dev.staffetta.dkim.DkimVerifier;
-import dev.staffetta.dkim.IncomingSignatures;
-import dev.staffetta.dmarc.AuthorReader;
+import dev.staffetta.dmarc.AuthorDomainExtractor;
 import dev.staffetta.dmarc.DmarcCheck;
 import dev.staffetta.dmarc.DmarcResult;
-import dev.staffetta.dmarc.ReportDestinations;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Names;
-import dev.staffetta.ports.memory.MemoryNames;
+import dev.staffetta.dmarc.ReportDestinationResolver;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.memory.MemoryDnsResolver;
 import dev.staffetta.spf.SpfCheck;
-import dev.staffetta.spf.SpfClaim;
+import dev.staffetta.spf.SpfRequest;
 import dev.staffetta.spf.SpfResult;
 import dev.staffetta.spf.SpfVerdict;
 import java.time.Instant;
@@ -44,17 +44,17 @@ final class AuthenticationTarget implements FuzzTarget {
   @Override
   public void run(ByteString input) {
     Inputs.Halves halves = Inputs.Halves.of(input);
-    MemoryNames names = zone(Inputs.octets(halves.first().take(MAX_DNS_MESSAGE_IN_BYTES)));
-    IncomingSignatures signatures =
+    MemoryDnsResolver names = zone(Inputs.octets(halves.first().take(MAX_DNS_MESSAGE_IN_BYTES)));
+    DkimMessageVerifier signatures =
         new DkimVerifier(
-                name -> names.texts(name).thenApply(answer -> Optional.of(answer.orNone())))
+                name -> names.txtRecords(name).thenApply(answer -> Optional.of(answer.orNone())))
             .start(NOW);
-    AuthorReader authors = new AuthorReader();
-    ForgedResults forged = new ForgedResults(Set.of(HOST));
+    AuthorDomainExtractor authors = new AuthorDomainExtractor();
+    ForgedResultsFilter forged = new ForgedResultsFilter(Set.of(HOST));
     for (ByteString segment : Inputs.segments(Inputs.withCrlf(halves.second()))) {
       signatures.offer(segment);
       authors.offer(segment);
-      forged.take(segment);
+      forged.filter(segment);
     }
     forged.finish();
     List<DkimResult> dkim = join(signatures.finish());
@@ -73,16 +73,18 @@ final class AuthenticationTarget implements FuzzTarget {
                     authors.finish(),
                     Optional.of(spf.domain()).filter(domain -> spf.result() == SpfResult.PASS),
                     signers));
-    dmarc.published().ifPresent(published -> join(new ReportDestinations(names).of(published)));
-    List<MethodResult> results = new ArrayList<>(MethodResult.of(dkim));
-    results.add(MethodResult.of(spf));
-    results.add(MethodResult.of(dmarc));
-    assertThat(AuthenticationResults.field(HOST, results)).endsWith("\r\n");
+    dmarc
+        .published()
+        .ifPresent(published -> join(new ReportDestinationResolver(names).resolve(published)));
+    List<AuthMethodResult> results = new ArrayList<>(AuthMethodResult.of(dkim));
+    results.add(AuthMethodResult.of(spf));
+    results.add(AuthMethodResult.of(dmarc));
+    assertThat(AuthenticationResultsWriter.field(HOST, results)).endsWith("\r\n");
   }
 
-  private static MemoryNames zone(String text) {
-    MemoryNames names =
-        new MemoryNames()
+  private static MemoryDnsResolver zone(String text) {
+    MemoryDnsResolver names =
+        new MemoryDnsResolver()
             .add("example.com", "MX", "mail.example.com")
             .add("mail.example.com", "A", "192.0.2.1")
             .add("mail.example.com", "AAAA", "2001:db8::2")
@@ -96,9 +98,9 @@ final class AuthenticationTarget implements FuzzTarget {
     return names;
   }
 
-  private static SpfVerdict spf(Names names, String client) {
-    SpfClaim claim =
-        new SpfClaim(
+  private static SpfVerdict spf(DnsResolver names, String client) {
+    SpfRequest claim =
+        new SpfRequest(
             InetAddresses.forString(client),
             "mail.example.com",
             Optional.of(new MailAddress("alice", "example.com")));

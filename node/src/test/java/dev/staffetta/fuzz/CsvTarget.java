@@ -1,6 +1,6 @@
 package dev.staffetta.fuzz;
 
-import dev.staffetta.admin.AccountTable;
+import dev.staffetta.admin.AccountCsvParser;
 import dev.staffetta.admin.ImportedFields;
 import org.apache.pekko.util.ByteString;
 
@@ -8,10 +8,10 @@ import org.apache.pekko.util.ByteString;
 final class CsvTarget implements FuzzTarget {
   @Override
   public void run(ByteString input) {
-    AccountTable table = new AccountTable(true);
+    AccountCsvParser table = new AccountCsvParser(true);
     long number = 1;
     for (String line : input.utf8String().lines().limit(1000).toList()) {
-      if (table.read(line, number++) instanceof AccountTable.Row.Account account) {
+      if (table.read(line, number++) instanceof AccountCsvParser.Row.Account account) {
         ImportedFields.validate(account);
       }
     }

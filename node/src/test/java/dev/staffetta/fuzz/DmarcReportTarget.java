@@ -3,7 +3,7 @@ package dev.staffetta.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dmarc.report.AggregateReport;
-import dev.staffetta.dmarc.report.ReportReader;
+import dev.staffetta.dmarc.report.DmarcReportParser;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,7 +19,8 @@ final class DmarcReportTarget implements FuzzTarget {
   @Override
   public void run(ByteString input) {
     try {
-      AggregateReport report = ReportReader.read(new ByteArrayInputStream(input.toArrayUnsafe()));
+      AggregateReport report =
+          DmarcReportParser.read(new ByteArrayInputStream(input.toArrayUnsafe()));
       assertThat(report.header()).isNotNull();
     } catch (IOException refused) {
       // The reader's way to say that this is not a report.

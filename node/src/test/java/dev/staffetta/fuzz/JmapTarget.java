@@ -3,7 +3,7 @@ package dev.staffetta.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.jmap.RequestError;
+import dev.staffetta.jmap.JmapRequestException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
@@ -27,7 +27,7 @@ final class JmapTarget implements FuzzTarget {
           checkErrors(response.get(0).asText(), response.get(1));
         }
       }
-    } catch (RequestError refused) {
+    } catch (JmapRequestException refused) {
       assertThat(refused.getMessage()).isNotBlank();
     }
   }

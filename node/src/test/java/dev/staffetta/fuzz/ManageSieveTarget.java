@@ -1,8 +1,8 @@
 package dev.staffetta.fuzz;
 
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.managesieve.ManageSieveProtocol;
-import dev.staffetta.ports.memory.MemoryScripts;
+import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
@@ -11,9 +11,11 @@ final class ManageSieveTarget implements FuzzTarget {
   @Override
   public void run(ByteString input) {
     ManageSieveProtocol protocol =
-        new ManageSieveProtocol(Account.IMAP, new Account().mail().accounts(), new MemoryScripts());
+        new ManageSieveProtocol(
+            Account.IMAP, new Account().mail().accounts(), new MemorySieveScriptStore());
     Sessions.run(
-        PureConnection.open(protocol, PureConnection.fromLoopback()), Inputs.withCrlf(input));
+        InMemoryConnection.open(protocol, InMemoryConnection.fromLoopback()),
+        Inputs.withCrlf(input));
   }
 
   @Override

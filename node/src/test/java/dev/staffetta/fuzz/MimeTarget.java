@@ -2,19 +2,19 @@ package dev.staffetta.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.junk.FeatureReader;
-import dev.staffetta.mime.EightBitSurvey;
+import dev.staffetta.junk.SpamFeatureExtractor;
+import dev.staffetta.mime.DateFieldParser;
+import dev.staffetta.mime.EightBitScanner;
 import dev.staffetta.mime.EncodedWords;
-import dev.staffetta.mime.MessageDate;
 import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.mime.NulSurvey;
-import dev.staffetta.mime.Preview;
+import dev.staffetta.mime.NulScanner;
+import dev.staffetta.mime.PreviewExtractor;
 import dev.staffetta.mime.SevenBitEncoder;
-import dev.staffetta.mime.SevenBitForm;
-import dev.staffetta.mime.generated.MessageShape;
-import dev.staffetta.sieve.MailReader;
+import dev.staffetta.mime.SevenBitEncodingPlan;
+import dev.staffetta.mime.generated.GeneratedMessage;
+import dev.staffetta.sieve.SieveMessageReader;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
@@ -40,22 +40,23 @@ final class MimeTarget implements FuzzTarget {
   }
 
   private static void preview(MessageSummary summary, ByteString message) {
-    Preview.textOf(summary.body())
+    PreviewExtractor.textOf(summary.body())
         .ifPresent(
             part -> {
-              Preview preview = new Preview(part);
+              PreviewExtractor preview = new PreviewExtractor(part);
               int start = (int) part.bodyOffset();
-              preview.offer(message.slice(start, start + (int) Preview.sizeIn(part)).toArray());
+              preview.offer(
+                  message.slice(start, start + (int) PreviewExtractor.bytesNeeded(part)).toArray());
               assertThat(preview.finish(200).codePoints().count()).isLessThanOrEqualTo(200);
             });
   }
 
   private static void recode(MessageSummary summary, List<ByteString> segments) {
-    EightBitSurvey eightBit = new EightBitSurvey(summary);
-    NulSurvey nul = new NulSurvey(summary);
+    EightBitScanner eightBit = new EightBitScanner(summary);
+    NulScanner nul = new NulScanner(summary);
     segments.forEach(eightBit::offer);
     segments.forEach(nul::offer);
-    for (SevenBitForm form : List.of(eightBit.finish(), nul.finish())) {
+    for (SevenBitEncodingPlan form : List.of(eightBit.finish(), nul.finish())) {
       SevenBitEncoder encoder = form.encoder();
       segments.forEach(encoder::offer);
       encoder.finish();
@@ -63,13 +64,13 @@ final class MimeTarget implements FuzzTarget {
   }
 
   private static void classify(MessageSummary summary, List<ByteString> segments) {
-    FeatureReader features = new FeatureReader(summary);
+    SpamFeatureExtractor features = new SpamFeatureExtractor(summary);
     segments.forEach(features::offer);
     features.finish();
   }
 
   private static void filter(MessageSummary summary, List<ByteString> segments) {
-    MailReader sieve = new MailReader(summary, true);
+    SieveMessageReader sieve = new SieveMessageReader(summary, true);
     segments.forEach(sieve::offer);
     sieve.header();
     sieve.body();
@@ -77,7 +78,7 @@ final class MimeTarget implements FuzzTarget {
 
   private static void decode(MessageEnvelope envelope) {
     envelope.subject().ifPresent(EncodedWords::decode);
-    envelope.date().ifPresent(MessageDate::instant);
+    envelope.date().ifPresent(DateFieldParser::instant);
   }
 
   @Override
@@ -86,8 +87,8 @@ final class MimeTarget implements FuzzTarget {
   }
 
   static List<ByteString> generatedMessages() {
-    return IntStream.range(0, MessageShape.COUNT)
-        .mapToObj(seed -> MessageShape.of(seed).bytes())
+    return IntStream.range(0, GeneratedMessage.COUNT)
+        .mapToObj(seed -> GeneratedMessage.of(seed).bytes())
         .filter(message -> message.size() <= MAX_SEED_SIZE_IN_BYTES)
         .limit(GENERATED_SEEDS)
         .toList();

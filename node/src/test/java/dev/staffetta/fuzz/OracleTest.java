@@ -3,7 +3,7 @@ package dev.staffetta.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ class OracleTest {
             input ->
                 Source.range(1, 300)
                     .map(i -> new byte[1 << 20])
-                    .run(PureConnection.materializer())
+                    .run(InMemoryConnection.materializer())
                     .toCompletableFuture()
                     .join(),
             1);

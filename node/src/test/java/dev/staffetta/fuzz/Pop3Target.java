@@ -1,9 +1,9 @@
 package dev.staffetta.fuzz;
 
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.pop3.Pop3Fixture;
 import dev.staffetta.pop3.Pop3Protocol;
-import dev.staffetta.ports.memory.MemoryMail;
+import dev.staffetta.ports.memory.MemoryMailSystem;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
@@ -11,11 +11,12 @@ import org.apache.pekko.util.ByteString;
 final class Pop3Target implements FuzzTarget {
   @Override
   public void run(ByteString input) {
-    MemoryMail mail = Account.withSamples().mail();
+    MemoryMailSystem mail = Account.withSamples().mail();
     Pop3Protocol protocol =
         new Pop3Protocol(Pop3Fixture.SETTINGS, mail.accounts(), mail.mailboxes(), mail.contents());
     Sessions.run(
-        PureConnection.open(protocol, PureConnection.fromLoopback()), Inputs.withCrlf(input));
+        InMemoryConnection.open(protocol, InMemoryConnection.fromLoopback()),
+        Inputs.withCrlf(input));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.staffetta.fuzz;
 
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
@@ -16,7 +16,7 @@ final class Sessions {
   private Sessions() {}
 
   /** Sends an input line by line, long lines in segments, and closes the connection. */
-  static void run(PureConnection<?, ?, ?, ?, ?> connection, ByteString input) {
+  static void run(InMemoryConnection<?, ?, ?, ?, ?> connection, ByteString input) {
     try {
       long replyLines = 0;
       for (ByteString segment : Inputs.segments(input)) {

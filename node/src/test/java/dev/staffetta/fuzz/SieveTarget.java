@@ -3,11 +3,11 @@ package dev.staffetta.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
-import dev.staffetta.sieve.Outcome;
-import dev.staffetta.sieve.ReceivedMail;
-import dev.staffetta.sieve.Script;
-import dev.staffetta.sieve.ScriptError;
+import dev.staffetta.sieve.CompiledSieveScript;
+import dev.staffetta.sieve.FakeSieveMessage;
+import dev.staffetta.sieve.InvalidScriptException;
 import dev.staffetta.sieve.SieveLimits;
+import dev.staffetta.sieve.SieveResult;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
@@ -31,10 +31,11 @@ final class SieveTarget implements FuzzTarget {
     Inputs.Halves halves = Inputs.Halves.of(input);
     ByteString message = halves.second().isEmpty() ? Account.MULTIPART_MESSAGE : halves.second();
     try {
-      Script script = Script.read(halves.first().utf8String());
-      Outcome outcome = script.run(ReceivedMail.of(message.utf8String().replace("\r\n", "\n")));
-      assertThat(outcome.actions()).hasSizeLessThanOrEqualTo(SieveLimits.ACTIONS + 1);
-    } catch (ScriptError refused) {
+      CompiledSieveScript script = CompiledSieveScript.compile(halves.first().utf8String());
+      SieveResult outcome =
+          script.run(FakeSieveMessage.of(message.utf8String().replace("\r\n", "\n")));
+      assertThat(outcome.actions()).hasSizeLessThanOrEqualTo(SieveLimits.MAX_ACTIONS + 1);
+    } catch (InvalidScriptException refused) {
       assertThat(refused.line()).isPositive();
     }
   }

@@ -3,7 +3,7 @@ package dev.staffetta.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
@@ -50,7 +50,7 @@ final class StoredMessageTarget implements FuzzTarget {
   }
 
   private static void readByImap(Account account) {
-    PureConnection<?, ?, ?, ?, ?> connection = account.imap();
+    InMemoryConnection<?, ?, ?, ?, ?> connection = account.imap();
     try {
       for (String command : COMMANDS) {
         String replies = Inputs.octets(connection.exchange(Inputs.bytes("t " + command + "\r\n")));

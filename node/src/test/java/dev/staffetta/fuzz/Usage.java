@@ -14,7 +14,7 @@ record Usage(Duration cpuTime, long allocatedBytes) {
   private static final ThreadMXBean THREADS =
       ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-  /** The actor system behind {@code PureConnection.materializer()}. */
+  /** The actor system behind {@code InMemoryConnection.materializer()}. */
   private static final String STREAM_THREADS = "dialogue-pekko.actor.";
 
   /** What each of these threads has used since it started, by its id. */

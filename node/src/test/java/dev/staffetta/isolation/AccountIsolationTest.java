@@ -9,13 +9,13 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.config.Service;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.Methods;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodRegistry;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.web.JmapSockets;
 import dev.staffetta.web.WebClient;
-import dev.staffetta.web.WebPath;
+import dev.staffetta.web.WebRoute;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -103,15 +103,16 @@ final class AccountIsolationTest {
   void everyMethodHasAProbe() throws IOException {
     assertThat(probes().stream().map(AccountIsolationTest::method).distinct())
         .as("the methods in isolation/jmap-probes.txt")
-        .containsExactlyInAnyOrderElementsOf(Methods.ALL.stream().map(Method::name).toList());
+        .containsExactlyInAnyOrderElementsOf(
+            JmapMethodRegistry.ALL.stream().map(JmapMethod::name).toList());
   }
 
   @Test
   void everyRouteIsProbedOrTakesNoIds() {
     assertThat(
             new ClassFileImporter()
-                .importPackagesOf(WebPath.class).stream()
-                    .filter(type -> type.isAssignableTo(WebPath.class))
+                .importPackagesOf(WebRoute.class).stream()
+                    .filter(type -> type.isAssignableTo(WebRoute.class))
                     .filter(type -> !type.getModifiers().contains(JavaModifier.ABSTRACT))
                     .map(JavaClass::getSimpleName))
         .containsExactlyInAnyOrderElementsOf(
@@ -225,7 +226,8 @@ final class AccountIsolationTest {
 
   @Test
   void imapFindsNothingByTheObjectIdsOfAnotherAccount() throws Exception {
-    try (ImapClient imap = new ImapClient(node.port(Service.IMAP), Duration.ofSeconds(60))) {
+    try (ImapClient imap =
+        new ImapClient(node.port(ListenerService.IMAP), Duration.ofSeconds(60))) {
       imap.login(BOB, TestNode.PASSWORD);
       imap.append("INBOX", "", "Subject: own\r\n\r\n".getBytes(StandardCharsets.UTF_8));
       assertThat(imap.command("SELECT " + SECRET).tagged()).contains("NO");

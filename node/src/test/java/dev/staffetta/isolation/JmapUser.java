@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
-import dev.staffetta.jmap.Capabilities;
+import dev.staffetta.jmap.JmapCapabilities;
 import dev.staffetta.web.WebClient;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 record JmapUser(WebClient web, String accountId) {
   private static final int CALLS_PER_REQUEST = 32;
   private static final String USING =
-      Capabilities.ALL.stream().map(c -> "'" + c.uri() + "'").collect(Collectors.joining(","));
+      JmapCapabilities.ALL.stream().map(c -> "'" + c.uri() + "'").collect(Collectors.joining(","));
 
   static JmapUser of(WebClient web) throws Exception {
     JsonNode session = WebClient.json(web.send(web.request("/jmap/session")));

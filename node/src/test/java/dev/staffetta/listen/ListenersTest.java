@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.staffetta.config.IpNetwork;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.ListenerSettings;
 import dev.staffetta.config.ListenersSettings;
-import dev.staffetta.config.Network;
 import dev.staffetta.config.NodeSettings;
-import dev.staffetta.config.Service;
 import dev.staffetta.config.TlsSettings;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.LineClient;
 import dev.staffetta.wire.LineProtocol;
-import dev.staffetta.wire.Protocol;
+import dev.staffetta.wire.SessionProtocol;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -52,14 +52,14 @@ final class ListenersTest {
 
   private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
   private final LineProtocol.World world = new LineProtocol.World();
-  private final BlockingQueue<Connection> opened = new LinkedBlockingQueue<>();
-  private List<Network> proxies = List.of();
-  private ServerCertificates certificates;
+  private final BlockingQueue<ConnectionInfo> opened = new LinkedBlockingQueue<>();
+  private List<IpNetwork> proxies = List.of();
+  private ServerCertificateProvider certificates;
 
   private final ProtocolFactory protocol =
       new ProtocolFactory() {
         @Override
-        public Protocol<?, ?, ?, ?, ?> open(Connection connection) {
+        public SessionProtocol<?, ?, ?, ?, ?> open(ConnectionInfo connection) {
           opened.add(connection);
           return new LineProtocol(world);
         }
@@ -72,7 +72,7 @@ final class ListenersTest {
 
   @BeforeEach
   void certificate() throws InvalidCertificateException {
-    certificates = ServerCertificates.open(TLS, node());
+    certificates = ServerCertificateProvider.open(TLS, node());
   }
 
   @AfterEach
@@ -85,8 +85,8 @@ final class ListenersTest {
   }
 
   private ListenersSettings settings(int port, int maxOfService) {
-    Map<Service, ListenerSettings> services = new EnumMap<>(Service.class);
-    for (Service service : Service.values()) {
+    Map<ListenerService, ListenerSettings> services = new EnumMap<>(ListenerService.class);
+    for (ListenerService service : ListenerService.values()) {
       services.put(service, new ListenerSettings(true, "127.0.0.1", port, maxOfService));
     }
     return new ListenersSettings(
@@ -99,7 +99,7 @@ final class ListenersTest {
         settings,
         TLS,
         certificates,
-        Map.of(Service.IMAP, protocol, Service.IMAPS, protocol),
+        Map.of(ListenerService.IMAP, protocol, ListenerService.IMAPS, protocol),
         meters);
   }
 
@@ -107,7 +107,7 @@ final class ListenersTest {
     return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
   }
 
-  private static int port(Listeners listeners, Service service) {
+  private static int port(Listeners listeners, ListenerService service) {
     return listeners.status().stream()
         .filter(status -> status.service() == service)
         .findFirst()
@@ -116,7 +116,7 @@ final class ListenersTest {
         .getPort();
   }
 
-  private static int connections(Listeners listeners, Service service) {
+  private static int connections(Listeners listeners, ListenerService service) {
     return listeners.status().stream()
         .filter(status -> status.service() == service)
         .mapToInt(Listeners.Status::connections)
@@ -137,7 +137,7 @@ final class ListenersTest {
   @Test
   void areStoppedAlsoWhenTheActorsHaveEnded() throws Exception {
     Listeners listeners = result(starting(settings(0, 10)));
-    int port = port(listeners, Service.IMAP);
+    int port = port(listeners, ListenerService.IMAP);
     kit.shutdownTestKit();
     result(listeners.stop(Duration.ofSeconds(10)));
     assertThatThrownBy(() -> LineClient.connect(port).close()).isInstanceOf(IOException.class);
@@ -148,24 +148,25 @@ final class ListenersTest {
     Listeners listeners = result(starting(settings(0, 10)));
     assertThat(listeners.status())
         .extracting(Listeners.Status::service)
-        .containsExactly(Service.IMAP, Service.IMAPS);
-    try (LineClient plain = LineClient.connect(port(listeners, Service.IMAP));
-        LineClient tls = LineClient.connectTls(port(listeners, Service.IMAPS), trusting())) {
+        .containsExactly(ListenerService.IMAP, ListenerService.IMAPS);
+    try (LineClient plain = LineClient.connect(port(listeners, ListenerService.IMAP));
+        LineClient tls =
+            LineClient.connectTls(port(listeners, ListenerService.IMAPS), trusting())) {
       assertThat(plain.line()).isEqualTo("HELLO");
       assertThat(tls.line()).isEqualTo("HELLO");
-      assertThat(connections(listeners, Service.IMAP)).isEqualTo(1);
-      assertThat(connections(listeners, Service.IMAPS)).isEqualTo(1);
+      assertThat(connections(listeners, ListenerService.IMAP)).isEqualTo(1);
+      assertThat(connections(listeners, ListenerService.IMAPS)).isEqualTo(1);
       plain.send("STARTTLS\r\n").line();
       LineClient started = plain.tls(trusting());
       assertThat(started.send("ECHO hidden\r\n").line()).isEqualTo("hidden");
     }
-    await().untilAsserted(() -> assertThat(connections(listeners, Service.IMAP)).isZero());
+    await().untilAsserted(() -> assertThat(connections(listeners, ListenerService.IMAP)).isZero());
   }
 
   @Test
   void checksTheNameThatClientsAskFor() throws Exception {
     Listeners listeners = result(starting(settings(0, 10)));
-    LineClient plain = LineClient.connect(port(listeners, Service.IMAPS));
+    LineClient plain = LineClient.connect(port(listeners, ListenerService.IMAPS));
     try (SSLSocket socket =
         (SSLSocket)
             trusting()
@@ -182,7 +183,7 @@ final class ListenersTest {
   @Test
   void refusesPolitelyWhatIsTooMuchAndAdmitsAgainWhenThereIsRoom() throws Exception {
     Listeners listeners = result(starting(settings(0, 2)));
-    int port = port(listeners, Service.IMAP);
+    int port = port(listeners, ListenerService.IMAP);
     try (LineClient first = LineClient.connect(port);
         LineClient second = LineClient.connect(port)) {
       assertThat(first.line()).isEqualTo("HELLO");
@@ -194,7 +195,7 @@ final class ListenersTest {
       }
       first.send("QUIT\r\n").rest();
     }
-    await().untilAsserted(() -> assertThat(connections(listeners, Service.IMAP)).isZero());
+    await().untilAsserted(() -> assertThat(connections(listeners, ListenerService.IMAP)).isZero());
     assertThat(meters.get("staffetta.connections").tag("result", "refused").counters())
         .extracting(Counter::count)
         .containsExactlyInAnyOrder(5.0, 0.0);
@@ -206,7 +207,7 @@ final class ListenersTest {
   @Test
   void refusesPolitelyOverTlsToo() throws Exception {
     Listeners listeners = result(starting(settings(0, 1)));
-    int port = port(listeners, Service.IMAPS);
+    int port = port(listeners, ListenerService.IMAPS);
     try (LineClient first = LineClient.connectTls(port, trusting());
         LineClient second = LineClient.connectTls(port, trusting())) {
       assertThat(first.line()).isEqualTo("HELLO");
@@ -216,9 +217,9 @@ final class ListenersTest {
 
   @Test
   void takesTheClientThatABalancerNames() throws Exception {
-    proxies = List.of(Network.parse("127.0.0.0/8"));
+    proxies = List.of(IpNetwork.parse("127.0.0.0/8"));
     Listeners listeners = result(starting(settings(0, 10)));
-    int port = port(listeners, Service.IMAP);
+    int port = port(listeners, ListenerService.IMAP);
     String header = "PROXY TCP4 192.0.2.7 127.0.0.1 40000 143\r\n";
     try (LineClient named = LineClient.connect(port)) {
       assertThat(named.send(header + "ECHO it is me\r\n").line()).isEqualTo("HELLO");
@@ -245,21 +246,21 @@ final class ListenersTest {
 
   @Test
   void takesNoConnectionOfABalancerThatDoesNotSayWhoseItIs() throws Exception {
-    proxies = List.of(Network.parse("127.0.0.1"));
+    proxies = List.of(IpNetwork.parse("127.0.0.1"));
     Listeners listeners = result(starting(settings(0, 10)));
-    try (LineClient silent = LineClient.connect(port(listeners, Service.IMAP))) {
+    try (LineClient silent = LineClient.connect(port(listeners, ListenerService.IMAP))) {
       assertThatThrownBy(() -> assertThat(silent.send("ECHO hello\r\n").rest()).isEmpty())
           .isInstanceOf(IOException.class);
     }
     assertThat(opened).isEmpty();
-    assertThat(connections(listeners, Service.IMAP)).isZero();
+    assertThat(connections(listeners, ListenerService.IMAP)).isZero();
   }
 
   @Test
   void takesNobodyElsesWordForWhoHeIs() throws Exception {
-    proxies = List.of(Network.parse("192.0.2.0/24"));
+    proxies = List.of(IpNetwork.parse("192.0.2.0/24"));
     Listeners listeners = result(starting(settings(0, 10)));
-    try (LineClient liar = LineClient.connect(port(listeners, Service.IMAP))) {
+    try (LineClient liar = LineClient.connect(port(listeners, ListenerService.IMAP))) {
       assertThat(liar.line()).isEqualTo("HELLO");
       assertThat(liar.send("PROXY TCP4 192.0.2.7 127.0.0.1 40000 143\r\n").line())
           .doesNotContain("HELLO");
@@ -270,7 +271,7 @@ final class ListenersTest {
   @Test
   void sendsFarewellsAndListensNoMoreWhenItStops() throws Exception {
     Listeners listeners = result(starting(settings(0, 10)));
-    int port = port(listeners, Service.IMAP);
+    int port = port(listeners, ListenerService.IMAP);
     List<LineClient> clients = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       clients.add(LineClient.connect(port));
@@ -289,7 +290,7 @@ final class ListenersTest {
   @Test
   void resetsWhatIsOpenAtTheDeadline() throws Exception {
     Listeners listeners = result(starting(settings(0, 10)));
-    try (LineClient busy = LineClient.connect(port(listeners, Service.IMAP))) {
+    try (LineClient busy = LineClient.connect(port(listeners, ListenerService.IMAP))) {
       assertThat(busy.line()).isEqualTo("HELLO");
       assertThat(busy.send("ASK for ever\r\n").line()).isEqualTo("ASKING");
       result(listeners.stop(Duration.ofMillis(300)));
@@ -301,7 +302,7 @@ final class ListenersTest {
   @Test
   void saysWhichAddressIsTakenAndListensOnNone() throws Exception {
     Listeners first = result(starting(settings(0, 10)));
-    int taken = port(first, Service.IMAP);
+    int taken = port(first, ListenerService.IMAP);
     assertThatThrownBy(() -> result(starting(settings(taken, 10))))
         .hasMessageContaining("cannot listen on 127.0.0.1 port " + taken + " for imap")
         .hasMessageContaining("staffetta.listeners.imap");
@@ -309,10 +310,10 @@ final class ListenersTest {
 
   @Test
   void servesMailAlsoWhereThePortOfTheWebIsTaken() throws Exception {
-    int taken = port(result(starting(settings(0, 10))), Service.IMAP);
+    int taken = port(result(starting(settings(0, 10))), ListenerService.IMAP);
     ListenersSettings free = settings(0, 10);
-    Map<Service, ListenerSettings> services = new EnumMap<>(free.services());
-    services.put(Service.WEB, new ListenerSettings(true, "127.0.0.1", taken, 10));
+    Map<ListenerService, ListenerSettings> services = new EnumMap<>(free.services());
+    services.put(ListenerService.WEB, new ListenerSettings(true, "127.0.0.1", taken, 10));
     Listeners others =
         result(
             Listeners.start(
@@ -328,9 +329,11 @@ final class ListenersTest {
                     free.proxies()),
                 TLS,
                 certificates,
-                Map.of(Service.IMAP, protocol, Service.WEB, protocol),
+                Map.of(ListenerService.IMAP, protocol, ListenerService.WEB, protocol),
                 meters));
-    assertThat(others.status()).extracting(Listeners.Status::service).containsExactly(Service.IMAP);
+    assertThat(others.status())
+        .extracting(Listeners.Status::service)
+        .containsExactly(ListenerService.IMAP);
     result(others.stop(Duration.ZERO));
   }
 
@@ -342,14 +345,14 @@ final class ListenersTest {
     PemFiles.write(chain, PemFiles.certificate(keys, "first.example.com"));
     PemFiles.write(key, PemFiles.pkcs8(keys));
     certificates =
-        ServerCertificates.open(
+        ServerCertificateProvider.open(
             new TlsSettings(
                 Optional.of(new TlsSettings.Files(chain, key)),
                 Duration.ofMinutes(1),
                 Duration.ofSeconds(10)),
             node());
     Listeners listeners = result(starting(settings(0, 10)));
-    int port = port(listeners, Service.IMAPS);
+    int port = port(listeners, ListenerService.IMAPS);
     try (LineClient old = LineClient.connectTls(port, trusting())) {
       assertThat(old.line()).isEqualTo("HELLO");
       var others = PemFiles.rsaKeys();

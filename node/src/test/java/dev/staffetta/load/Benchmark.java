@@ -53,7 +53,7 @@ public final class Benchmark implements Callable<Integer> {
   private int nodes;
 
   /** What is under load; of the main thread. */
-  private Processes server = new Processes(List.of());
+  private ServerProcessStats server = new ServerProcessStats(List.of());
 
   @Option(names = "--local-part-login", description = "log in as user1, not user1@example.com")
   private boolean localPartLogin;
@@ -196,13 +196,13 @@ public final class Benchmark implements Callable<Integer> {
     }
     messages = givenMessages.orElse(relays ? 20_000 : 100_000);
     if (starts) {
-      new StartBenchmark(data().toAbsolutePath(), nodes, javaOptions, Benchmark::print).run();
+      new StartupBenchmark(data().toAbsolutePath(), nodes, javaOptions, Benchmark::print).run();
       return 0;
     }
     if (checks) {
-      new ChecksBenchmark(
+      new InboundChecksBenchmark(
               data().toAbsolutePath(),
-              Target.numbered(accountCount),
+              TargetServer.numbered(accountCount),
               Duration.ofSeconds(warmUpSeconds),
               Duration.ofSeconds(seconds),
               javaOptions,
@@ -211,10 +211,10 @@ public final class Benchmark implements Callable<Integer> {
       return 0;
     }
     if (learns) {
-      new LearningBenchmark(
+      new SpamTrainingBenchmark(
               data().toAbsolutePath(),
               nodes,
-              Target.numbered(accountCount),
+              TargetServer.numbered(accountCount),
               bodyBytes,
               javaOptions,
               Benchmark::print)
@@ -239,7 +239,7 @@ public final class Benchmark implements Callable<Integer> {
       return 0;
     }
     if (!smtpPorts.isEmpty() && !imapPorts.isEmpty()) {
-      server = new Processes(pids);
+      server = new ServerProcessStats(pids);
       loads(target(smtpPorts, imapPorts));
       return 0;
     }
@@ -277,15 +277,16 @@ public final class Benchmark implements Callable<Integer> {
   private void measureServer(Path data) throws Exception {
     try (ServerProcess process = new ServerProcess(data, javaOptions)) {
       print("start to greeting, empty", milliseconds(process::start));
-      server = new Processes(List.of(process.pid()));
+      server = new ServerProcessStats(List.of(process.pid()));
       print("memory after start", megabytes(server.residentBytes()));
       process.administer("", "domain", "add", "example.com");
-      Target target = target(List.of(process.ports().smtp()), List.of(process.ports().imap()));
+      TargetServer target =
+          target(List.of(process.ports().smtp()), List.of(process.ports().imap()));
       process.administer("", "account", "import", target.accountsFile(data).toString());
       loads(target);
       process.kill();
       print("start to greeting, after kill -9", milliseconds(process::start));
-      server = new Processes(List.of(process.pid()));
+      server = new ServerProcessStats(List.of(process.pid()));
       long heapBefore = process.liveHeapBytes();
       print("memory", megabytes(server.residentBytes()));
       ImapLoad.read(target, largest(target)).forEach(line -> print("  after the restart", line));
@@ -298,8 +299,9 @@ public final class Benchmark implements Callable<Integer> {
 
   private void measureCluster(Path data) throws Exception {
     long before = System.nanoTime();
-    try (OwnServer cluster =
-        new StaffettaCluster(data, nodes, Target.numbered(accountCount), password, javaOptions)) {
+    try (StaffettaServer cluster =
+        new StaffettaCluster(
+            data, nodes, TargetServer.numbered(accountCount), password, javaOptions)) {
       print("start until it has its accounts", (System.nanoTime() - before) / 1_000_000 + " ms");
       server = cluster.processes();
       print("memory after start, all nodes", megabytes(server.residentBytes()));
@@ -308,11 +310,12 @@ public final class Benchmark implements Callable<Integer> {
     }
   }
 
-  private Target target(List<Integer> smtp, List<Integer> imap) {
-    return new Target(smtp, imap, Target.numbered(accountCount), password, localPartLogin);
+  private TargetServer target(List<Integer> smtp, List<Integer> imap) {
+    return new TargetServer(
+        smtp, imap, TargetServer.numbered(accountCount), password, localPartLogin);
   }
 
-  private void loads(Target target) throws Exception {
+  private void loads(TargetServer target) throws Exception {
     if (!isOnlyLargeMailbox) {
       acceptAll(target);
     }
@@ -328,7 +331,7 @@ public final class Benchmark implements Callable<Integer> {
     }
   }
 
-  private void acceptAll(Target target) throws Exception {
+  private void acceptAll(TargetServer target) throws Exception {
     Duration duration = Duration.ofSeconds(seconds);
     accept("warming up", target, 32, accountCount, 1_000, Duration.ofSeconds(warmUpSeconds));
     for (int connections : new int[] {1, 8, 32, 256}) {
@@ -341,7 +344,7 @@ public final class Benchmark implements Callable<Integer> {
     print("memory after the loads", megabytes(server.residentBytes()));
   }
 
-  private void idle(Target target) throws Exception {
+  private void idle(TargetServer target) throws Exception {
     long before = server.residentBytes();
     List<ImapClient> idle = ImapLoad.idle(target, idleConnections);
     print(
@@ -356,7 +359,12 @@ public final class Benchmark implements Callable<Integer> {
   }
 
   private void accept(
-      String what, Target target, int connections, int accounts, int bodyBytes, Duration duration)
+      String what,
+      TargetServer target,
+      int connections,
+      int accounts,
+      int bodyBytes,
+      Duration duration)
       throws Exception {
     long before = server.cpuMillis();
     SmtpLoad.Measured measured = SmtpLoad.run(target, connections, accounts, bodyBytes, duration);
@@ -369,7 +377,7 @@ public final class Benchmark implements Callable<Integer> {
                 : String.format(Locale.ROOT, "   processor %.2f ms each", cpu)));
   }
 
-  private static String largest(Target target) {
+  private static String largest(TargetServer target) {
     return target.accounts().get(target.accounts().size() - 1);
   }
 

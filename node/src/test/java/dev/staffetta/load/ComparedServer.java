@@ -7,7 +7,7 @@ interface ComparedServer extends AutoCloseable {
   String name();
 
   /** Its ports for SMTP and IMAP, and who has a mailbox there. */
-  Target target();
+  TargetServer target();
 
   int pop3Port();
 

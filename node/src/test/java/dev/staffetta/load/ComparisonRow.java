@@ -8,7 +8,7 @@ import java.util.List;
  * @param name as one types it
  * @param what the work, for who reads the line
  */
-record ComparisonRow(String name, String what, ClientWork work) {
+record ComparisonRow(String name, String what, Workload work) {
   static final int ORDINARY = 4_000;
   private static final int LARGE = 51_000;
 
@@ -26,15 +26,18 @@ record ComparisonRow(String name, String what, ClientWork work) {
   static List<ComparisonRow> all(int messages) {
     return List.of(
         new ComparisonRow(
-            "deliver-1", "mail by SMTP, 1 connection", new DeliveringMail(1, ORDINARY)),
-        new ComparisonRow("deliver-20", "… 20 connections", new DeliveringMail(20, ORDINARY)),
-        new ComparisonRow("deliver-100", "… 100 connections", new DeliveringMail(100, ORDINARY)),
+            "deliver-1", "mail by SMTP, 1 connection", new SmtpDeliveryWorkload(1, ORDINARY)),
+        new ComparisonRow("deliver-20", "… 20 connections", new SmtpDeliveryWorkload(20, ORDINARY)),
         new ComparisonRow(
-            "deliver-large", "… of 51 KB, 20 connections", new DeliveringMail(20, LARGE)),
+            "deliver-100", "… 100 connections", new SmtpDeliveryWorkload(100, ORDINARY)),
         new ComparisonRow(
-            "pop3", "10 users read and delete all by POP3", new CollectingMail(100, ORDINARY)),
+            "deliver-large", "… of 51 KB, 20 connections", new SmtpDeliveryWorkload(20, LARGE)),
         new ComparisonRow(
-            "append", "IMAP APPEND, one after the other", new AppendingMail(ORDINARY)),
+            "pop3",
+            "10 users read and delete all by POP3",
+            new Pop3DownloadWorkload(100, ORDINARY)),
+        new ComparisonRow(
+            "append", "IMAP APPEND, one after the other", new ImapAppendWorkload(ORDINARY)),
         reading("flags", "UID FETCH 1:* (FLAGS)", "UID FETCH 1:* (FLAGS)", messages),
         reading("new-folder", "what Thunderbird asks of a new folder", NEW_FOLDER, messages),
         reading("subject", "SEARCH SUBJECT", "SEARCH SUBJECT nowhere", messages),
@@ -44,7 +47,7 @@ record ComparisonRow(String name, String what, ClientWork work) {
   }
 
   private static ComparisonRow reading(String name, String what, String command, int messages) {
-    return new ComparisonRow(name, what, new ReadingMail(command, messages, ORDINARY));
+    return new ComparisonRow(name, what, new ImapReadWorkload(command, messages, ORDINARY));
   }
 
   /** Those of these names, in the order of all; all where none is named. */

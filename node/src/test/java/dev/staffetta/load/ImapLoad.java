@@ -20,7 +20,7 @@ final class ImapLoad {
   private ImapLoad() {}
 
   /** Appends messages until the mailbox has {@code wanted}; a line that says how fast. */
-  static String fill(Target target, String account, int wanted, int connections)
+  static String fill(TargetServer target, String account, int wanted, int connections)
       throws IOException, InterruptedException, ExecutionException {
     byte[] message = SmtpLoad.message(600);
     return fill(target, account, wanted, connections, number -> message);
@@ -28,7 +28,11 @@ final class ImapLoad {
 
   /** The same with messages of one's own: the one of each number. */
   static String fill(
-      Target target, String account, int wanted, int connections, IntFunction<byte[]> messages)
+      TargetServer target,
+      String account,
+      int wanted,
+      int connections,
+      IntFunction<byte[]> messages)
       throws IOException, InterruptedException, ExecutionException {
     int missing;
     try (ImapClient imap = connect(target, account, 0)) {
@@ -56,7 +60,7 @@ final class ImapLoad {
   }
 
   private static Latencies append(
-      Target target,
+      TargetServer target,
       String account,
       int connection,
       AtomicInteger next,
@@ -76,7 +80,7 @@ final class ImapLoad {
   }
 
   /** Times what clients do with a mailbox, each once after the other; a line a command. */
-  static List<String> read(Target target, String account) throws IOException {
+  static List<String> read(TargetServer target, String account) throws IOException {
     return time(
         target,
         account,
@@ -94,12 +98,12 @@ final class ImapLoad {
   }
 
   /** The same of two more searches. */
-  static List<String> search(Target target, String account) throws IOException {
+  static List<String> search(TargetServer target, String account) throws IOException {
     return time(
         target, account, List.of("SELECT INBOX", "SEARCH SUBJECT other", "SEARCH SUBJECT third"));
   }
 
-  private static List<String> time(Target target, String account, List<String> commands)
+  private static List<String> time(TargetServer target, String account, List<String> commands)
       throws IOException {
     List<String> lines = new ArrayList<>();
     try (ImapClient imap = connect(target, account, 0)) {
@@ -115,7 +119,7 @@ final class ImapLoad {
   }
 
   /** Opens connections that log in, select and idle. */
-  static List<ImapClient> idle(Target target, int connections) throws IOException {
+  static List<ImapClient> idle(TargetServer target, int connections) throws IOException {
     List<ImapClient> open = new ArrayList<>();
     for (int i = 0; i < connections; i++) {
       ImapClient imap = connect(target, target.accounts().get(i % target.accounts().size()), i);
@@ -133,7 +137,8 @@ final class ImapLoad {
   }
 
   /** Logs in. */
-  static ImapClient connect(Target target, String account, int connection) throws IOException {
+  static ImapClient connect(TargetServer target, String account, int connection)
+      throws IOException {
     ImapClient imap = new ImapClient(target.imap(connection), REPLY_TIMEOUT);
     imap.login(target.login(account), target.password());
     return imap;

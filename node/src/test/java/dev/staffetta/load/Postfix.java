@@ -22,7 +22,7 @@ final class Postfix implements AutoCloseable {
 
   private final Path queue;
   private final int port;
-  private final Daemon daemon;
+  private final DaemonProcess daemon;
 
   /**
    * Starts it.
@@ -59,7 +59,7 @@ final class Postfix implements AutoCloseable {
             + settings);
     Files.writeString(configuration.resolve("master.cf"), services());
     daemon =
-        new Daemon(
+        new DaemonProcess(
             "postfix -c \"$1\" start",
             "postfix -c \"$1\" stop",
             configuration,

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
  * before it answers, as it usually does. Have to be started by root.
  */
 final class PostfixDovecot implements ComparedServer {
-  private final Daemon dovecot;
+  private final DaemonProcess dovecot;
   private final Postfix postfix;
-  private final Target target;
+  private final TargetServer target;
   private final int pop3Port;
 
   /** Starts them in an empty directory, absolute, that their users can reach. */
@@ -35,7 +35,7 @@ final class PostfixDovecot implements ComparedServer {
             conf.resolve("dovecot.conf"),
             settings(directory, run, mail, users, ports.get(0), pop3Port));
     dovecot =
-        new Daemon(
+        new DaemonProcess(
             "dovecot -c \"$1\"",
             "dovecot -c \"$1\" stop",
             settings,
@@ -60,7 +60,8 @@ final class PostfixDovecot implements ComparedServer {
       dovecot.close();
       throw e;
     }
-    target = new Target(List.of(postfix.port()), List.of(ports.get(0)), accounts, password, false);
+    target =
+        new TargetServer(List.of(postfix.port()), List.of(ports.get(0)), accounts, password, false);
   }
 
   /** As an administrator would have it made. */
@@ -142,7 +143,7 @@ final class PostfixDovecot implements ComparedServer {
   }
 
   @Override
-  public Target target() {
+  public TargetServer target() {
     return target;
   }
 

@@ -9,7 +9,8 @@ final class PostfixRelay implements RelayServer {
   private final Postfix postfix;
 
   /** Starts it with all it needs in an empty directory, absolute, that its user can reach. */
-  PostfixRelay(Path directory, Destinations destinations) throws IOException, InterruptedException {
+  PostfixRelay(Path directory, SinkDestinations destinations)
+      throws IOException, InterruptedException {
     StringBuilder transport = new StringBuilder();
     destinations
         .ports()

@@ -15,10 +15,10 @@ final class RelayBenchmark {
   private static final int TENTHS = 10;
 
   /** The benchmark holds what a command prints. */
-  private static final int MOST_LISTED = 100_000;
+  private static final int MAX_LISTED = 100_000;
 
   /** As with the other loads, what a server costs once its code is compiled is measured. */
-  private static final int MOST_WARM_UP = 10_000;
+  private static final int MAX_WARM_UP = 10_000;
 
   private final Path directory;
   private final int messages;
@@ -55,14 +55,14 @@ final class RelayBenchmark {
   /** Sends to quick destinations; beside Postfix if that is wanted. */
   void run(boolean besidePostfix) throws Exception {
     Figures own;
-    try (Destinations to = new Destinations(destinations);
+    try (SinkDestinations to = new SinkDestinations(destinations);
         StaffettaRelay server = new StaffettaRelay(place("staffetta"), to, javaOptions)) {
       own = measure(server, to);
     }
     if (besidePostfix) {
       // Postfix' processes are not root's.
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-      try (Destinations to = new Destinations(destinations);
+      try (SinkDestinations to = new SinkDestinations(destinations);
           PostfixRelay server = new PostfixRelay(place("postfix"), to)) {
         Figures other = measure(server, to);
         out.accept(
@@ -80,9 +80,9 @@ final class RelayBenchmark {
     return Files.createDirectories(directory.resolve(name));
   }
 
-  private Figures measure(RelayServer server, Destinations to) throws Exception {
+  private Figures measure(RelayServer server, SinkDestinations to) throws Exception {
     out.accept(server.name() + ", memory before", megabytes(server.memoryBytes()));
-    int warmUp = Math.min(messages, MOST_WARM_UP);
+    int warmUp = Math.min(messages, MAX_WARM_UP);
     RelayLoad.submit(server, to, 0, warmUp, connections, bodyBytes);
     awaitAll(server, to, warmUp);
     to.forgetAll();
@@ -109,7 +109,7 @@ final class RelayBenchmark {
   }
 
   /** Waits until all have arrived; the most memory meanwhile. */
-  private static long awaitAll(RelayServer server, Destinations to, int count)
+  private static long awaitAll(RelayServer server, SinkDestinations to, int count)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + ARRIVE_WITHIN.toNanos();
     long peak = server.memoryBytes();
@@ -126,7 +126,7 @@ final class RelayBenchmark {
 
   /** Lets all messages wait for destinations that refuse connections, and looks at the queue. */
   void runWaiting() throws Exception {
-    try (Destinations to = new Destinations(destinations);
+    try (SinkDestinations to = new SinkDestinations(destinations);
         StaffettaRelay server = new StaffettaRelay(place("waiting"), to, javaOptions)) {
       to.refuse();
       out.accept("memory before", megabytes(server.memoryBytes()));
@@ -175,7 +175,7 @@ final class RelayBenchmark {
 
   /** As an operator does, with the time of the command's own start. */
   private void looks(StaffettaRelay server) throws Exception {
-    String all = Integer.toString(Math.min(messages, MOST_LISTED) + 1);
+    String all = Integer.toString(Math.min(messages, MAX_LISTED) + 1);
     look(server, "  queue list --limit " + all, "queue", "list", "--limit", all);
     look(server, "  queue list", "queue", "list");
     look(server, "  queue list --domain", "queue", "list", "--domain", "d0.test", "--limit", all);

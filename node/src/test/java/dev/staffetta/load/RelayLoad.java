@@ -25,7 +25,7 @@ final class RelayLoad {
    */
   static SmtpLoad.Measured submit(
       RelayServer server,
-      Destinations destinations,
+      SinkDestinations destinations,
       int first,
       int messages,
       int connections,
@@ -52,7 +52,7 @@ final class RelayLoad {
 
   private static Latencies send(
       RelayServer server,
-      Destinations destinations,
+      SinkDestinations destinations,
       int messages,
       AtomicInteger next,
       byte[] message)

@@ -61,9 +61,9 @@ final class ServerComparison {
     Path own = Files.createDirectories(data.resolve("staffetta"));
     Path others = Files.createDirectories(data.resolve("others"));
     try (ComparedServer staffetta =
-            OwnServer.start(own, nodes, ComparedAccounts.all(), javaOptions);
+            StaffettaServer.start(own, nodes, BenchmarkAccounts.all(), javaOptions);
         ComparedServer beside =
-            new PostfixDovecot(others, ComparedAccounts.all(), OwnServer.PASSWORD)) {
+            new PostfixDovecot(others, BenchmarkAccounts.all(), StaffettaServer.PASSWORD)) {
       out.accept(
           LINE.formatted(
               "a second, processor time each",
@@ -79,8 +79,8 @@ final class ServerComparison {
 
   private String compare(ComparisonRow row, ComparedServer staffetta, ComparedServer beside)
       throws Exception {
-    List<ClientWork.Done> own = new ArrayList<>();
-    List<ClientWork.Done> others = new ArrayList<>();
+    List<Workload.Done> own = new ArrayList<>();
+    List<Workload.Done> others = new ArrayList<>();
     for (ComparedServer server : List.of(staffetta, beside)) {
       row.work().prepare(server);
       row.work()
@@ -94,23 +94,21 @@ final class ServerComparison {
         row.what(),
         figures(own),
         figures(others),
-        ratio(own, others, ClientWork.Done::perSecond),
-        ratio(own, others, ClientWork.Done::cpuEach));
+        ratio(own, others, Workload.Done::perSecond),
+        ratio(own, others, Workload.Done::cpuEach));
   }
 
-  private static String figures(List<ClientWork.Done> rounds) {
+  private static String figures(List<Workload.Done> rounds) {
     return String.format(
         Locale.ROOT,
         "%,.1f/s %,.2f ms",
-        median(rounds, ClientWork.Done::perSecond),
-        median(rounds, ClientWork.Done::cpuEach));
+        median(rounds, Workload.Done::perSecond),
+        median(rounds, Workload.Done::cpuEach));
   }
 
   /** Of the medians; and the least and the most of all rounds, each with the one beside it. */
   private static String ratio(
-      List<ClientWork.Done> own,
-      List<ClientWork.Done> others,
-      ToDoubleFunction<ClientWork.Done> figure) {
+      List<Workload.Done> own, List<Workload.Done> others, ToDoubleFunction<Workload.Done> figure) {
     double[] each = new double[ROUNDS];
     for (int i = 0; i < ROUNDS; i++) {
       each[i] = figure.applyAsDouble(own.get(i)) / figure.applyAsDouble(others.get(i));
@@ -124,8 +122,7 @@ final class ServerComparison {
         each[ROUNDS - 1]);
   }
 
-  private static double median(
-      List<ClientWork.Done> rounds, ToDoubleFunction<ClientWork.Done> figure) {
+  private static double median(List<Workload.Done> rounds, ToDoubleFunction<Workload.Done> figure) {
     return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
   }
 }

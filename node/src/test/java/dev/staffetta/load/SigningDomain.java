@@ -2,7 +2,7 @@ package dev.staffetta.load;
 
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.dkim.DkimSigner;
-import dev.staffetta.dkim.SigningKey;
+import dev.staffetta.dkim.DkimSigningKey;
 import dev.staffetta.relay.route.ZoneServer;
 import java.security.KeyPair;
 import java.time.Instant;
@@ -21,7 +21,7 @@ final class SigningDomain {
 
   /** Starts its name server. */
   ZoneServer zone() {
-    String record = DkimAlgorithm.RSA_SHA256.record(key.getPublic());
+    String record = DkimAlgorithm.RSA_SHA256.dnsRecord(key.getPublic());
     List<String> strings = new ArrayList<>();
     for (int at = 0; at < record.length(); at += 255) {
       strings.add('"' + record.substring(at, Math.min(record.length(), at + 255)) + '"');
@@ -46,7 +46,7 @@ final class SigningDomain {
 
   private ByteString signature(ByteString message, ActorSystem system) {
     return DkimSigner.sign(
-            List.of(new SigningKey(DOMAIN, "load", DkimAlgorithm.RSA_SHA256, key.getPrivate())),
+            List.of(new DkimSigningKey(DOMAIN, "load", DkimAlgorithm.RSA_SHA256, key.getPrivate())),
             Instant.now(),
             Source.single(message),
             Materializer.matFromSystem(system))

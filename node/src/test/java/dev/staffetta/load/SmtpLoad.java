@@ -36,21 +36,21 @@ final class SmtpLoad {
    * @param bodyBytes size of a message's body
    */
   static Measured run(
-      Target target, int connections, int accounts, int bodyBytes, Duration duration)
+      TargetServer target, int connections, int accounts, int bodyBytes, Duration duration)
       throws InterruptedException, ExecutionException {
     return run(target, connections, accounts, message(bodyBytes), duration);
   }
 
   /** The same with a message of one's own. */
   static Measured run(
-      Target target, int connections, int accounts, byte[] message, Duration duration)
+      TargetServer target, int connections, int accounts, byte[] message, Duration duration)
       throws InterruptedException, ExecutionException {
     return run(target, connections, accounts, List.of(message), duration);
   }
 
   /** The same with several, in turns. */
   static Measured run(
-      Target target, int connections, int accounts, List<byte[]> messages, Duration duration)
+      TargetServer target, int connections, int accounts, List<byte[]> messages, Duration duration)
       throws InterruptedException, ExecutionException {
     ExecutorService threads = Executors.newFixedThreadPool(connections);
     try {
@@ -73,7 +73,7 @@ final class SmtpLoad {
   }
 
   private static Latencies send(
-      Target target, int first, int step, int accounts, List<byte[]> messages, long end)
+      TargetServer target, int first, int step, int accounts, List<byte[]> messages, long end)
       throws IOException {
     Latencies latencies = new Latencies();
     try (SmtpClient smtp = new SmtpClient(target.smtp(first), REPLY_TIMEOUT)) {

@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The packaged product as {@code staffetta cluster} starts it; clients use all its nodes. */
-final class StaffettaCluster implements OwnServer {
+final class StaffettaCluster implements StaffettaServer {
 
   private final ClusterProcess cluster;
-  private final Target target;
+  private final TargetServer target;
 
   /** Starts it in an empty directory. */
   StaffettaCluster(
       Path directory, int nodes, List<String> accounts, String password, String javaOptions)
       throws IOException, InterruptedException {
     cluster = new ClusterProcess(directory, nodes, javaOptions);
-    target = new Target(cluster.ports(25), cluster.ports(143), accounts, password, false);
+    target = new TargetServer(cluster.ports(25), cluster.ports(143), accounts, password, false);
     try {
       cluster.start();
       cluster.administer("", "account", "import", target.accountsFile(directory).toString());
@@ -27,7 +27,7 @@ final class StaffettaCluster implements OwnServer {
   }
 
   @Override
-  public Target target() {
+  public TargetServer target() {
     return target;
   }
 
@@ -37,8 +37,8 @@ final class StaffettaCluster implements OwnServer {
   }
 
   @Override
-  public Processes processes() throws IOException {
-    return new Processes(cluster.pids());
+  public ServerProcessStats processes() throws IOException {
+    return new ServerProcessStats(cluster.pids());
   }
 
   @Override

@@ -14,7 +14,7 @@ final class StaffettaRelay implements RelayServer {
   private final ServerProcess process;
 
   /** Starts it in an empty directory. */
-  StaffettaRelay(Path directory, Destinations destinations, String javaOptions)
+  StaffettaRelay(Path directory, SinkDestinations destinations, String javaOptions)
       throws IOException, InterruptedException {
     List<String> settings = new ArrayList<>();
     destinations
@@ -51,8 +51,8 @@ final class StaffettaRelay implements RelayServer {
     return true;
   }
 
-  private Processes processes() {
-    return new Processes(List.of(process.pid()));
+  private ServerProcessStats processes() {
+    return new ServerProcessStats(List.of(process.pid()));
   }
 
   @Override

@@ -19,8 +19,8 @@ class FailoverIT {
 
   @Test
   void nothingAcknowledgedIsLostWhenOneOfThreeNodesIsKilled() throws Exception {
-    try (Rounds run =
-        new Rounds(
+    try (FaultRoundRunner run =
+        new FaultRoundRunner(
             directory, 3, 6, List.of(FaultKind.KILL), SEED, "", line -> System.out.println(line))) {
       List<Violation> violations = run.run(1, 1);
       if (!violations.isEmpty()) {

@@ -168,20 +168,22 @@ public final class NemesisCommand implements Callable<Integer> {
 
   private Optional<Scenario> scenario(Path data) throws IOException, InterruptedException {
     if (measuresRecovery) {
-      return Optional.of(new Recovery(data, nodes, kills, seed, NemesisCommand::say));
+      return Optional.of(new FailoverScenario(data, nodes, kills, seed, NemesisCommand::say));
     } else if (grows) {
-      return Optional.of(new Growth(data, accounts, seed, NemesisCommand::say));
+      return Optional.of(new ClusterResizeScenario(data, accounts, seed, NemesisCommand::say));
     } else if (splits) {
       return Optional.of(
-          new SplitBrain(data, nodes, rounds, seed, javaOptions(data), NemesisCommand::say));
+          new SplitBrainScenario(
+              data, nodes, rounds, seed, javaOptions(data), NemesisCommand::say));
     } else if (wakesStaleWriters || (mutant == Mutant.NO_FENCING && !isAnythingElse())) {
       return Optional.of(
-          new StaleWriter(data, rounds, seed, javaOptions(data), NemesisCommand::say));
+          new StaleWriterScenario(data, rounds, seed, javaOptions(data), NemesisCommand::say));
     } else if (restarts) {
       return Optional.of(
-          RollingRestart.of(data, nodes, accounts, rounds, seed, NemesisCommand::say));
+          RollingRestartScenario.of(data, nodes, accounts, rounds, seed, NemesisCommand::say));
     } else if (upgrades) {
-      return Optional.of(RollingRestart.upgrade(data, nodes, accounts, seed, NemesisCommand::say));
+      return Optional.of(
+          RollingRestartScenario.upgrade(data, nodes, accounts, seed, NemesisCommand::say));
     }
     return Optional.empty();
   }
@@ -225,8 +227,9 @@ public final class NemesisCommand implements Callable<Integer> {
 
   private boolean rounds(Path data) throws IOException, InterruptedException {
     int broken = 0;
-    try (Rounds run =
-        new Rounds(data, nodes, accounts, faults, seed, javaOptions(data), NemesisCommand::say)) {
+    try (FaultRoundRunner run =
+        new FaultRoundRunner(
+            data, nodes, accounts, faults, seed, javaOptions(data), NemesisCommand::say)) {
       for (int round = 1; round <= rounds && (broken == 0 || keepGoing); round++) {
         List<Violation> violations = run.run(round, faultsPerRound);
         if (!violations.isEmpty()) {

@@ -29,8 +29,8 @@ class NemesisIT {
     int nodes = Integer.getInteger("staffetta.nemesis.nodes", 3);
     long seed = Long.getLong("staffetta.nemesis.seed", SEED);
     System.out.println("NemesisIT: " + nodes + " nodes, seed " + seed);
-    try (Rounds run =
-        new Rounds(
+    try (FaultRoundRunner run =
+        new FaultRoundRunner(
             directory,
             nodes,
             6,

@@ -3,7 +3,7 @@ package dev.staffetta.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import jakarta.mail.AuthenticationFailedException;
 import jakarta.mail.Flags;
 import jakarta.mail.Folder;
@@ -63,9 +63,9 @@ class AngusMailTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SUBMISSION", "SUBMISSIONS"})
-  void submittedMailArrives(Service service) throws Exception {
+  void submittedMailArrives(ListenerService service) throws Exception {
     send(service, message("by " + service));
-    try (Store store = imap(Service.IMAPS)) {
+    try (Store store = imap(ListenerService.IMAPS)) {
       Message[] messages = inbox(store, Folder.READ_ONLY).getMessages();
       assertThat(messages).hasSize(1);
       assertThat(messages[0].getSubject()).isEqualTo("by " + service);
@@ -76,8 +76,8 @@ class AngusMailTest {
 
   @Test
   void mailFromOtherServersArrivesWithoutLogin() throws Exception {
-    send(Service.SMTP, message("from elsewhere"));
-    try (Store store = imap(Service.IMAP)) {
+    send(ListenerService.SMTP, message("from elsewhere"));
+    try (Store store = imap(ListenerService.IMAP)) {
       assertThat(inbox(store, Folder.READ_ONLY).getMessageCount()).isEqualTo(1);
     }
   }
@@ -86,14 +86,14 @@ class AngusMailTest {
   void mailForOthersIsRefusedWithoutLogin() throws Exception {
     MimeMessage message = message("relay");
     message.setRecipients(Message.RecipientType.TO, "someone@elsewhere.example");
-    assertThatThrownBy(() -> send(Service.SMTP, message))
+    assertThatThrownBy(() -> send(ListenerService.SMTP, message))
         .isInstanceOf(SendFailedException.class)
         .hasStackTraceContaining("550 5.7.1");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"IMAP", "IMAPS", "POP3", "POP3S"})
-  void aWrongPasswordIsRefused(Service service) throws Exception {
+  void aWrongPasswordIsRefused(ListenerService service) throws Exception {
     try (Store store = session(service).getStore(service.key())) {
       assertThatThrownBy(
               () -> store.connect("127.0.0.1", node.port(service), user, "wrong password"))
@@ -103,9 +103,9 @@ class AngusMailTest {
 
   @ParameterizedTest
   @EnumSource(names = {"POP3", "POP3S"})
-  void pop3ReadsAndDeletes(Service service) throws Exception {
-    send(Service.SMTP, message("one"));
-    send(Service.SMTP, message("two"));
+  void pop3ReadsAndDeletes(ListenerService service) throws Exception {
+    send(ListenerService.SMTP, message("one"));
+    send(ListenerService.SMTP, message("two"));
     try (Store store = open(service)) {
       Folder inbox = inbox(store, Folder.READ_WRITE);
       assertThat(inbox.getMessageCount()).isEqualTo(2);
@@ -123,13 +123,13 @@ class AngusMailTest {
 
   @Test
   void flagsAreKept() throws Exception {
-    send(Service.SMTP, message("flagged"));
-    try (Store store = imap(Service.IMAP)) {
+    send(ListenerService.SMTP, message("flagged"));
+    try (Store store = imap(ListenerService.IMAP)) {
       Message message = inbox(store, Folder.READ_WRITE).getMessage(1);
       message.setFlag(Flags.Flag.FLAGGED, true);
       message.setFlags(new Flags("$Forwarded"), true);
     }
-    try (Store store = imap(Service.IMAP)) {
+    try (Store store = imap(ListenerService.IMAP)) {
       Flags flags = inbox(store, Folder.READ_ONLY).getMessage(1).getFlags();
       assertThat(flags.contains(Flags.Flag.FLAGGED)).isTrue();
       assertThat(flags.contains(Flags.Flag.SEEN)).isFalse();
@@ -139,7 +139,7 @@ class AngusMailTest {
 
   @Test
   void foldersAreMadeFilledRenamedAndDeleted() throws Exception {
-    try (Store store = imap(Service.IMAPS)) {
+    try (Store store = imap(ListenerService.IMAPS)) {
       Folder folder = store.getFolder("Work/Café");
       assertThat(folder.create(Folder.HOLDS_MESSAGES)).isTrue();
       MimeMessage message = message("filed");
@@ -165,7 +165,7 @@ class AngusMailTest {
   @Test
   void aFolderThatIsWatchedTellsOfNewMail() throws Exception {
     BlockingQueue<String> subjects = new LinkedBlockingQueue<>();
-    try (Store store = imap(Service.IMAPS)) {
+    try (Store store = imap(ListenerService.IMAPS)) {
       IMAPFolder inbox = (IMAPFolder) inbox(store, Folder.READ_ONLY);
       assertThat(((IMAPStore) store).hasCapability("IDLE")).isTrue();
       inbox.addMessageCountListener(
@@ -192,7 +192,7 @@ class AngusMailTest {
               },
               "idling");
       idling.start();
-      send(Service.SMTP, message("news"));
+      send(ListenerService.SMTP, message("news"));
       assertThat(subjects.poll(30, TimeUnit.SECONDS)).isEqualTo("news");
       idling.join(30_000);
       assertThat(idling.isAlive()).isFalse();
@@ -204,13 +204,13 @@ class AngusMailTest {
     long validity;
     try (TestNode first = TestNode.start(data)) {
       first.addAccount(user, TestNode.PASSWORD);
-      send(first, Service.SMTP, message("kept"));
-      try (Store store = open(first, Service.IMAPS)) {
+      send(first, ListenerService.SMTP, message("kept"));
+      try (Store store = open(first, ListenerService.IMAPS)) {
         validity = ((UIDFolder) inbox(store, Folder.READ_ONLY)).getUIDValidity();
       }
     }
     try (TestNode second = TestNode.start(data);
-        Store store = open(second, Service.IMAPS)) {
+        Store store = open(second, ListenerService.IMAPS)) {
       Folder inbox = inbox(store, Folder.READ_ONLY);
       assertThat(((UIDFolder) inbox).getUIDValidity()).isEqualTo(validity);
       assertThat(inbox.getMessage(1).getSubject()).isEqualTo("kept");
@@ -227,15 +227,15 @@ class AngusMailTest {
     return message;
   }
 
-  private static void send(Service service, MimeMessage message) throws MessagingException {
+  private static void send(ListenerService service, MimeMessage message) throws MessagingException {
     send(node, service, message);
   }
 
-  private static void send(TestNode to, Service service, MimeMessage message)
+  private static void send(TestNode to, ListenerService service, MimeMessage message)
       throws MessagingException {
     String protocol = service.startsWithTls() ? "smtps" : "smtp";
     try (Transport transport = session(service).getTransport(protocol)) {
-      boolean isSubmission = service != Service.SMTP;
+      boolean isSubmission = service != ListenerService.SMTP;
       transport.connect(
           "127.0.0.1",
           to.port(service),
@@ -245,15 +245,15 @@ class AngusMailTest {
     }
   }
 
-  private Store imap(Service service) throws MessagingException {
+  private Store imap(ListenerService service) throws MessagingException {
     return open(service);
   }
 
-  private Store open(Service service) throws MessagingException {
+  private Store open(ListenerService service) throws MessagingException {
     return open(node, service);
   }
 
-  private Store open(TestNode at, Service service) throws MessagingException {
+  private Store open(TestNode at, ListenerService service) throws MessagingException {
     Store store = session(service).getStore(service.key());
     store.connect("127.0.0.1", at.port(service), user, TestNode.PASSWORD);
     return store;
@@ -266,7 +266,7 @@ class AngusMailTest {
   }
 
   /** STARTTLS wherever TLS is not there from the start; any certificate is taken. */
-  private static Session session(Service service) {
+  private static Session session(ListenerService service) {
     Properties properties = new Properties();
     for (String protocol : new String[] {"smtp", "smtps", "imap", "imaps", "pop3", "pop3s"}) {
       String prefix = "mail." + protocol + ".";
@@ -278,7 +278,7 @@ class AngusMailTest {
       properties.put(prefix + "starttls.required", String.valueOf(!service.startsWithTls()));
     }
     String smtp = service.startsWithTls() ? "mail.smtps." : "mail.smtp.";
-    properties.put(smtp + "auth", String.valueOf(service != Service.SMTP));
+    properties.put(smtp + "auth", String.valueOf(service != ListenerService.SMTP));
     properties.put(smtp + "from", BOB);
     return Session.getInstance(properties);
   }

@@ -2,14 +2,14 @@ package dev.staffetta.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.admin.ClusterStatus.BalanceStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
-import dev.staffetta.admin.ClusterStatus.SpreadStatus;
+import dev.staffetta.placement.ClusterNodeService.NodeMember;
+import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
-import dev.staffetta.placement.NodeReport;
-import dev.staffetta.placement.NodeState;
-import dev.staffetta.placement.Nodes.NodeMember;
-import dev.staffetta.store.PartitionStatus;
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.placement.NodeStatusReport;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StorePeer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,15 +25,15 @@ class ClusterOverviewTest {
         new ClusterOverview(
             List.of(member("node1", 3, 300), member("node2", 1, 100), member("node3", 0, 500)),
             List.of(
-                record("node1", NodeState.JOINED),
-                record("node2", NodeState.JOINED),
-                record("node3", NodeState.DRAINING)),
+                record("node1", DesiredNodeState.JOINED),
+                record("node2", DesiredNodeState.JOINED),
+                record("node3", DesiredNodeState.DRAINING)),
             Map.of());
-    assertThat(overview.spread())
+    assertThat(overview.balance())
         .containsExactly(
-            new SpreadStatus("replicas", 4, "node1", 4, 0),
-            new SpreadStatus("leads", 3, "node1", 2, 50),
-            new SpreadStatus("bytes", 1_200, "node1", 800, 50));
+            new BalanceStatus("replicas", 4, "node1", 4, 0),
+            new BalanceStatus("leads", 3, "node1", 2, 50),
+            new BalanceStatus("bytes", 1_200, "node1", 800, 50));
   }
 
   @Test
@@ -41,14 +41,16 @@ class ClusterOverviewTest {
     ClusterOverview overview =
         new ClusterOverview(
             List.of(new NodeMember("node1", "up", false, Optional.empty())), List.of(), Map.of());
-    assertThat(overview.spread()).isEmpty();
+    assertThat(overview.balance()).isEmpty();
   }
 
   @Test
   void aNodeShowsItsDisk() {
     ClusterOverview overview =
         new ClusterOverview(
-            List.of(member("node1", 4, 1)), List.of(record("node1", NodeState.JOINED)), Map.of());
+            List.of(member("node1", 4, 1)),
+            List.of(record("node1", DesiredNodeState.JOINED)),
+            Map.of());
     NodeStatus node = overview.nodes().get(0);
     assertThat(node.freeBytes()).isEqualTo(10);
     assertThat(node.totalBytes()).isEqualTo(20);
@@ -127,13 +129,13 @@ class ClusterOverviewTest {
         "up",
         true,
         Optional.of(
-            new NodeReport(
+            new NodeStatusReport(
                 peer(node),
-                NodeState.JOINED,
+                DesiredNodeState.JOINED,
                 0,
                 false,
                 true,
-                new NodeReport.Space(10, 20, 5),
+                new NodeStatusReport.DiskSpace(10, 20, 5),
                 "roomy",
                 "1",
                 1,
@@ -165,7 +167,7 @@ class ClusterOverviewTest {
         0);
   }
 
-  private static NodeRecord record(String node, NodeState state) {
+  private static NodeRecord record(String node, DesiredNodeState state) {
     return new NodeRecord(node, state, false, peer(node));
   }
 

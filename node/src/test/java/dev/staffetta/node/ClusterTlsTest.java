@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.cluster.PeerTls;
-import dev.staffetta.listen.PeerFiles;
-import dev.staffetta.store.StorePeer;
+import dev.staffetta.listen.PeerCertificateFiles;
+import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.link.LinkTls;
-import dev.staffetta.store.link.PeerLinks;
-import dev.staffetta.store.link.RefusedException;
+import dev.staffetta.store.link.PeerLinkPool;
+import dev.staffetta.store.link.PeerRefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that prove who they are. */
 @Tag("cluster")
 class ClusterTlsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** How long one waits who gets no answer. */
   private static final Duration SILENCE = Duration.ofSeconds(5);
@@ -41,8 +41,8 @@ class ClusterTlsTest {
 
   @Test
   void nodesWithCertificatesOfOneAuthorityFindEachOtherAndOthersDoNot() throws Exception {
-    PeerFiles ours = PeerFiles.in(data.resolve("ours"));
-    PeerFiles theirs = PeerFiles.in(data.resolve("theirs"));
+    PeerCertificateFiles ours = PeerCertificateFiles.in(data.resolve("ours"));
+    PeerCertificateFiles theirs = PeerCertificateFiles.in(data.resolve("theirs"));
     try (TestCluster cluster = TestCluster.of(data, 2, settings(ours))) {
       cluster.start(1);
       Node stranger = Node.begin(cluster.settings(2, data.resolve("stranger"), settings(theirs)));
@@ -54,7 +54,7 @@ class ClusterTlsTest {
       }
       cluster.start(2);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> Cluster.get(cluster.node(1).node().system()).state().members().size() == 2);
     }
   }
@@ -72,15 +72,16 @@ class ClusterTlsTest {
       }
       StorePeer first = cluster.node(1).node().store().peerAddress();
       String raft = first.host() + ":" + first.port();
-      assertThat(askRaft(raft, Optional.empty(), SILENCE)).isNotInstanceOf(RefusedException.class);
+      assertThat(askRaft(raft, Optional.empty(), SILENCE))
+          .isNotInstanceOf(PeerRefusedException.class);
       assertThat(askRaft(raft, Optional.of(data.resolve("stranger")), SILENCE))
-          .isNotInstanceOf(RefusedException.class);
-      assertThat(askRaft(raft, Optional.of(data.resolve("ours")), PATIENCE))
-          .isInstanceOf(RefusedException.class)
+          .isNotInstanceOf(PeerRefusedException.class);
+      assertThat(askRaft(raft, Optional.of(data.resolve("ours")), TIMEOUT))
+          .isInstanceOf(PeerRefusedException.class)
           .hasMessageContaining("GroupMismatchException");
       cluster.start(2);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> Cluster.get(cluster.node(1).node().system()).state().members().size() == 2);
     }
   }
@@ -89,7 +90,8 @@ class ClusterTlsTest {
    * Asks for a group that there is not, as another program on the machine may.
    *
    * @param directory whose secret it has; empty: none
-   * @return why there was no answer: {@link RefusedException} says that a Raft server has heard it
+   * @return why there was no answer: {@link PeerRefusedException} says that a Raft server has heard
+   *     it
    */
   private static Throwable askRaft(String address, Optional<Path> directory, Duration within)
       throws Exception {
@@ -98,7 +100,7 @@ class ClusterTlsTest {
       PeerTls by = PeerTls.of(TestNode.settings(directory.get(), "")).orElseThrow();
       tls = Optional.of(new LinkTls(by::identity));
     }
-    try (PeerLinks links = new PeerLinks(tls)) {
+    try (PeerLinkPool links = new PeerLinkPool(tls)) {
       return links
           .send(
               address,
@@ -117,21 +119,21 @@ class ClusterTlsTest {
 
   @Test
   void aMissingKeyRefusesTheStart() throws Exception {
-    PeerFiles files = PeerFiles.in(data.resolve("files"));
+    PeerCertificateFiles files = PeerCertificateFiles.in(data.resolve("files"));
     Files.delete(files.key());
     assertThatThrownBy(() -> TestNode.start(data, settings(files)))
-        .isInstanceOf(StartFailure.class)
+        .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("node.key: no such key file");
   }
 
   @Test
   void anAddressThatIsNotLoopbackAsksForTls() {
     assertThatThrownBy(() -> TestNode.start(data, "staffetta.cluster.actors.host = 192.0.2.1"))
-        .isInstanceOf(StartFailure.class)
+        .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("cluster.tls.certificate");
   }
 
-  private static String settings(PeerFiles files) {
+  private static String settings(PeerCertificateFiles files) {
     return """
     staffetta.store.partitions = 2
     staffetta.cluster.tls { certificate = "%s", key = "%s", ca = "%s" }

@@ -2,7 +2,7 @@ package dev.staffetta.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
@@ -40,7 +40,7 @@ class CommonsNetTest {
     sendTo("carol@example.com", "Subject: hi\r\n\r\n.dot\r\n\r\nlast\r\n");
 
     POP3Client pop3 = new POP3Client();
-    pop3.connect("127.0.0.1", node.port(Service.POP3));
+    pop3.connect("127.0.0.1", node.port(ListenerService.POP3));
     assertThat(pop3.login("carol@example.com", TestNode.PASSWORD)).isTrue();
     assertThat(pop3.status().number).isEqualTo(1);
     POP3MessageInfo unique = pop3.listUniqueIdentifier(1);
@@ -51,7 +51,7 @@ class CommonsNetTest {
     pop3.disconnect();
 
     IMAPClient imap = new IMAPClient();
-    imap.connect("127.0.0.1", node.port(Service.IMAP));
+    imap.connect("127.0.0.1", node.port(ListenerService.IMAP));
     assertThat(imap.login("carol@example.com", TestNode.PASSWORD)).isTrue();
     assertThat(imap.select("INBOX")).isTrue();
     assertThat(imap.getReplyString()).contains("* 1 EXISTS");
@@ -62,7 +62,7 @@ class CommonsNetTest {
     assertThat(imap.logout()).isTrue();
     imap.disconnect();
 
-    pop3.connect("127.0.0.1", node.port(Service.POP3));
+    pop3.connect("127.0.0.1", node.port(ListenerService.POP3));
     assertThat(pop3.login("carol@example.com", TestNode.PASSWORD)).isTrue();
     assertThat(pop3.status().number).isZero();
     pop3.logout();
@@ -94,7 +94,7 @@ class CommonsNetTest {
 
   private static SMTPClient connect() throws IOException {
     SMTPClient smtp = new SMTPClient(StandardCharsets.UTF_8.name());
-    smtp.connect("127.0.0.1", node.port(Service.SMTP));
+    smtp.connect("127.0.0.1", node.port(ListenerService.SMTP));
     assertThat(SMTPReply.isPositiveCompletion(smtp.getReplyCode())).isTrue();
     assertThat(smtp.login("client.elsewhere.example")).isTrue();
     return smtp;

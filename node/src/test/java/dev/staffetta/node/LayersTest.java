@@ -35,6 +35,7 @@ class LayersTest {
     "dev.staffetta.managesieve..",
     "dev.staffetta.jmap..",
     "dev.staffetta.report..",
+    "dev.staffetta.model..",
     "dev.staffetta.ports.."
   };
   private static final String[] MAILBOX_ACTORS = {

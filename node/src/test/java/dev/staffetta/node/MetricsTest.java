@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.client.UnexpectedReply;
-import dev.staffetta.config.Service;
+import dev.staffetta.client.UnexpectedReplyException;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What monitoring reads of a running node, over HTTP. */
 class MetricsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String STRANGER = "stranger@elsewhere.example";
 
   @TempDir private Path data;
@@ -80,23 +80,24 @@ class MetricsTest {
         .containsEntry("staffetta_certificate_end_seconds{use=\"nodes\"}", 253_402_300_799.0);
     assertThat(before.keySet()).anyMatch(name -> name.startsWith("jvm_memory_used_bytes{"));
 
-    try (SmtpClient smtp = new SmtpClient(node.port(Service.SUBMISSION), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {
       assertThatThrownBy(() -> smtp.login(TestNode.ALICE, "wrong"))
-          .isInstanceOf(UnexpectedReply.class);
+          .isInstanceOf(UnexpectedReplyException.class);
       smtp.login(TestNode.ALICE, TestNode.PASSWORD);
       submit(smtp, TestNode.ALICE, "bob@one.example", "carol@one.example");
       submit(smtp, "nobody@one.example");
       submit(smtp, "later@one.example");
     }
-    try (SmtpClient smtp = new SmtpClient(node.port(Service.SMTP), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
       assertThatThrownBy(() -> smtp.begin(STRANGER, List.of("nobody@example.com")))
-          .isInstanceOf(UnexpectedReply.class);
+          .isInstanceOf(UnexpectedReplyException.class);
     }
 
-    try (Socket imap = new Socket(InetAddress.getLoopbackAddress(), node.port(Service.IMAP))) {
+    try (Socket imap =
+        new Socket(InetAddress.getLoopbackAddress(), node.port(ListenerService.IMAP))) {
       assertThat(imap.getInputStream().read()).isEqualTo('*');
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(moved(before, scrape()))

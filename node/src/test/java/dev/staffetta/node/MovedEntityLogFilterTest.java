@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.level.ClosedReplicaException;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.persistence.typed.internal.JournalFailureException;

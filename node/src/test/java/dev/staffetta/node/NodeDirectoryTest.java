@@ -17,7 +17,7 @@ class NodeDirectoryTest {
     try (NodeDirectory first = NodeDirectory.open(path)) {
       assertThat(first.isNew()).isTrue();
       assertThatThrownBy(() -> NodeDirectory.open(path))
-          .isInstanceOf(StartFailure.class)
+          .isInstanceOf(NodeStartException.class)
           .hasMessageContaining("is in use by process " + ProcessHandle.current().pid());
     }
     try (NodeDirectory second = NodeDirectory.open(path)) {
@@ -41,7 +41,7 @@ class NodeDirectoryTest {
   void aDirectoryThatCannotBeMadeIsNamed() throws Exception {
     Path file = Files.writeString(data.resolve("file"), "");
     assertThatThrownBy(() -> NodeDirectory.open(file.resolve("node1")))
-        .isInstanceOf(StartFailure.class)
+        .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("cannot use the data directory " + file);
   }
 }

@@ -3,7 +3,7 @@ package dev.staffetta.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -30,8 +30,9 @@ class NodeTest {
   @Test
   void aStopSaysFarewellToEverySession() throws Exception {
     TestNode node = TestNode.start(data);
-    Map<Service, BufferedReader> sessions = new TreeMap<>();
-    for (Service service : List.of(Service.SMTP, Service.SUBMISSION, Service.IMAP)) {
+    Map<ListenerService, BufferedReader> sessions = new TreeMap<>();
+    for (ListenerService service :
+        List.of(ListenerService.SMTP, ListenerService.SUBMISSION, ListenerService.IMAP)) {
       Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port(service));
       socket.setSoTimeout(30_000);
       BufferedReader lines =
@@ -41,9 +42,9 @@ class NodeTest {
       sessions.put(service, lines);
     }
     node.close();
-    assertThat(sessions.get(Service.SMTP).readLine()).startsWith("421 ");
-    assertThat(sessions.get(Service.SUBMISSION).readLine()).startsWith("421 ");
-    assertThat(sessions.get(Service.IMAP).readLine()).startsWith("* BYE");
+    assertThat(sessions.get(ListenerService.SMTP).readLine()).startsWith("421 ");
+    assertThat(sessions.get(ListenerService.SUBMISSION).readLine()).startsWith("421 ");
+    assertThat(sessions.get(ListenerService.IMAP).readLine()).startsWith("* BYE");
     for (BufferedReader session : sessions.values()) {
       assertThat(session.readLine()).isNull();
     }
@@ -70,7 +71,7 @@ class NodeTest {
       assertThat(status.body())
           .contains("\"name\":\"node1\",\"state\":\"up\"")
           .contains("\"leader\":\"node1\",\"state\":\"ready\"")
-          .contains("\"port\":" + node.port(Service.IMAPS));
+          .contains("\"port\":" + node.port(ListenerService.IMAPS));
     }
   }
 
@@ -79,7 +80,7 @@ class NodeTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String settings = "staffetta.listeners.imap.port = " + taken.getLocalPort();
       assertThatThrownBy(() -> TestNode.start(data, settings))
-          .isInstanceOf(StartFailure.class)
+          .isInstanceOf(NodeStartException.class)
           .hasMessageContaining("port " + taken.getLocalPort())
           .hasMessageContaining("staffetta.listeners.imap");
     }
@@ -91,7 +92,7 @@ class NodeTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String settings = "staffetta.admin.port = " + taken.getLocalPort();
       assertThatThrownBy(() -> TestNode.start(data, settings))
-          .isInstanceOf(StartFailure.class)
+          .isInstanceOf(NodeStartException.class)
           .hasMessageContaining("port " + taken.getLocalPort() + " for the admin API");
     }
   }
@@ -100,7 +101,7 @@ class NodeTest {
   void dataThatIsInUseIsNotStartedOn() throws Exception {
     try (TestNode node = TestNode.start(data)) {
       assertThatThrownBy(() -> TestNode.start(data))
-          .isInstanceOf(StartFailure.class)
+          .isInstanceOf(NodeStartException.class)
           .hasMessageContaining("is in use by process");
       assertThat(node.node().isNew()).isTrue();
     }
@@ -109,7 +110,7 @@ class NodeTest {
   @Test
   void aMissingCertificateIsNamed() {
     assertThatThrownBy(() -> TestNode.start(data, "staffetta.tls.certificate = /no/such.pem"))
-        .isInstanceOf(StartFailure.class)
+        .isInstanceOf(NodeStartException.class)
         .hasMessageStartingWith("cannot offer TLS: ")
         .hasMessageContaining("/no/such.pem");
   }
@@ -118,7 +119,7 @@ class NodeTest {
   void settingsOfTheStoreThatTheDataContradictsAreNamed() throws Exception {
     TestNode.start(data, "staffetta.store.partitions = 2").close();
     assertThatThrownBy(() -> TestNode.start(data, "staffetta.store.partitions = 3"))
-        .isInstanceOf(StartFailure.class)
+        .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("store.partitions = 2");
   }
 }

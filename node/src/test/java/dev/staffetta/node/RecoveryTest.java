@@ -13,7 +13,7 @@ import dev.staffetta.admin.ClusterStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.sharding.NodeNames;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.identity.SoleSurvivor;
+import dev.staffetta.store.identity.SingleNodeRecovery;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,14 +36,14 @@ import org.slf4j.LoggerFactory;
 /** A cluster goes on with the one node that is left, and then the others come back. */
 @Tag("cluster")
 class RecoveryTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String FEW_PARTITIONS = "staffetta.store.partitions = 2\n";
 
   @TempDir private Path data;
 
   @Test
   void whoComesBackWithOldDataIsToldSoAndJoinsWithoutIt() throws Exception {
-    Logger logger = (Logger) LoggerFactory.getLogger("dev.staffetta.cluster.OtherHistory");
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.staffetta.cluster.DivergedHistoryCheck");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
@@ -51,7 +51,7 @@ class RecoveryTest {
       awaitReplicasEverywhere(cluster);
       TestNode.await(cluster.node(1).directory().addDomain("example.com"));
       cluster.close();
-      assertThat(SoleSurvivor.make(data.resolve("node1/store")).lost()).isEmpty();
+      assertThat(SingleNodeRecovery.recover(data.resolve("node1/store")).lost()).isEmpty();
 
       // They are a majority of the old cluster, and the node that was recovered is down.
       cluster.start(2, 3);
@@ -64,14 +64,14 @@ class RecoveryTest {
       cluster.stop(2);
       cluster.stop(3);
       assertThatThrownBy(() -> cluster.start(2))
-          .isInstanceOf(StartFailure.class)
+          .isInstanceOf(NodeStartException.class)
           .hasMessageContaining("has old data")
           .hasMessageContaining("Stop node2, move its data directory away");
 
       delete(data.resolve("node2"));
       cluster.start(2);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> members(cluster.node(1)).equals(List.of("node1", "node2")));
     } finally {
       logger.detachAppender(log);
@@ -83,11 +83,11 @@ class RecoveryTest {
     try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
       awaitReplicasEverywhere(cluster);
       Store store = cluster.node(1).node().store();
-      await().atMost(PATIENCE).until(() -> store.lastHeard().size() == 2);
+      await().atMost(TIMEOUT).until(() -> store.lastHeard().size() == 2);
       cluster.close();
       Node left = Node.begin(cluster.settings(1, data, FEW_PARTITIONS));
       try {
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(this::assertOthersAreMissing);
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(this::assertOthersAreMissing);
       } finally {
         left.stop();
       }
@@ -124,7 +124,7 @@ class RecoveryTest {
     for (TestNode node : cluster.nodes()) {
       Store store = node.node().store();
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> store.status().stream().allMatch(p -> p.peers().size() == 3));
     }
   }

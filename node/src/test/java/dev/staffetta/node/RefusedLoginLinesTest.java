@@ -11,7 +11,7 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -48,23 +48,23 @@ class RefusedLoginLinesTest {
         TestNode node = TestNode.start(data)) {
       say(
           node,
-          Service.IMAP,
+          ListenerService.IMAP,
           "a LOGIN alice@example.com wrong",
           "a AUTHENTICATE PLAIN " + plain("bob"));
-      say(node, Service.POP3, "USER jörg@müller.example", "PASS x");
+      say(node, ListenerService.POP3, "USER jörg@müller.example", "PASS x");
       say(
           node,
-          Service.SUBMISSION,
+          ListenerService.SUBMISSION,
           "EHLO " + VICTIM,
           "AUTH PLAIN " + plain("x\r\n" + LINE + "\r\n"));
       say(
           node,
-          Service.IMAP,
+          ListenerService.IMAP,
           "a LOGIN \"" + LINE + "\" x",
           "a LOGIN {" + (LINE.length() + 4) + "+}\r\n\r\n" + LINE + "\r\n x");
       say(
           node,
-          Service.SMTP,
+          ListenerService.SMTP,
           "EHLO client.example.net",
           "MAIL FROM:<\"" + REFUSED + "\"@example.net>",
           "RCPT TO:<alice@example.com>",
@@ -116,7 +116,8 @@ class RefusedLoginLinesTest {
   }
 
   /** Says each line and waits for a line of answer, and then for the end. */
-  private static void say(TestNode node, Service service, String... lines) throws IOException {
+  private static void say(TestNode node, ListenerService service, String... lines)
+      throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port(service))) {
       socket.setSoTimeout(60_000);
       BufferedReader answers =

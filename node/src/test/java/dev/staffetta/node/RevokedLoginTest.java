@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.listen.Listeners;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -36,10 +36,12 @@ class RevokedLoginTest {
       String plain =
           Base64.getEncoder()
               .encodeToString(("\0" + ALICE + "\0secret").getBytes(StandardCharsets.UTF_8));
-      BufferedReader imap = session(node, Service.IMAP, "a LOGIN " + ALICE + " secret", "a OK");
+      BufferedReader imap =
+          session(node, ListenerService.IMAP, "a LOGIN " + ALICE + " secret", "a OK");
       BufferedReader smtp =
-          session(node, Service.SUBMISSION, "EHLO a\r\nAUTH PLAIN " + plain, "235 ");
-      BufferedReader pop3 = session(node, Service.POP3, "USER " + ALICE + "\r\nPASS secret", "+OK");
+          session(node, ListenerService.SUBMISSION, "EHLO a\r\nAUTH PLAIN " + plain, "235 ");
+      BufferedReader pop3 =
+          session(node, ListenerService.POP3, "USER " + ALICE + "\r\nPASS secret", "+OK");
       directory.setPassword(ALICE, "another").toCompletableFuture().join();
       assertThat(imap.readLine()).startsWith("* BYE");
       assertThat(smtp.readLine()).startsWith("421 ");
@@ -74,7 +76,8 @@ class RevokedLoginTest {
   private static List<Socket> slowClients(TestNode node) throws IOException {
     byte[] large =
         ("Subject: large\r\n\r\n" + "x".repeat(998).concat("\r\n").repeat(20_000)).getBytes(UTF_8);
-    try (ImapClient imap = new ImapClient(node.port(Service.IMAP), Duration.ofSeconds(30))) {
+    try (ImapClient imap =
+        new ImapClient(node.port(ListenerService.IMAP), Duration.ofSeconds(30))) {
       imap.login(ALICE.address(), PASSWORD);
       imap.append("INBOX", "", large);
     }
@@ -91,20 +94,20 @@ class RevokedLoginTest {
     return List.of(
         begin(
             node,
-            Service.IMAP,
+            ListenerService.IMAP,
             "a LOGIN " + ALICE + " " + PASSWORD + "\r\nb SELECT INBOX\r\nc FETCH 1 BODY[]",
             "* 1 FETCH"),
         begin(
             node,
-            Service.POP3,
+            ListenerService.POP3,
             "USER " + ALICE + "\r\nPASS " + PASSWORD + "\r\nRETR 1",
             "Subject: large"),
-        begin(node, Service.SUBMISSION, mail + "DATA", "354 "),
-        begin(node, Service.SUBMISSION, mail + "BDAT 1000000", "250 2.1.5"));
+        begin(node, ListenerService.SUBMISSION, mail + "DATA", "354 "),
+        begin(node, ListenerService.SUBMISSION, mail + "BDAT 1000000", "250 2.1.5"));
   }
 
   /** Has a client of few bytes at a time say all this, and read up to a line that begins so. */
-  private static Socket begin(TestNode node, Service service, String said, String answer)
+  private static Socket begin(TestNode node, ListenerService service, String said, String answer)
       throws IOException {
     Socket socket = new Socket();
     socket.setReceiveBufferSize(4096);
@@ -147,8 +150,8 @@ class RevokedLoginTest {
 
   /** Says something, and reads up to the answer that begins so. */
   @SuppressWarnings("resource") // Ended by the server.
-  private static BufferedReader session(TestNode node, Service service, String said, String answer)
-      throws IOException {
+  private static BufferedReader session(
+      TestNode node, ListenerService service, String said, String answer) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port(service));
     socket.setSoTimeout(30_000);
     BufferedReader lines =
@@ -156,7 +159,7 @@ class RevokedLoginTest {
             new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
     lines.readLine();
     socket.getOutputStream().write((said + "\r\n").getBytes(StandardCharsets.US_ASCII));
-    if (service == Service.POP3) {
+    if (service == ListenerService.POP3) {
       assertThat(lines.readLine()).startsWith("+OK");
     }
     String line = lines.readLine();

@@ -40,7 +40,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** As many nodes as this, all up when it returns. */
-  public static TestCluster start(Path data, int size) throws StartFailure {
+  public static TestCluster start(Path data, int size) throws NodeStartException {
     return start(data, size, "");
   }
 
@@ -49,7 +49,7 @@ public final class TestCluster implements AutoCloseable {
    *
    * @param more settings in HOCON that count after the fixture's own, on all nodes
    */
-  public static TestCluster start(Path data, int size, String more) throws StartFailure {
+  public static TestCluster start(Path data, int size, String more) throws NodeStartException {
     return start(data, size, number -> more);
   }
 
@@ -59,7 +59,7 @@ public final class TestCluster implements AutoCloseable {
    * @param more settings in HOCON of each node, by its number
    */
   public static TestCluster start(Path data, int size, IntFunction<String> more)
-      throws StartFailure {
+      throws NodeStartException {
     TestCluster cluster = new TestCluster(data, size, more);
     cluster.start(IntStream.rangeClosed(1, size).toArray());
     return cluster;
@@ -71,7 +71,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Starts these nodes, counted from 1, at the same time; all are up when it returns. */
-  public void start(int... numbers) throws StartFailure {
+  public void start(int... numbers) throws NodeStartException {
     SortedMap<Integer, Node> begun = new TreeMap<>();
     try {
       for (int number : numbers) {
@@ -80,7 +80,7 @@ public final class TestCluster implements AutoCloseable {
       for (Node node : begun.values()) {
         node.awaitStart();
       }
-    } catch (StartFailure e) {
+    } catch (NodeStartException e) {
       begun.values().forEach(Node::stop);
       throw e;
     }

@@ -1,10 +1,10 @@
 package dev.staffetta.node;
 
 import dev.staffetta.config.InvalidSettingsException;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ public final class TestNode implements AutoCloseable {
   }
 
   /** A node over a new or used directory. */
-  public static TestNode start(Path data) throws StartFailure {
+  public static TestNode start(Path data) throws NodeStartException {
     return start(data, "");
   }
 
@@ -39,7 +39,7 @@ public final class TestNode implements AutoCloseable {
    *
    * @param more settings in HOCON that count after the fixture's own
    */
-  public static TestNode start(Path data, String more) throws StartFailure {
+  public static TestNode start(Path data, String more) throws NodeStartException {
     TestNode started = new TestNode(Node.start(settings(data, more)));
     if (!started.node.isNew()) {
       return started;
@@ -57,7 +57,7 @@ public final class TestNode implements AutoCloseable {
   /** Settings of a node with free ports. */
   static Settings settings(Path data, String more) {
     String ports =
-        Arrays.stream(Service.values())
+        Arrays.stream(ListenerService.values())
             .map(s -> "staffetta.listeners." + s.key() + " { address = 127.0.0.1, port = 0 }\n")
             .collect(Collectors.joining());
     try {
@@ -82,7 +82,7 @@ public final class TestNode implements AutoCloseable {
   }
 
   /** Where a service listens on 127.0.0.1. */
-  public int port(Service service) {
+  public int port(ListenerService service) {
     return node.listeners().stream()
         .filter(listener -> listener.service() == service)
         .findFirst()

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Exim, with a configuration and a spool of its own. Relays for who has logged in as {@code
  * relayuser} with {@code relaypass} only, which it takes over TLS.
  */
-final class EximPeer implements Peer {
+final class EximPeer implements PeerMailServer {
   private final Path directory;
   private final int port;
   private final Process process;
@@ -21,7 +21,7 @@ final class EximPeer implements Peer {
     Files.createDirectories(directory.resolve("mail"));
     Files.createDirectories(directory.resolve("log"));
     Files.createDirectories(directory.resolve("spool"));
-    Peer.certificate(directory, "mx.peer.example");
+    PeerMailServer.certificate(directory, "mx.peer.example");
     Path conf = directory.resolve("exim.conf");
     Files.writeString(
         conf,
@@ -95,9 +95,13 @@ final class EximPeer implements Peer {
           server_condition = ${if and{{eq{$auth2}{relayuser}}{eq{$auth3}{relaypass}}}}
           server_set_id = $auth2
         """
-            .formatted(directory, port, nodesPort, Peer.find("exim4").orElseThrow().toRealPath()));
-    Peer.run(directory, "chown", "-R", "Debian-exim", directory.toString());
-    Peer.run(directory, "chown", "root", conf.toString());
+            .formatted(
+                directory,
+                port,
+                nodesPort,
+                PeerMailServer.find("exim4").orElseThrow().toRealPath()));
+    PeerMailServer.run(directory, "chown", "-R", "Debian-exim", directory.toString());
+    PeerMailServer.run(directory, "chown", "root", conf.toString());
     process =
         new ProcessBuilder("exim4", "-C", conf.toString(), "-bdf", "-q1m")
             .redirectErrorStream(true)

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.Pop3Client;
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.client.UnexpectedReply;
-import dev.staffetta.config.Service;
-import dev.staffetta.jmap.Ids;
+import dev.staffetta.client.UnexpectedReplyException;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailAddress;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.web.WebClient;
 import dev.staffetta.wire.ExternalTools;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
 class IncomingMailTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private ZoneServer zone;
   private TestCluster cluster;
@@ -75,7 +75,7 @@ class IncomingMailTest {
   @Test
   void forgedMailIsRefusedAndTrueMailTakenByEachNode() throws Exception {
     for (TestNode node : cluster.nodes()) {
-      try (SmtpClient client = new SmtpClient(node.port(Service.SMTP), PATIENCE)) {
+      try (SmtpClient client = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
         assertThatThrownBy(
                 () ->
                     client.send(
@@ -87,7 +87,7 @@ class IncomingMailTest {
             "anna@friend.example", List.of(TestNode.ALICE), from("anna@friend.example", "true"));
       }
     }
-    try (Pop3Client alice = new Pop3Client(cluster.node(2).port(Service.POP3), PATIENCE)) {
+    try (Pop3Client alice = new Pop3Client(cluster.node(2).port(ListenerService.POP3), TIMEOUT)) {
       alice.login(TestNode.ALICE, TestNode.PASSWORD);
       assertThat(alice.uidl()).hasSize(3);
       assertThat(new String(alice.retr(1), StandardCharsets.US_ASCII))
@@ -95,13 +95,14 @@ class IncomingMailTest {
           .contains("dmarc=pass header.from=friend.example");
     }
     WebClient client =
-        WebClient.of(cluster.node(1).port(Service.WEB), data, TestNode.ALICE, TestNode.PASSWORD);
+        WebClient.of(
+            cluster.node(1).port(ListenerService.WEB), data, TestNode.ALICE, TestNode.PASSWORD);
     String request =
         """
         {"using": ["urn:ietf:params:jmap:mail"], "methodCalls": [
           ["Email/get", {"accountId": "%s", "ids": null, "properties": ["senderVerdict"]}, "0"]]}
         """
-            .formatted(Ids.of(new AccountId(TestNode.ALICE)));
+            .formatted(JmapIds.of(new AccountId(TestNode.ALICE)));
     assertThat(WebClient.json(client.jmap(request)).findValuesAsText("status"))
         .containsExactly("verified", "verified", "verified");
   }
@@ -111,7 +112,7 @@ class IncomingMailTest {
   void aMailingListIsTrustedOnlyOnceTheUserMovesItsMailOutOfJunk() throws Exception {
     cluster.node(1).addAccount("carol@example.com", TestNode.PASSWORD);
     send(cluster.node(1), "anna@nopolicy.example");
-    try (ImapClient carol = new ImapClient(cluster.node(2).port(Service.IMAP), PATIENCE)) {
+    try (ImapClient carol = new ImapClient(cluster.node(2).port(ListenerService.IMAP), TIMEOUT)) {
       carol.login("carol@example.com", TestNode.PASSWORD);
       carol.ok("SELECT INBOX");
       // Mail clients do this by themselves.
@@ -124,25 +125,25 @@ class IncomingMailTest {
     for (TestNode node : cluster.nodes()) {
       // MOVE does not wait long for the trust to be written.
       Awaitility.await()
-          .atMost(PATIENCE)
-          .ignoreExceptionsInstanceOf(UnexpectedReply.class)
+          .atMost(TIMEOUT)
+          .ignoreExceptionsInstanceOf(UnexpectedReplyException.class)
           .until(
               () -> {
                 send(node, "service@bank.example");
                 return true;
               });
     }
-    try (Pop3Client carol = new Pop3Client(cluster.node(3).port(Service.POP3), PATIENCE)) {
+    try (Pop3Client carol = new Pop3Client(cluster.node(3).port(ListenerService.POP3), TIMEOUT)) {
       carol.login("carol@example.com", TestNode.PASSWORD);
       assertThat(carol.uidl()).hasSize(4);
       assertThat(new String(carol.retr(2), StandardCharsets.US_ASCII)).contains("dmarc=fail");
     }
-    try (ImapClient carol = new ImapClient(cluster.node(1).port(Service.IMAP), PATIENCE)) {
+    try (ImapClient carol = new ImapClient(cluster.node(1).port(ListenerService.IMAP), TIMEOUT)) {
       carol.login("carol@example.com", TestNode.PASSWORD);
       carol.ok("SELECT INBOX");
       carol.ok("MOVE 2 Junk");
     }
-    Awaitility.await().atMost(PATIENCE).untilAsserted(this::assertForgeriesAreRefused);
+    Awaitility.await().atMost(TIMEOUT).untilAsserted(this::assertForgeriesAreRefused);
   }
 
   @Test
@@ -154,7 +155,7 @@ class IncomingMailTest {
             .addAlias(
                 new MailAddress("team", TestNode.DOMAIN),
                 List.of(new MailAddress("somebody", "net.example"))));
-    try (SmtpClient client = new SmtpClient(cluster.node(2).port(Service.SMTP), PATIENCE)) {
+    try (SmtpClient client = new SmtpClient(cluster.node(2).port(ListenerService.SMTP), TIMEOUT)) {
       assertThatThrownBy(
               () ->
                   client.send(
@@ -173,7 +174,7 @@ class IncomingMailTest {
   }
 
   private static void send(TestNode node, String author) throws IOException {
-    try (SmtpClient client = new SmtpClient(node.port(Service.SMTP), PATIENCE)) {
+    try (SmtpClient client = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
       client.send(
           "bounces@lists.example", List.of("carol@example.com"), from(author, "[list] news"));
     }
@@ -185,9 +186,9 @@ class IncomingMailTest {
     try (TestNode node =
             TestNode.start(
                 other.resolve("data"), "staffetta.listeners.proxies = [\"127.0.0.1\"]\n");
-        HaProxy smtp = HaProxy.before(node.port(Service.SMTP), "send-proxy", other);
-        HaProxy pop3 = HaProxy.before(node.port(Service.POP3), "send-proxy-v2", other);
-        HaProxy imap = HaProxy.before(node.port(Service.IMAP), "send-proxy-v2", other)) {
+        HaProxy smtp = HaProxy.before(node.port(ListenerService.SMTP), "send-proxy", other);
+        HaProxy pop3 = HaProxy.before(node.port(ListenerService.POP3), "send-proxy-v2", other);
+        HaProxy imap = HaProxy.before(node.port(ListenerService.IMAP), "send-proxy-v2", other)) {
       try (Socket socket =
               new Socket(
                   InetAddress.getLoopbackAddress(),
@@ -204,12 +205,12 @@ class IncomingMailTest {
         assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
             .contains("250 2.0.0 ok: accepted");
       }
-      try (Pop3Client alice = new Pop3Client(pop3.port(), PATIENCE)) {
+      try (Pop3Client alice = new Pop3Client(pop3.port(), TIMEOUT)) {
         alice.login(TestNode.ALICE, TestNode.PASSWORD);
         assertThat(new String(alice.retr(1), StandardCharsets.US_ASCII))
             .contains("Received: from there ([127.0.0.7])");
       }
-      try (ImapClient alice = new ImapClient(imap.port(), PATIENCE)) {
+      try (ImapClient alice = new ImapClient(imap.port(), TIMEOUT)) {
         alice.login(TestNode.ALICE, TestNode.PASSWORD);
         assertThat(alice.ok("SELECT INBOX").untagged()).contains("* 1 EXISTS");
       }

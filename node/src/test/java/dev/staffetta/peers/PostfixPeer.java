@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Postfix, with a configuration and a queue of its own. */
-final class PostfixPeer implements Peer {
+final class PostfixPeer implements PeerMailServer {
   private final Path directory;
   private final int port;
 
@@ -18,13 +18,13 @@ final class PostfixPeer implements Peer {
     Path conf = Files.createDirectories(directory.resolve("conf"));
     Files.createDirectories(directory.resolve("queue"));
     for (String own : List.of("data", "mail")) {
-      Peer.run(
+      PeerMailServer.run(
           directory,
           "chown",
           "postfix",
           Files.createDirectories(directory.resolve(own)).toString());
     }
-    Peer.certificate(directory, "mx.peer.example");
+    PeerMailServer.certificate(directory, "mx.peer.example");
     Files.writeString(
         conf.resolve("transport"),
         "example.com smtp:[127.0.0.1]:%d\ngone.example error:5.1.2 gone for good\n"
@@ -65,11 +65,11 @@ final class PostfixPeer implements Peer {
         """
             .formatted(directory, id("-u"), id("-g")));
     Files.writeString(conf.resolve("master.cf"), services());
-    Peer.run(directory, "postfix", "-c", conf.toString(), "start");
+    PeerMailServer.run(directory, "postfix", "-c", conf.toString(), "start");
   }
 
   private String id(String of) throws IOException, InterruptedException {
-    Peer.run(directory, "id", of, "postfix");
+    PeerMailServer.run(directory, "id", of, "postfix");
     return Files.readString(directory.resolve("output")).strip();
   }
 
@@ -111,6 +111,6 @@ final class PostfixPeer implements Peer {
 
   @Override
   public void close() throws IOException, InterruptedException {
-    Peer.run(directory, "postfix", "-c", directory.resolve("conf").toString(), "stop");
+    PeerMailServer.run(directory, "postfix", "-c", directory.resolve("conf").toString(), "stop");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import java.io.File;
 import java.io.InputStream;
@@ -40,9 +40,9 @@ class RealJmapClientTest {
   @Test
   void readsWritesAndFilesMail(@TempDir Path data) throws Exception {
     Optional<String> libraries = libraries();
-    assumeTrue(Peer.isThere("node") && libraries.isPresent());
+    assumeTrue(PeerMailServer.isThere("node") && libraries.isPresent());
     try (TestNode node = TestNode.start(data);
-        ImapClient imap = new ImapClient(node.port(Service.IMAP), Duration.ofSeconds(60))) {
+        ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), Duration.ofSeconds(60))) {
       imap.login(TestNode.ALICE, TestNode.PASSWORD);
       imap.append("INBOX", "", mail("one", "first"));
       imap.append("INBOX", "(\\Seen)", mail("=?utf-8?Q?Gr=C3=BC=C3=9Fe?=", "second"));
@@ -55,7 +55,7 @@ class RealJmapClientTest {
           new ProcessBuilder(
                   "node",
                   script.toString(),
-                  "https://localhost:" + node.port(Service.WEB) + "/.well-known/jmap",
+                  "https://localhost:" + node.port(ListenerService.WEB) + "/.well-known/jmap",
                   TestNode.ALICE,
                   TestNode.PASSWORD)
               .redirectErrorStream(true)

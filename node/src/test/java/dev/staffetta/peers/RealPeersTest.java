@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it, read by Python's parser.
  */
 class RealPeersTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** A report as another program reads it: its parts' types, then the fields of the status. */
   private static final String READER =
@@ -44,7 +44,7 @@ class RealPeersTest {
 
   @TempDir Path directory;
   private TestNode node;
-  private Peer peer;
+  private PeerMailServer peer;
 
   @AfterEach
   void stop() throws Exception {
@@ -57,11 +57,11 @@ class RealPeersTest {
   }
 
   private interface Starting {
-    Peer start(Path directory, int nodesPort) throws IOException, InterruptedException;
+    PeerMailServer start(Path directory, int nodesPort) throws IOException, InterruptedException;
   }
 
   private void start(Starting kind, String login) throws Exception {
-    Peer.run(directory, "chmod", "755", directory.toString());
+    PeerMailServer.run(directory, "chmod", "755", directory.toString());
     int smtp = FreePorts.take();
     peer = kind.start(Files.createDirectories(directory.resolve("peer")), smtp);
     node =
@@ -76,18 +76,18 @@ class RealPeersTest {
             staffetta.relay.schedule.first-retry = 1s
             """
                 .formatted(smtp, peer.port(), login));
-    await().atMost(PATIENCE).ignoreExceptions().until(this::greets);
+    await().atMost(TIMEOUT).ignoreExceptions().until(this::greets);
   }
 
   private boolean greets() throws IOException {
-    try (SmtpClient greeted = new SmtpClient(peer.port(), PATIENCE)) {
+    try (SmtpClient greeted = new SmtpClient(peer.port(), TIMEOUT)) {
       return true;
     }
   }
 
   @Test
   void postfixTakesMailAndSendsSome() throws Exception {
-    assumeTrue(Peer.isThere("postfix"));
+    assumeTrue(PeerMailServer.isThere("postfix"));
     start(PostfixPeer::new, "");
     mailGoesBothWays("with ESMTPS");
     aSmarthostRelaysAndItsReportComesBack();
@@ -95,7 +95,7 @@ class RealPeersTest {
 
   @Test
   void eximTakesMailAndSendsSome() throws Exception {
-    assumeTrue(Peer.isThere("exim4"));
+    assumeTrue(PeerMailServer.isThere("exim4"));
     start(EximPeer::new, ", user = relayuser, password = relaypass");
     mailGoesBothWays("with esmtps");
     aSmarthostRelaysAndItsReportComesBack();
@@ -104,7 +104,7 @@ class RealPeersTest {
 
   @Test
   void aSmarthostThatWantsALoginAndGetsNoneGivesItBack() throws Exception {
-    assumeTrue(Peer.isThere("exim4"));
+    assumeTrue(PeerMailServer.isThere("exim4"));
     start(EximPeer::new, "");
     submit("carol@far.example", "without a login");
     assertThat(read(awaitMail("Final-Recipient: rfc822; carol@far.example")))
@@ -158,14 +158,14 @@ class RealPeersTest {
   }
 
   private void submit(String to, String subject) throws IOException {
-    try (SmtpClient smtp = new SmtpClient(node.port(Service.SUBMISSION), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {
       smtp.login(TestNode.ALICE, TestNode.PASSWORD);
       smtp.send(TestNode.ALICE, List.of(to), text(TestNode.ALICE, to, subject));
     }
   }
 
   private void sendFromPeer(String to, String subject) throws IOException {
-    try (SmtpClient smtp = new SmtpClient(peer.port(), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(peer.port(), TIMEOUT)) {
       smtp.send("carol@peer.example", List.of(to), text("carol@peer.example", to, subject));
     }
   }
@@ -188,17 +188,17 @@ class RealPeersTest {
 
   private void awaitDelivery(String text) {
     await("mail with '" + text + "' at the peer")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> peer.delivered().stream().anyMatch(mail -> mail.contains(text)));
   }
 
   /** The message in Alice's INBOX that has this text. */
   private String awaitMail(String text) {
     return await("mail with '" + text + "'")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
-              try (ImapClient imap = new ImapClient(node.port(Service.IMAP), PATIENCE)) {
+              try (ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT)) {
                 imap.login(TestNode.ALICE, TestNode.PASSWORD);
                 imap.ok("EXAMINE INBOX");
                 return imap.ok("UID FETCH 1:* (BODY.PEEK[])").untagged().stream()
@@ -215,7 +215,7 @@ class RealPeersTest {
     String text = message.startsWith("* ") ? message.substring(message.indexOf('\n') + 1) : message;
     Path file = Files.writeString(directory.resolve("report.eml"), text, StandardCharsets.UTF_8);
     Path script = Files.writeString(directory.resolve("reader.py"), READER);
-    Peer.run(directory, "python3", script.toString(), file.toString());
+    PeerMailServer.run(directory, "python3", script.toString(), file.toString());
     return Files.readString(directory.resolve("output")).lines();
   }
 

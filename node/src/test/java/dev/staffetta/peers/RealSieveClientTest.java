@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RealSieveClientTest {
   private static final Path LIBRARY = Path.of("/usr/share/php/Net/Sieve.php");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final String CLIENT =
       """
@@ -59,11 +59,11 @@ class RealSieveClientTest {
 
   @Test
   void keepsRulesThatSortMail(@TempDir Path data, @TempDir Path home) throws Exception {
-    assumeTrue(Peer.isThere("php") && Files.exists(LIBRARY));
+    assumeTrue(PeerMailServer.isThere("php") && Files.exists(LIBRARY));
     Path client = Files.writeString(home.resolve("client.php"), CLIENT);
     Path output = home.resolve("output");
     try (TestNode node = TestNode.start(data)) {
-      String port = Integer.toString(node.port(Service.SIEVE));
+      String port = Integer.toString(node.port(ListenerService.SIEVE));
       int code =
           new ProcessBuilder("php", client.toString(), port)
               .redirectErrorStream(true)
@@ -74,10 +74,10 @@ class RealSieveClientTest {
           .contains("line 2, column 10: ''' means nothing here")
           .contains("rules \"of\" mine active rules \"of\" mine\nthe same\n");
       assertThat(code).isZero();
-      try (SmtpClient smtp = new SmtpClient(node.port(Service.SMTP), PATIENCE)) {
+      try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
         smtp.send("carla@example.org", List.of(TestNode.ALICE), MAIL.getBytes(UTF_8));
       }
-      try (ImapClient imap = new ImapClient(node.port(Service.IMAP), PATIENCE)) {
+      try (ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT)) {
         imap.login(TestNode.ALICE, TestNode.PASSWORD);
         assertThat(imap.ok("STATUS Post (MESSAGES)").untagged())
             .anyMatch(line -> line.contains("MESSAGES 1"));

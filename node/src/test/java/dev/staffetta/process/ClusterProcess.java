@@ -90,7 +90,7 @@ public final class ClusterProcess implements AutoCloseable {
     String token = Files.readString(data.resolve("admin-token")).trim();
     double sum = 0;
     for (int port : ports(80)) {
-      sum += Metrics.value(port, token, name);
+      sum += MetricsScraper.value(port, token, name);
     }
     return sum;
   }

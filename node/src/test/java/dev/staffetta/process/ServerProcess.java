@@ -170,7 +170,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** The value of a metric without labels. */
   public double metric(String name) throws IOException {
-    return Metrics.value(ports().admin(), adminToken(), name);
+    return MetricsScraper.value(ports().admin(), adminToken(), name);
   }
 
   /** The token of the admin API. */

@@ -2,8 +2,8 @@ package dev.staffetta.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.config.Service;
-import dev.staffetta.mime.generated.MessageShape;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.mime.generated.GeneratedMessage;
 import dev.staffetta.node.TestNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,9 +41,9 @@ class GeneratedShapesTest {
     node = TestNode.start(data);
     node.addAccount(BY_SMTP, TestNode.PASSWORD);
     node.addAccount(BY_APPEND, TestNode.PASSWORD);
-    try (SmtpSender smtp = new SmtpSender(node.port(Service.SMTP));
+    try (SmtpSender smtp = new SmtpSender(node.port(ListenerService.SMTP));
         ImapReader imap = imap(BY_APPEND)) {
-      for (int seed = 0; seed < MessageShape.COUNT; seed++) {
+      for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
         smtp.send(BY_SMTP, shape(seed));
         imap.append("INBOX", "", shape(seed));
       }
@@ -59,7 +59,7 @@ class GeneratedShapesTest {
   void whatIsAppendedIsFetchedWholeAndInPieces() throws Exception {
     try (ImapReader imap = imap(BY_APPEND)) {
       assertThat(imap.command("EXAMINE INBOX")).contains("* 1000 EXISTS");
-      for (int seed = 0; seed < MessageShape.COUNT; seed++) {
+      for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
         byte[] shape = shape(seed);
         assertSame(seed, imap.fetch(seed + 1, "BODY.PEEK[]").get("BODY[]"), shape);
         assertSame(seed, pieces(imap, seed + 1, shape.length, new Random(seed)), shape);
@@ -72,7 +72,7 @@ class GeneratedShapesTest {
   void whatIsSentIsFetchedWholeAndInPiecesBehindItsTrace() throws Exception {
     try (ImapReader imap = imap(BY_SMTP)) {
       assertThat(imap.command("EXAMINE INBOX")).contains("* 1000 EXISTS");
-      for (int seed = 0; seed < MessageShape.COUNT; seed++) {
+      for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
         byte[] whole = imap.fetch(seed + 1, "BODY.PEEK[]").get("BODY[]");
         assertSame(seed, withoutTrace(seed, whole), delivered(seed));
         assertSame(seed, pieces(imap, seed + 1, whole.length, new Random(seed)), whole);
@@ -84,8 +84,8 @@ class GeneratedShapesTest {
   @Test
   void whatIsAppendedIsRetrieved() throws Exception {
     try (Pop3Reader pop3 = pop3(BY_APPEND)) {
-      assertThat(pop3.count()).isEqualTo(MessageShape.COUNT);
-      for (int seed = 0; seed < MessageShape.COUNT; seed++) {
+      assertThat(pop3.count()).isEqualTo(GeneratedMessage.COUNT);
+      for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
         assertSame(seed, pop3.retr(seed + 1), shape(seed));
       }
     }
@@ -94,8 +94,8 @@ class GeneratedShapesTest {
   @Test
   void whatIsSentIsRetrievedBehindItsTrace() throws Exception {
     try (Pop3Reader pop3 = pop3(BY_SMTP)) {
-      assertThat(pop3.count()).isEqualTo(MessageShape.COUNT);
-      for (int seed = 0; seed < MessageShape.COUNT; seed++) {
+      assertThat(pop3.count()).isEqualTo(GeneratedMessage.COUNT);
+      for (int seed = 0; seed < GeneratedMessage.COUNT; seed++) {
         assertSame(seed, withoutTrace(seed, pop3.retr(seed + 1)), delivered(seed));
       }
     }
@@ -149,7 +149,7 @@ class GeneratedShapesTest {
 
   private static byte[] withoutTrace(int seed, byte[] delivered) {
     int trace = delivered.length - delivered(seed).length;
-    assertThat(trace).as("octets added before %s", MessageShape.of(seed)).isPositive();
+    assertThat(trace).as("octets added before %s", GeneratedMessage.of(seed)).isPositive();
     String sent = new String(shape(seed), StandardCharsets.ISO_8859_1);
     String added = new String(delivered, 0, trace, StandardCharsets.ISO_8859_1);
     assertThat(added).matches(WITHOUT_HEADER.matcher(sent).lookingAt() ? TRACE + "\r\n" : TRACE);
@@ -159,20 +159,20 @@ class GeneratedShapesTest {
   private static void assertSame(int seed, byte[] actual, byte[] expected) {
     if (!Arrays.equals(actual, expected)) {
       assertThat(new String(actual, StandardCharsets.ISO_8859_1))
-          .as("%s", MessageShape.of(seed))
+          .as("%s", GeneratedMessage.of(seed))
           .isEqualTo(new String(expected, StandardCharsets.ISO_8859_1));
     }
   }
 
   private static byte[] shape(int seed) {
-    return MessageShape.of(seed).bytes().toArray();
+    return GeneratedMessage.of(seed).bytes().toArray();
   }
 
   private static ImapReader imap(String account) throws IOException {
-    return new ImapReader(node.port(Service.IMAP), account, TestNode.PASSWORD);
+    return new ImapReader(node.port(ListenerService.IMAP), account, TestNode.PASSWORD);
   }
 
   private static Pop3Reader pop3(String account) throws IOException {
-    return new Pop3Reader(node.port(Service.POP3), account, TestNode.PASSWORD);
+    return new Pop3Reader(node.port(ListenerService.POP3), account, TestNode.PASSWORD);
   }
 }

@@ -3,7 +3,7 @@ package dev.staffetta.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.listen.Listeners;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class HostileInputTest {
 
   private static TestNode node;
   private static CapturedLog log;
-  private static Bystander bystander;
+  private static WellBehavedClient bystander;
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
@@ -47,7 +47,7 @@ class HostileInputTest {
     // in one process with what other tests left: no reason for it to ask who leads.
     node = TestNode.start(data, "staffetta.store.raft.election-timeout = 5s");
     node.addAccount(VICTIM, TestNode.PASSWORD);
-    bystander = new Bystander(node, TestNode.ALICE);
+    bystander = new WellBehavedClient(node, TestNode.ALICE);
     bystander.goesOn();
     log = CapturedLog.begin();
   }
@@ -71,7 +71,7 @@ class HostileInputTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SMTP", "SUBMISSION", "POP3", "IMAP"})
-  void randomOctets(Service service) throws Exception {
+  void randomOctets(ListenerService service) throws Exception {
     for (int seed = 0; seed < 12; seed++) {
       Random random = new Random(seed);
       byte[] octets = new byte[64 << 10];
@@ -92,7 +92,7 @@ class HostileInputTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SMTP", "SUBMISSION", "POP3", "IMAP"})
-  void aLineThatDoesNotEnd(Service service) throws Exception {
+  void aLineThatDoesNotEnd(ListenerService service) throws Exception {
     long before = usedMegabytes();
     byte[] block = "a".repeat(64 << 10).getBytes(StandardCharsets.US_ASCII);
     try (LineStream stream = new LineStream(node.port(service))) {
@@ -114,7 +114,7 @@ class HostileInputTest {
         "a X {0+}{-1}",
       })
   void aHugeLiteralBeforeLogin(String command) throws Exception {
-    try (LineStream stream = new LineStream(node.port(Service.IMAP))) {
+    try (LineStream stream = new LineStream(node.port(ListenerService.IMAP))) {
       stream.line();
       stream.line(command);
       assertThat(stream.line()).matches("(a (NO|BAD) |\\* (BAD|BYE) ).*");
@@ -127,7 +127,7 @@ class HostileInputTest {
   void aHugeLiteralThatDoesNotWait() throws Exception {
     byte[] block = "a".repeat(64 << 10).getBytes(StandardCharsets.US_ASCII);
     long before = usedMegabytes();
-    try (LineStream stream = new LineStream(node.port(Service.IMAP))) {
+    try (LineStream stream = new LineStream(node.port(ListenerService.IMAP))) {
       stream.line();
       stream.line("a LOGIN {" + (1_000 * block.length) + "+}");
       boolean isTaken = true;
@@ -162,7 +162,7 @@ class HostileInputTest {
       imap.stream().line("");
       assertThat(imap.stream().line()).matches("y (NO|BAD) .*|\\* BYE .*");
     }
-    try (LineStream smtp = new LineStream(node.port(Service.SMTP))) {
+    try (LineStream smtp = new LineStream(node.port(ListenerService.SMTP))) {
       smtp.expect("220");
       smtp.line("HELO client.example.net");
       smtp.expect("250");
@@ -201,7 +201,7 @@ class HostileInputTest {
       imap.command("CREATE Nested");
       for (String message : hostile) {
         imap.append("Nested", "", message.getBytes(StandardCharsets.US_ASCII));
-        try (SmtpSender smtp = new SmtpSender(node.port(Service.SMTP))) {
+        try (SmtpSender smtp = new SmtpSender(node.port(ListenerService.SMTP))) {
           smtp.send(VICTIM, message.getBytes(StandardCharsets.US_ASCII));
         }
       }
@@ -244,15 +244,15 @@ class HostileInputTest {
 
   @Test
   void clientsThatVanish() throws Exception {
-    Map<Service, String> unfinished =
+    Map<ListenerService, String> unfinished =
         Map.of(
-            Service.SMTP,
+            ListenerService.SMTP,
             "EHLO x\r\nMAIL FROM:<a@b.example>\r\nRCPT TO:<" + VICTIM + ">\r\nDATA\r\nSubject: ",
-            Service.SUBMISSION,
+            ListenerService.SUBMISSION,
             "EHLO x\r\nAUTH PLAIN\r\nAGEA",
-            Service.POP3,
+            ListenerService.POP3,
             "USER " + VICTIM + "\r\nPASS " + TestNode.PASSWORD + "\r\nRETR 1\r\nUID",
-            Service.IMAP,
+            ListenerService.IMAP,
             "a LOGIN "
                 + VICTIM
                 + " "
@@ -260,7 +260,7 @@ class HostileInputTest {
                 + "\r\nb SELECT INBOX\r\nc APPEND INBOX {1000+}\r\nabc");
     List<LineStream> halfOpen = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      for (Map.Entry<Service, String> one : unfinished.entrySet()) {
+      for (Map.Entry<ListenerService, String> one : unfinished.entrySet()) {
         LineStream stream = new LineStream(node.port(one.getKey()));
         stream.octets(one.getValue().getBytes(StandardCharsets.US_ASCII));
         stream.flush();
@@ -285,7 +285,9 @@ class HostileInputTest {
   @Test
   void thousandsThatSayNothing() throws Exception {
     long before = usedMegabytes();
-    Service[] services = {Service.SMTP, Service.SUBMISSION, Service.POP3, Service.IMAP};
+    ListenerService[] services = {
+      ListenerService.SMTP, ListenerService.SUBMISSION, ListenerService.POP3, ListenerService.IMAP
+    };
     List<SocketChannel> silent = new ArrayList<>();
     try {
       for (int i = 0; i < SILENT_CONNECTIONS; i++) {
@@ -319,7 +321,8 @@ class HostileInputTest {
             .getBytes(StandardCharsets.US_ASCII);
     String slow = "slow@example.com";
     node.addAccount(slow, TestNode.PASSWORD);
-    try (ImapReader imap = new ImapReader(node.port(Service.IMAP), slow, TestNode.PASSWORD)) {
+    try (ImapReader imap =
+        new ImapReader(node.port(ListenerService.IMAP), slow, TestNode.PASSWORD)) {
       for (int i = 0; i < 30; i++) {
         imap.append("INBOX", "", large);
       }
@@ -328,12 +331,12 @@ class HostileInputTest {
     List<AutoCloseable> stuck = new ArrayList<>();
     try {
       for (int i = 0; i < 50; i++) {
-        ImapReader imap = new ImapReader(node.port(Service.IMAP), slow, TestNode.PASSWORD);
+        ImapReader imap = new ImapReader(node.port(ListenerService.IMAP), slow, TestNode.PASSWORD);
         stuck.add(imap);
         imap.command("EXAMINE INBOX");
         imap.stream().line("x FETCH 1:* BODY.PEEK[]");
       }
-      Pop3Reader pop3 = new Pop3Reader(node.port(Service.POP3), slow, TestNode.PASSWORD);
+      Pop3Reader pop3 = new Pop3Reader(node.port(ListenerService.POP3), slow, TestNode.PASSWORD);
       stuck.add(pop3);
       pop3.command("RETR 1\r\nRETR 2\r\nRETR 3\r\nRETR 4\r\nRETR 5\r\nRETR 6\r\nRETR 7");
       for (int i = 0; i < 3; i++) {
@@ -350,7 +353,7 @@ class HostileInputTest {
   }
 
   private static ImapReader victim() throws IOException {
-    return new ImapReader(node.port(Service.IMAP), VICTIM, TestNode.PASSWORD);
+    return new ImapReader(node.port(ListenerService.IMAP), VICTIM, TestNode.PASSWORD);
   }
 
   private static void assertOthersAreServed() throws IOException {

@@ -2,7 +2,7 @@ package dev.staffetta.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class LargeMessagesTest {
     try (TestNode node = TestNode.start(data)) {
       IntStream.range(0, AT_ONCE).forEach(i -> node.addAccount(user(i), TestNode.PASSWORD));
     }
-    try (ServerWithHeap server = ServerWithHeap.start(data, "256m")) {
+    try (HeapLimitedServer server = HeapLimitedServer.start(data, "256m")) {
       timed("SMTP", i -> send(server, i));
       timed("FETCH", i -> assertThat(fetched(server, i)).isEqualTo(message(i).digest()));
       timed("RETR", i -> assertThat(retrieved(server, i)).isEqualTo(message(i).digest()));
@@ -45,17 +45,18 @@ class LargeMessagesTest {
     }
   }
 
-  private static void send(ServerWithHeap server, int i) throws Exception {
-    try (SmtpSender smtp = new SmtpSender(server.port(Service.SMTP))) {
+  private static void send(HeapLimitedServer server, int i) throws Exception {
+    try (SmtpSender smtp = new SmtpSender(server.port(ListenerService.SMTP))) {
       smtp.begin(user(i));
       message(i).writeTo(smtp::octets);
       smtp.end();
     }
   }
 
-  private static String fetched(ServerWithHeap server, int i) throws Exception {
+  private static String fetched(HeapLimitedServer server, int i) throws Exception {
     LargeMessage.Digest digest = new LargeMessage.Digest();
-    try (ImapReader imap = new ImapReader(server.port(Service.IMAP), user(i), TestNode.PASSWORD)) {
+    try (ImapReader imap =
+        new ImapReader(server.port(ListenerService.IMAP), user(i), TestNode.PASSWORD)) {
       imap.command("SELECT INBOX");
       imap.fetch(
           1, "BODY[]", name -> name.equals("BODY[]") ? digest : OutputStream.nullOutputStream());
@@ -63,9 +64,10 @@ class LargeMessagesTest {
     return digest.value();
   }
 
-  private static String retrieved(ServerWithHeap server, int i) throws Exception {
+  private static String retrieved(HeapLimitedServer server, int i) throws Exception {
     LargeMessage.Digest digest = new LargeMessage.Digest();
-    try (Pop3Reader pop3 = new Pop3Reader(server.port(Service.POP3), user(i), TestNode.PASSWORD)) {
+    try (Pop3Reader pop3 =
+        new Pop3Reader(server.port(ListenerService.POP3), user(i), TestNode.PASSWORD)) {
       pop3.retr(1, digest);
     }
     return digest.value();

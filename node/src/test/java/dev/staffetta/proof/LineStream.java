@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 
 /** A plain connection to a port of this machine: lines that end with CRLF, and octets. */
 final class LineStream implements AutoCloseable {
-  private static final int PATIENCE_IN_MILLIS = 120_000;
+  private static final int TIMEOUT_IN_MILLIS = 120_000;
 
   private final Socket socket = new Socket();
   private final InputStream in;
@@ -22,9 +22,9 @@ final class LineStream implements AutoCloseable {
 
   LineStream(int port) throws IOException {
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(PATIENCE_IN_MILLIS);
+    socket.setSoTimeout(TIMEOUT_IN_MILLIS);
     socket.connect(
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PATIENCE_IN_MILLIS);
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_IN_MILLIS);
     in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
     out = new BufferedOutputStream(socket.getOutputStream(), 1 << 16);
   }

@@ -2,7 +2,7 @@ package dev.staffetta.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +84,7 @@ class SegmentationTest {
     node = TestNode.start(data);
     node.addAccount("read@example.com", TestNode.PASSWORD);
     try (ImapReader imap =
-        new ImapReader(node.port(Service.IMAP), "read@example.com", TestNode.PASSWORD)) {
+        new ImapReader(node.port(ListenerService.IMAP), "read@example.com", TestNode.PASSWORD)) {
       imap.append(
           "INBOX",
           "(\\Seen) ",
@@ -101,7 +101,7 @@ class SegmentationTest {
 
   @ParameterizedTest
   @CsvSource({"SMTP, 221 ", "POP3, +OK", "IMAP, a9 OK"})
-  void theCutsDoNotMatter(Service service, String lastReply) throws Exception {
+  void theCutsDoNotMatter(ListenerService service, String lastReply) throws Exception {
     String expected = replies(service, () -> Integer.MAX_VALUE);
     assertThat(expected.lines()).last().asString().startsWith(lastReply);
     assertThat(replies(service, () -> 1)).as("octet by octet").isEqualTo(expected);
@@ -114,7 +114,7 @@ class SegmentationTest {
   }
 
   /** All that the server says, but for names that it gives each message anew. */
-  private static String replies(Service service, IntSupplier sizes) throws IOException {
+  private static String replies(ListenerService service, IntSupplier sizes) throws IOException {
     byte[] said = said(service).replace("\n", "\r\n").getBytes(StandardCharsets.US_ASCII);
     try (LineStream stream = new LineStream(node.port(service))) {
       for (int from = 0; from < said.length; ) {
@@ -128,10 +128,10 @@ class SegmentationTest {
     }
   }
 
-  private static String said(Service service) {
-    if (service == Service.SMTP) {
+  private static String said(ListenerService service) {
+    if (service == ListenerService.SMTP) {
       return SMTP;
     }
-    return service == Service.POP3 ? POP3 : IMAP;
+    return service == ListenerService.POP3 ? POP3 : IMAP;
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * mail.
  */
 class TwoClustersIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String PASSWORD = "between-two-clusters";
 
   @TempDir Path directory;
@@ -95,7 +95,7 @@ class TwoClustersIT {
 
   private static void submit(ServerProcess server, String from, String to, String subject)
       throws IOException {
-    try (SmtpClient smtp = new SmtpClient(server.ports().submission(), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(server.ports().submission(), TIMEOUT)) {
       smtp.login(from, PASSWORD);
       String message =
           "From: <%s>\r\nTo: <%s>\r\nSubject: %s\r\n\r\nHello\r\n".formatted(from, to, subject);
@@ -106,10 +106,10 @@ class TwoClustersIT {
   /** The message in an INBOX that has this text, exactly one. */
   private static String awaitMail(ServerProcess server, String account, String text) {
     return await("mail with '" + text + "' for " + account)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
-              try (ImapClient imap = new ImapClient(server.ports().imap(), PATIENCE)) {
+              try (ImapClient imap = new ImapClient(server.ports().imap(), TIMEOUT)) {
                 imap.login(account, PASSWORD);
                 imap.ok("EXAMINE INBOX");
                 return imap.ok("UID FETCH 1:* (BODY.PEEK[])").untagged().stream()

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * flags, date, size and the beginning of its hash; and what is subscribed to.
  */
 final class MailListing {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern NAME = Pattern.compile("(\"(?:[^\"\\\\]|\\\\.)*\"|[^ ]+)$");
   private static final Pattern MESSAGE =
       Pattern.compile(
@@ -32,7 +32,7 @@ final class MailListing {
 
   /** Of one account, by IMAP. */
   static ObjectNode of(int imapPort, String user, String password) throws IOException {
-    try (ImapClient imap = new ImapClient(imapPort, PATIENCE)) {
+    try (ImapClient imap = new ImapClient(imapPort, TIMEOUT)) {
       imap.login(user, password);
       ObjectNode all = JSON.createObjectNode();
       for (String response : imap.ok("LIST \"\" \"*\"").untagged()) {

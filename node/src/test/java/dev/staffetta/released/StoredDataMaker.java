@@ -37,7 +37,7 @@ final class StoredDataMaker {
   private static final int ACCOUNTS = 4;
   private static final int RECEIVED = 60;
   private static final int APPENDED = 30;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("dd-MMM-yyyy HH:mm:ss Z", Locale.ENGLISH);
 
@@ -80,7 +80,7 @@ final class StoredDataMaker {
   }
 
   private static void deliver(ClusterProcess cluster) throws IOException {
-    try (SmtpClient smtp = new SmtpClient(cluster.ports(25).get(0), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(cluster.ports(25).get(0), TIMEOUT)) {
       for (int number = 1; number <= RECEIVED; number++) {
         // Of many sizes: small contents are stored otherwise than large ones.
         String body = "A line of message " + number + ".\r\n";
@@ -90,7 +90,7 @@ final class StoredDataMaker {
             mail("Message " + number, body.repeat(number * number)));
       }
     }
-    try (SmtpClient smtp = new SmtpClient(cluster.ports(587).get(0), PATIENCE)) {
+    try (SmtpClient smtp = new SmtpClient(cluster.ports(587).get(0), TIMEOUT)) {
       smtp.login(user(1), PASSWORD);
       for (int number = 1; number <= 5; number++) {
         smtp.send(
@@ -108,7 +108,7 @@ final class StoredDataMaker {
 
   /** Folders, flags, keywords, dates, copies, moves, removals, subscriptions. */
   private static void sort(int port, String user) throws IOException {
-    try (ImapClient imap = new ImapClient(port, PATIENCE)) {
+    try (ImapClient imap = new ImapClient(port, TIMEOUT)) {
       imap.login(user, PASSWORD);
       for (String folder : List.of("Work", "\"Work/2025 &AOg-\"", "Older")) {
         imap.ok("CREATE " + folder);

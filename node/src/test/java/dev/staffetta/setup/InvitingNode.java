@@ -38,7 +38,7 @@ public final class InvitingNode implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Set<String> names = new ConcurrentSkipListSet<>(Set.of("node1"));
   private final HttpsServer server;
-  private final NewNodes newNodes;
+  private final InvitationService newNodes;
 
   /** Set by the test, before it asks. */
   private volatile Way way = Way.ANSWERED;
@@ -68,10 +68,11 @@ public final class InvitingNode implements AutoCloseable {
         """
             .formatted(data, server.getAddress().getPort());
     newNodes =
-        new NewNodes(SettingsLoader.parse(text), "node1.example.com", new NamesInMemory(), threads);
+        new InvitationService(
+            SettingsLoader.parse(text), "node1.example.com", new NamesInMemory(), threads);
   }
 
-  private final class NamesInMemory implements TakenNames {
+  private final class NamesInMemory implements ReservedNodeNames {
     @Override
     public CompletionStage<Collection<String>> all() {
       return CompletableFuture.completedStage(names);
@@ -109,8 +110,8 @@ public final class InvitingNode implements AutoCloseable {
         exchange.sendResponseHeaders(503, -1);
         return;
       }
-      String id = exchange.getRequestURI().getPath().substring(Joining.PATH.length());
-      Optional<byte[]> answer = newNodes.answer(id, letter).toCompletableFuture().join();
+      String id = exchange.getRequestURI().getPath().substring(InvitationClient.PATH.length());
+      Optional<byte[]> answer = newNodes.redeem(id, letter).toCompletableFuture().join();
       if (now == Way.ANSWER_REPLACED) {
         exchange.sendResponseHeaders(502, -1);
       } else if (now == Way.ANSWERED && answer.isEmpty()) {

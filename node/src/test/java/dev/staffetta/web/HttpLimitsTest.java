@@ -3,7 +3,7 @@ package dev.staffetta.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.stream.StreamTcpException;
@@ -50,7 +50,7 @@ final class HttpLimitsTest {
     }
     for (int at = 0; at < all.size(); at += 7) {
       ByteString piece = all.slice(at, Math.min(all.size(), at + 7));
-      assertThat(http2.checked(piece)).isEqualTo(piece);
+      assertThat(http2.check(piece)).isEqualTo(piece);
       if ((at / 7) % 1000 == 0) {
         pass(Duration.ofSeconds(1));
       }
@@ -59,18 +59,18 @@ final class HttpLimitsTest {
 
   @Test
   void noFrameIsLargerThanThisServerTakes() {
-    http2.checked(PREFACE);
-    assertThatThrownBy(() -> http2.checked(frame(DATA, 0, 16_385).take(9)))
+    http2.check(PREFACE);
+    assertThatThrownBy(() -> http2.check(frame(DATA, 0, 16_385).take(9)))
         .isInstanceOf(StreamTcpException.class);
   }
 
   @Test
   void aHeaderThatGoesOnForEverIsRefusedEvenIfItIsEmpty() {
-    http2.checked(PREFACE.concat(frame(HEADERS, 0, 0)));
+    http2.check(PREFACE.concat(frame(HEADERS, 0, 0)));
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 10_000; i++) {
-                http2.checked(frame(CONTINUATION, 0, 0));
+                http2.check(frame(CONTINUATION, 0, 0));
               }
             })
         .isInstanceOf(StreamTcpException.class);
@@ -78,39 +78,39 @@ final class HttpLimitsTest {
 
   @Test
   void aHeaderThatComesByteByByteIsTooLateAtLast() {
-    http2.checked(PREFACE.concat(frame(HEADERS, 0, 1)));
+    http2.check(PREFACE.concat(frame(HEADERS, 0, 1)));
     pass(LONGEST);
-    http2.checked(frame(CONTINUATION, 0, 1));
+    http2.check(frame(CONTINUATION, 0, 1));
     pass(Duration.ofNanos(1));
-    assertThatThrownBy(() -> http2.checked(frame(CONTINUATION, 4, 1)))
+    assertThatThrownBy(() -> http2.check(frame(CONTINUATION, 4, 1)))
         .isInstanceOf(StreamTcpException.class);
 
     ByteString letter = ByteString.fromString("G");
-    http1.checked(letter);
+    http1.check(letter);
     pass(LONGEST);
-    http1.checked(letter);
+    http1.check(letter);
     pass(Duration.ofNanos(1));
-    assertThatThrownBy(() -> http1.checked(letter)).isInstanceOf(Refusal.class);
+    assertThatThrownBy(() -> http1.check(letter)).isInstanceOf(Refusal.class);
   }
 
   @Test
   void bodiesAndPausesBetweenRequestsMayTakeLonger() {
     ByteString letter = ByteString.fromString("G");
-    http1.checked(letter);
-    http1.begun();
+    http1.check(letter);
+    http1.onRequestStarted();
     for (int i = 0; i < 5; i++) {
       pass(LONGEST);
-      http1.checked(letter);
+      http1.check(letter);
     }
-    http1.answered();
+    http1.onResponseSent();
     pass(LONGEST.multipliedBy(2));
-    http1.checked(letter);
+    http1.check(letter);
 
     Http2Limits later = new Http2Limits(LONGEST, time::get);
-    later.checked(PREFACE.concat(frame(HEADERS, 4, 5)));
+    later.check(PREFACE.concat(frame(HEADERS, 4, 5)));
     for (int i = 0; i < 5; i++) {
       pass(LONGEST);
-      later.checked(frame(DATA, 0, 1));
+      later.check(frame(DATA, 0, 1));
     }
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.SettingsLoader;
-import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.wire.TestCertificate;
 import java.net.http.HttpClient;
@@ -146,11 +146,14 @@ final class PushSubscriptionTest {
 
   @Test
   void aServiceThatOnlyThisMachineReachesIsNotSpokenWithUnlessTheSettingsSaySo() {
-    PushService service =
-        new PushService(
-            SYSTEM, SettingsLoader.defaults(), TestCertificate.clientContext(), PushKey.none());
-    ObjectNode subscription = Json.object().put("url", url.replace("/1", "/guarded"));
-    assertThatThrownBy(() -> TestNode.await(service.send(subscription, Json.object())))
+    WebPushClient service =
+        new WebPushClient(
+            SYSTEM,
+            SettingsLoader.defaults(),
+            TestCertificate.clientContext(),
+            VapidKeyProvider.none());
+    ObjectNode subscription = JmapJson.object().put("url", url.replace("/1", "/guarded"));
+    assertThatThrownBy(() -> TestNode.await(service.send(subscription, JmapJson.object())))
         .hasStackTraceContaining("is not of the public network");
   }
 }

@@ -3,9 +3,9 @@ package dev.staffetta.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -3,9 +3,9 @@ package dev.staffetta.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.ports.AccountId;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,7 +59,7 @@ final class RevokedWebAccessTest {
   private static JsonNode subscribe(Caller caller, String device) throws Exception {
     String create =
         "{'create':{'a':{'deviceClientId':'%s','url':'https://localhost:%d/'}}}"
-            .formatted(device, node.port(Service.WEB));
+            .formatted(device, node.port(ListenerService.WEB));
     return WebClient.json(caller.send(CALL.formatted("set", create)))
         .at("/methodResponses/0/1/created/a/id");
   }

@@ -21,7 +21,7 @@ final class RouteGuardTest {
       Route recursing =
           Directives.parameter(
               "depth", depth -> Directives.complete("" + count(Long.parseLong(depth))));
-      var handler = new WebRoot(null, recursing).route().handler(system);
+      var handler = new RootRoute(null, recursing).route().handler(system);
       assertThat(
               TestNode.await(handler.apply(HttpRequest.GET("/?depth=" + Long.MAX_VALUE)))
                   .status()

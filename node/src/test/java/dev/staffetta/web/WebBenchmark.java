@@ -27,7 +27,7 @@ import java.util.concurrent.Future;
 final class WebBenchmark {
   private static final String ALICE = "alice@example.com";
   private static final String PASSWORD = "a-password-for-figures";
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final int ROUNDS = 9;
   private static final int WRITERS = 8;
   private static final int PAGE = 500;
@@ -75,7 +75,7 @@ final class WebBenchmark {
       server.administer("", "domain", "add", "example.com");
       server.administer(PASSWORD + "\n", "account", "add", ALICE, "--password-stdin");
       fill(server, mails);
-      try (ImapClient imap = new ImapClient(server.ports().imap(), PATIENCE)) {
+      try (ImapClient imap = new ImapClient(server.ports().imap(), TIMEOUT)) {
         imap.login(ALICE, PASSWORD);
         imap.ok("SELECT INBOX");
         WebClient client = WebClient.of(web, directory, ALICE, PASSWORD);
@@ -93,7 +93,7 @@ final class WebBenchmark {
         all.add(
             writers.submit(
                 () -> {
-                  try (ImapClient imap = new ImapClient(server.ports().imap(), PATIENCE)) {
+                  try (ImapClient imap = new ImapClient(server.ports().imap(), TIMEOUT)) {
                     imap.login(ALICE, PASSWORD);
                     for (int i = first; i < mails; i += WRITERS) {
                       imap.append("INBOX", "", letter(i));

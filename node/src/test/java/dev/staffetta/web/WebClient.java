@@ -2,7 +2,7 @@ package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +45,10 @@ public final class WebClient {
   public static WebClient of(TestNode node, Path data, HttpClient.Version version) {
     HttpClient http = HttpClient.newBuilder().version(version).sslContext(trusting(data)).build();
     return new WebClient(
-        http, "https://localhost:" + node.port(Service.WEB), TestNode.ALICE, TestNode.PASSWORD);
+        http,
+        "https://localhost:" + node.port(ListenerService.WEB),
+        TestNode.ALICE,
+        TestNode.PASSWORD);
   }
 
   /** Of a node in a process of its own, as somebody whose account has this password. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -85,7 +85,8 @@ final class WebListenerTest {
         HttpClient.newHttpClient()
             .send(
                 HttpRequest.newBuilder(
-                        URI.create("http://localhost:" + node.port(Service.HTTP) + "/a?b=c"))
+                        URI.create(
+                            "http://localhost:" + node.port(ListenerService.HTTP) + "/a?b=c"))
                     .build(),
                 HttpResponse.BodyHandlers.ofString());
     assertThat(answer.statusCode()).isEqualTo(308);

@@ -2,9 +2,9 @@ package dev.staffetta.authentication;
 
 import dev.staffetta.config.DomainName;
 import dev.staffetta.dmarc.AuthorDomains;
-import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.HeaderAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -67,9 +67,9 @@ public record SenderVerdict(Status status, String domain) {
   public static SenderVerdict of(List<Field> header) {
     List<Field> fromFields = header.stream().filter(field -> field.is("From")).toList();
     // JMAP shows the last From field (RFC 8621 4.1.3).
-    List<Address> from =
+    List<HeaderAddress> from =
         fromFields.isEmpty() ? List.of() : addresses(fromFields.get(fromFields.size() - 1));
-    List<Address> authors = from.stream().filter(address -> !address.isGroupMark()).toList();
+    List<HeaderAddress> authors = from.stream().filter(address -> !address.isGroupMark()).toList();
     String domain = authors.stream().findFirst().map(AuthorDomains::domainOf).orElse("");
     boolean isUnambiguous =
         fromFields.size() == 1
@@ -94,23 +94,23 @@ public record SenderVerdict(Status status, String domain) {
           ? new SenderVerdict(Status.SUBMITTED, domain)
           : unverified;
     }
-    String server = DomainName.of(received.group(1));
+    String server = DomainName.normalize(received.group(1));
     return own.stream()
         .skip(1)
         .findFirst()
         .filter(field -> field.is("Authentication-Results"))
-        .flatMap(field -> ParsedResults.parse(field.octets()))
-        .filter(results -> DomainName.of(results.server()).equals(server))
+        .flatMap(field -> ParsedAuthenticationResults.parse(field.octets()))
+        .filter(results -> DomainName.normalize(results.server()).equals(server))
         .flatMap(results -> of(results, authors, isUnambiguous))
         .orElse(unverified);
   }
 
   private static Optional<SenderVerdict> of(
-      ParsedResults results, List<Address> authors, boolean isUnambiguous) {
+      ParsedAuthenticationResults results, List<HeaderAddress> authors, boolean isUnambiguous) {
     if (results.of("dmarc").size() != 1) {
       return Optional.empty();
     }
-    MethodResult dmarc = results.of("dmarc").get(0);
+    AuthMethodResult dmarc = results.of("dmarc").get(0);
     String checked = domains(dmarc, "header.from").findFirst().orElse("");
     if (checked.isEmpty()
         || authors.stream().noneMatch(each -> AuthorDomains.domainOf(each).equals(checked))) {
@@ -129,13 +129,13 @@ public record SenderVerdict(Status status, String domain) {
         : Optional.empty();
   }
 
-  private static Stream<String> domains(MethodResult result, String property) {
+  private static Stream<String> domains(AuthMethodResult result, String property) {
     return result.properties().stream()
         .filter(each -> each.name().equals(property))
-        .map(each -> DomainName.of(each.value()));
+        .map(each -> DomainName.normalize(each.value()));
   }
 
-  private static List<Address> addresses(Field from) {
+  private static List<HeaderAddress> addresses(Field from) {
     return AddressParser.parse(from.octets().replaceAll("\r?\n", "").strip(), MAX_ADDRESSES);
   }
 }

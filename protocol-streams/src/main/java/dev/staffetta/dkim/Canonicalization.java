@@ -12,21 +12,22 @@ enum Canonicalization {
   /** White space, and the case of fields' names. */
   RELAXED;
 
-  static Canonicalization of(String text) throws DkimFault {
+  static Canonicalization of(String text) throws DkimVerificationException {
     for (Canonicalization form : values()) {
       if (form.name().toLowerCase(Locale.ROOT).equals(text)) {
         return form;
       }
     }
-    throw new DkimFault(DkimVerdict.NEUTRAL, "its canonicalization (c=) is unknown");
+    throw new DkimVerificationException(
+        DkimVerdict.NEUTRAL, "its canonicalization (c=) is unknown");
   }
 
   /** A field in this form, without CRLF. */
-  String form(HeaderField field) {
+  String canonicalize(DkimHeaderField field) {
     return this == SIMPLE ? field.octets() : field.relaxed();
   }
 
-  CanonicalBody newBody() {
-    return this == SIMPLE ? new SimpleBody() : new RelaxedBody();
+  BodyHasher newBodyHasher() {
+    return this == SIMPLE ? new SimpleBodyHasher() : new RelaxedBodyHasher();
   }
 }

@@ -78,7 +78,7 @@ public enum DkimAlgorithm {
   }
 
   /** The text of the DNS record that publishes a key (RFC 6376 3.6.1, RFC 8463 4). */
-  public String record(PublicKey key) {
+  public String dnsRecord(PublicKey key) {
     byte[] encoded = key.getEncoded();
     byte[] published =
         this == RSA_SHA256

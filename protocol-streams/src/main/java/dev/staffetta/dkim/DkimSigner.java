@@ -17,7 +17,7 @@ import org.apache.pekko.util.ByteString;
 /** Signs messages as they are streamed; only the header is held in memory. */
 public final class DkimSigner {
   /** Fields that say who, what, when and in which form; one more than is there is named in h=. */
-  private static final List<String> GUARDED =
+  private static final List<String> OVERSIGNED_FIELDS =
       List.of(
           "from",
           "to",
@@ -31,7 +31,7 @@ public final class DkimSigner {
           "content-transfer-encoding");
 
   /** Fields that are signed where they are there (RFC 6376 5.4.1). */
-  private static final Set<String> SIGNED =
+  private static final Set<String> SIGNED_FIELDS =
       Set.of(
           "sender",
           "in-reply-to",
@@ -71,14 +71,15 @@ public final class DkimSigner {
    *     that is too long to be one
    */
   public static CompletionStage<Optional<ByteString>> sign(
-      List<SigningKey> keys,
+      List<DkimSigningKey> keys,
       Instant now,
       Source<ByteString, NotUsed> message,
       Materializer materializer) {
-    RelaxedBody body = new RelaxedBody();
-    AtomicReference<Optional<List<HeaderField>>> header = new AtomicReference<>(Optional.empty());
-    MessageReader reader =
-        new MessageReader(
+    RelaxedBodyHasher body = new RelaxedBodyHasher();
+    AtomicReference<Optional<List<DkimHeaderField>>> header =
+        new AtomicReference<>(Optional.empty());
+    HeaderBodySplitter reader =
+        new HeaderBodySplitter(
             MAX_HEADER_IN_BYTES,
             Integer.MAX_VALUE,
             fields -> {
@@ -96,17 +97,17 @@ public final class DkimSigner {
   }
 
   private static Optional<ByteString> signatures(
-      List<SigningKey> keys, Instant now, List<HeaderField> fields, byte[] bodyHash) {
+      List<DkimSigningKey> keys, Instant now, List<DkimHeaderField> fields, byte[] bodyHash) {
     if (fields.stream().noneMatch(field -> field.name().equals("from"))) {
       return Optional.empty();
     }
     List<String> names = names(fields);
-    SignedHeader header = new SignedHeader(fields);
+    DkimSignedHeader header = new DkimSignedHeader(fields);
     StringBuilder all = new StringBuilder();
-    for (SigningKey key : keys) {
+    for (DkimSigningKey key : keys) {
       String unsigned = "DKIM-Signature:" + unsigned(key, now, names, bodyHash);
-      HeaderField field = new HeaderField("dkim-signature", unsigned);
-      byte[] octets = header.octets(names, field, field, HeaderField::relaxed);
+      DkimHeaderField field = new DkimHeaderField("dkim-signature", unsigned);
+      byte[] octets = header.octets(names, field, field, DkimHeaderField::relaxed);
       byte[] signature = key.algorithm().sign(key.privateKey(), octets);
       all.append(unsigned);
       fold(all, Base64.getEncoder().encodeToString(signature));
@@ -116,10 +117,10 @@ public final class DkimSigner {
   }
 
   /** The names of h=: those in the header, and one more of the guarded ones. */
-  private static List<String> names(List<HeaderField> fields) {
-    List<String> names = new ArrayList<>(GUARDED);
-    for (HeaderField field : fields) {
-      if (GUARDED.contains(field.name()) || SIGNED.contains(field.name())) {
+  private static List<String> names(List<DkimHeaderField> fields) {
+    List<String> names = new ArrayList<>(OVERSIGNED_FIELDS);
+    for (DkimHeaderField field : fields) {
+      if (OVERSIGNED_FIELDS.contains(field.name()) || SIGNED_FIELDS.contains(field.name())) {
         names.add(field.name());
       }
     }
@@ -127,7 +128,8 @@ public final class DkimSigner {
   }
 
   /** The field's value with an empty b=. */
-  private static String unsigned(SigningKey key, Instant now, List<String> names, byte[] bodyHash) {
+  private static String unsigned(
+      DkimSigningKey key, Instant now, List<String> names, byte[] bodyHash) {
     StringBuilder value =
         new StringBuilder()
             .append(" v=1; a=")

@@ -1,9 +1,9 @@
 package dev.staffetta.dmarc;
 
 import dev.staffetta.config.DomainName;
-import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.HeaderAddress;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -21,10 +21,10 @@ import java.util.regex.Pattern;
  */
 public record AuthorDomains(List<String> domains, boolean isWhole) {
   /** Each costs queries of DNS (RFC 9989 11.5). People write for one. */
-  static final int MOST_DOMAINS = 4;
+  static final int MAX_DOMAINS = 4;
 
-  private static final int MOST_ADDRESSES = 100;
-  private static final int LONGEST = 253;
+  private static final int MAX_ADDRESSES = 100;
+  private static final int MAX_DOMAIN_LENGTH = 253;
 
   private static final Pattern NAME =
       Pattern.compile("[a-z0-9_-]{1,63}+(?:\\.[a-z0-9_-]{1,63}+)*+");
@@ -40,18 +40,18 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
    */
   public static AuthorDomains of(List<String> fields) {
     Set<String> domains = new LinkedHashSet<>();
-    boolean isWhole = fields.size() <= MOST_DOMAINS;
+    boolean isWhole = fields.size() <= MAX_DOMAINS;
     boolean hasNoDomain = false;
-    for (String field : fields.subList(0, Math.min(fields.size(), MOST_DOMAINS))) {
-      List<Address> addresses = AddressParser.parse(field, MOST_ADDRESSES);
-      isWhole &= addresses.size() < MOST_ADDRESSES;
+    for (String field : fields.subList(0, Math.min(fields.size(), MAX_DOMAINS))) {
+      List<HeaderAddress> addresses = AddressParser.parse(field, MAX_ADDRESSES);
+      isWhole &= addresses.size() < MAX_ADDRESSES;
       boolean hasAddress = addresses.stream().anyMatch(address -> !domainOf(address).isEmpty());
-      for (Address address : addresses) {
+      for (HeaderAddress address : addresses) {
         if (address.isGroupMark() || (hasAddress && isBareName(address))) {
           continue;
         }
         String host = domainOf(address);
-        if (NAME.matcher(host).matches() && host.length() <= LONGEST) {
+        if (NAME.matcher(host).matches() && host.length() <= MAX_DOMAIN_LENGTH) {
           domains.add(host);
           hasNoDomain |= address.host().orElseThrow().isEmpty();
         } else {
@@ -65,14 +65,14 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
     isWhole &= !hasNoDomain || domains.isEmpty();
     List<String> all = new ArrayList<>(domains);
     return new AuthorDomains(
-        all.subList(0, Math.min(all.size(), MOST_DOMAINS)), isWhole && all.size() <= MOST_DOMAINS);
+        all.subList(0, Math.min(all.size(), MAX_DOMAINS)), isWhole && all.size() <= MAX_DOMAINS);
   }
 
   /**
    * The domain that a user takes an address to be of; empty text if there is none. Mail clients
    * show {@code "boss@bank.example"} without its quotes, and decode encoded words.
    */
-  public static String domainOf(Address address) {
+  public static String domainOf(HeaderAddress address) {
     String host = address.host().orElse("");
     if (!host.isEmpty()) {
       // Letters beyond ASCII are UTF-8 (RFC 6532 3.2).
@@ -85,7 +85,7 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
   }
 
   /** The first half of an unquoted {@code Doe, John <john@example.com>}: it shows no domain. */
-  private static boolean isBareName(Address address) {
+  private static boolean isBareName(HeaderAddress address) {
     String shown =
         EncodedWords.decode(address.name().orElse("") + " " + address.mailbox().orElse(""));
     return address.host().orElse("").isEmpty()
@@ -94,7 +94,7 @@ public record AuthorDomains(List<String> domains, boolean isWhole) {
 
   /** A dot at the end changes nothing. */
   private static String normalized(String written) {
-    String domain = DomainName.of(written.strip());
+    String domain = DomainName.normalize(written.strip());
     return domain.endsWith(".") ? domain.substring(0, domain.length() - 1) : domain;
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.dmarc;
 
 import dev.staffetta.config.DomainName;
-import dev.staffetta.ports.Names;
+import dev.staffetta.ports.DnsResolver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
  * domain, for at most 4 author domains and for the domains that authenticated the message.
  */
 public final class DmarcCheck {
-  private final Names names;
+  private final DnsResolver names;
 
-  public DmarcCheck(Names names) {
+  public DmarcCheck(DnsResolver names) {
     this.names = names;
   }
 
@@ -47,27 +47,28 @@ public final class DmarcCheck {
       List<String> dkim,
       Optional<String> undecidedSpf,
       List<String> undecidedDkim,
-      UnaryOperator<CompletionStage<Names.Answer<String>>> deadline) {
-    DmarcRecords records = new DmarcRecords(name -> deadline.apply(names.texts(name)));
-    Vouchers vouchers = vouchers(spf, dkim);
-    Vouchers undecided = vouchers(undecidedSpf, undecidedDkim);
+      UnaryOperator<CompletionStage<DnsResolver.Answer<String>>> deadline) {
+    DmarcRecordResolver records =
+        new DmarcRecordResolver(name -> deadline.apply(names.txtRecords(name)));
+    AuthenticatedIdentifiers vouchers = vouchers(spf, dkim);
+    AuthenticatedIdentifiers undecided = vouchers(undecidedSpf, undecidedDkim);
     CompletionStage<List<DmarcResult>> all = CompletableFuture.completedStage(List.of());
     for (String author : authors.domains()) {
       CompletionStage<DmarcResult> result =
-          new AuthorCheck(records, author, vouchers, undecided).result();
+          new AuthorDomainCheck(records, author, vouchers, undecided).result();
       all = all.thenCombine(result, DmarcCheck::append);
     }
     return all.thenApply(results -> worst(results, authors.isWhole()));
   }
 
-  private static Vouchers vouchers(Optional<String> spf, List<String> dkim) {
-    return new Vouchers(
+  private static AuthenticatedIdentifiers vouchers(Optional<String> spf, List<String> dkim) {
+    return new AuthenticatedIdentifiers(
         spf.map(DmarcCheck::name).stream().toList(),
         dkim.stream().map(DmarcCheck::name).distinct().toList());
   }
 
   private static String name(String domain) {
-    String name = DomainName.of(domain);
+    String name = DomainName.normalize(domain);
     return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
   }
 
@@ -84,7 +85,7 @@ public final class DmarcCheck {
                 Comparator.comparing(DmarcResult::policyAtStake).thenComparing(DmarcCheck::badness))
             .orElseGet(
                 () ->
-                    DmarcResult.without(
+                    DmarcResult.withoutPolicy(
                         DmarcVerdict.NONE,
                         Optional.empty(),
                         "the message names no author with a domain"));

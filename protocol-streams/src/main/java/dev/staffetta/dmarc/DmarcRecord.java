@@ -31,19 +31,19 @@ public record DmarcRecord(
     boolean isBroken,
     boolean isDkimStrict,
     boolean isSpfStrict,
-    Suffix suffix,
+    PublicSuffixFlag suffix,
     boolean isTest,
     String failureOptions,
     List<String> reportUris) {
   /** Whether a domain is a public suffix ({@code psd}). */
-  public enum Suffix {
+  public enum PublicSuffixFlag {
     YES,
     NO,
     UNKNOWN
   }
 
   /** Nobody needs more; each may be a mail a day. */
-  private static final int MOST_REPORT_URIS = 10;
+  private static final int MAX_REPORT_URIS = 10;
 
   public DmarcRecord {
     reportUris = List.copyOf(reportUris);
@@ -80,13 +80,15 @@ public record DmarcRecord(
             || (tags.containsKey("np") && missing.isEmpty()),
         tags.getOrDefault("adkim", "r").equalsIgnoreCase("s"),
         tags.getOrDefault("aspf", "r").equalsIgnoreCase("s"),
-        suffix.equals("y") ? Suffix.YES : suffix.equals("n") ? Suffix.NO : Suffix.UNKNOWN,
+        suffix.equals("y")
+            ? PublicSuffixFlag.YES
+            : suffix.equals("n") ? PublicSuffixFlag.NO : PublicSuffixFlag.UNKNOWN,
         tags.getOrDefault("t", "n").equalsIgnoreCase("y"),
         tags.getOrDefault("fo", "0").matches("[01ds:]{1,7}") ? tags.getOrDefault("fo", "0") : "0",
         Arrays.stream(tags.getOrDefault("rua", "").split(",", -1))
             .map(DmarcRecord::withoutSize)
             .filter(DmarcRecord::isUri)
-            .limit(MOST_REPORT_URIS)
+            .limit(MAX_REPORT_URIS)
             .toList());
   }
 
@@ -111,7 +113,7 @@ public record DmarcRecord(
    * What counts of it (RFC 9989 4.10.1): who wants reports, but spoilt a policy, has none; who
    * spoilt one and wants no reports takes no part.
    */
-  Optional<DmarcRecord> inForce() {
+  Optional<DmarcRecord> effective() {
     if (!isBroken) {
       return Optional.of(this);
     }
@@ -132,7 +134,7 @@ public record DmarcRecord(
   }
 
   /** The policy for a domain below the one that publishes this. */
-  DmarcPolicy below(boolean exists) {
+  DmarcPolicy subdomainPolicy(boolean exists) {
     DmarcPolicy existing = subdomains.orElse(policy);
     return exists ? existing : missing.orElse(existing);
   }

@@ -18,7 +18,7 @@ public record DmarcResult(
     DmarcVerdict verdict,
     DmarcPolicy policy,
     Optional<String> authorDomain,
-    Optional<Published> published,
+    Optional<PublishedRecord> published,
     boolean isSpfAligned,
     boolean isDkimAligned,
     String reason,
@@ -28,7 +28,7 @@ public record DmarcResult(
       DmarcVerdict verdict,
       DmarcPolicy policy,
       Optional<String> authorDomain,
-      Optional<Published> published,
+      Optional<PublishedRecord> published,
       boolean isSpfAligned,
       boolean isDkimAligned,
       String reason) {
@@ -40,9 +40,10 @@ public record DmarcResult(
    *
    * @param domain where it stands: the author's, or one above it
    */
-  public record Published(String domain, DmarcRecord record) {}
+  public record PublishedRecord(String domain, DmarcRecord record) {}
 
-  static DmarcResult without(DmarcVerdict verdict, Optional<String> authorDomain, String reason) {
+  static DmarcResult withoutPolicy(
+      DmarcVerdict verdict, Optional<String> authorDomain, String reason) {
     return new DmarcResult(
         verdict, DmarcPolicy.NONE, authorDomain, Optional.empty(), false, false, reason);
   }

@@ -1,6 +1,6 @@
 package dev.staffetta.dnsbl;
 
-import dev.staffetta.ports.RegisteredDomain;
+import dev.staffetta.model.RegisteredDomain;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +40,7 @@ public record DnsList(
   }
 
   /** Whether an entry with this address counts. */
-  boolean counts(String answer) {
+  boolean isListing(String answer) {
     return answers.isEmpty()
         || answers.stream()
             .anyMatch(a -> a.endsWith(".") ? answer.startsWith(a) : answer.equals(a));

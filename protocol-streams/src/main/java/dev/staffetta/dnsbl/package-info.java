@@ -3,6 +3,6 @@
  * parties (RFC 5782). The settings determine the weight of a listing and its consequences; only
  * configured lists are queried.
  *
- * <p>The entry point is {@link dev.staffetta.dnsbl.DnsLists}.
+ * <p>The entry point is {@link dev.staffetta.dnsbl.DnsListChecker}.
  */
 package dev.staffetta.dnsbl;

@@ -1,11 +1,11 @@
 package dev.staffetta.imap;
 
+import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
-import dev.staffetta.ports.Contents;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.Notes;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Spool;
 
@@ -14,8 +14,8 @@ public record ImapPorts(
     Accounts accounts,
     Folders folders,
     Quotas quotas,
-    Notes notes,
+    AccountNoteStore notes,
     Mailboxes mailboxes,
-    Mails mails,
-    Contents contents,
+    EmailIndex mails,
+    ContentStore contents,
     Spool spool) {}

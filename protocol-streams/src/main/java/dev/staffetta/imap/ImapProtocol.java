@@ -4,31 +4,31 @@ import dev.staffetta.config.ImapSettings;
 import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.framing.ImapFramer;
-import dev.staffetta.imap.reply.Reply;
+import dev.staffetta.imap.reply.ImapReply;
+import dev.staffetta.imap.session.ImapEnvironment;
 import dev.staffetta.imap.session.ImapSession;
 import dev.staffetta.imap.session.ImapState;
-import dev.staffetta.imap.session.Input;
-import dev.staffetta.imap.session.Surroundings;
-import dev.staffetta.imap.session.Turn;
+import dev.staffetta.imap.session.ImapStepBuilder;
+import dev.staffetta.imap.session.SelectedMailboxEvent;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.wire.Backchannel;
 import dev.staffetta.wire.Framer;
-import dev.staffetta.wire.Outgoing;
+import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.TurnProtocol;
+import dev.staffetta.wire.SessionOutput;
+import dev.staffetta.wire.StepProtocol;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.stream.Materializer;
 
 /** IMAP for one connection: binds {@link ImapSession} to frames, bytes and ports. */
 public final class ImapProtocol
-    implements TurnProtocol<Turn, ImapState, ImapFrame, Reply, Surroundings> {
+    implements StepProtocol<ImapStepBuilder, ImapState, ImapFrame, ImapReply, ImapEnvironment> {
   private final ImapSettings settings;
   private final ImapSession machine;
   private final ImapPorts ports;
   private final Materializer materializer;
-  private final TakenReplies taken = new TakenReplies();
-  private final ReplyRenderer renderer;
+  private final ReplyConsumptionTracker taken = new ReplyConsumptionTracker();
+  private final ImapReplyRenderer renderer;
 
   /**
    * @param materializer runs searches
@@ -36,7 +36,7 @@ public final class ImapProtocol
   public ImapProtocol(ImapSettings settings, ImapPorts ports, Materializer materializer) {
     this.settings = settings;
     machine = new ImapSession(settings);
-    renderer = new ReplyRenderer(new FetchRenderer(ports.contents(), ports.mails()), taken);
+    renderer = new ImapReplyRenderer(new FetchRenderer(ports.contents(), ports.mails()), taken);
     this.ports = ports;
     this.materializer = materializer;
   }
@@ -52,22 +52,22 @@ public final class ImapProtocol
   }
 
   @Override
-  public SessionInput<Turn> frame(ImapFrame frame) {
+  public SessionInput<ImapStepBuilder> frame(ImapFrame frame) {
     return ImapSession.received(frame);
   }
 
   @Override
-  public Optional<SessionInput<Turn>> endOfInput() {
+  public Optional<SessionInput<ImapStepBuilder>> endOfInput() {
     return Optional.empty();
   }
 
   @Override
-  public SessionInput<Turn> timedOut() {
+  public SessionInput<ImapStepBuilder> timedOut() {
     return ImapSession.timedOut();
   }
 
   @Override
-  public SessionInput<Turn> shutdown() {
+  public SessionInput<ImapStepBuilder> shutdown() {
     return ImapSession.shutdown();
   }
 
@@ -86,32 +86,34 @@ public final class ImapProtocol
   }
 
   @Override
-  public Outgoing render(Reply reply) {
+  public SessionOutput render(ImapReply reply) {
     return renderer.render(reply);
   }
 
   @Override
-  public Surroundings surroundings(Backchannel<SessionInput<Turn>> session) {
-    ImapSurroundings surroundings =
-        new ImapSurroundings(settings, ports, materializer, taken, session);
+  public ImapEnvironment environment(SessionBackchannel<SessionInput<ImapStepBuilder>> session) {
+    ImapConnectionEnvironment surroundings =
+        new ImapConnectionEnvironment(settings, ports, materializer, taken, session);
     session.hold(surroundings::close);
     return surroundings;
   }
 
   @Override
-  public Optional<SessionInput<Turn>> coalesce(
-      SessionInput<Turn> earlier, SessionInput<Turn> later) {
-    return earlier instanceof Input.Stands before && replaces(later, before.subscription())
+  public Optional<SessionInput<ImapStepBuilder>> coalesce(
+      SessionInput<ImapStepBuilder> earlier, SessionInput<ImapStepBuilder> later) {
+    return earlier instanceof SelectedMailboxEvent.ViewUpdated before
+            && replaces(later, before.subscription())
         ? Optional.of(later)
         : Optional.empty();
   }
 
   /** Whether an input makes an older view of the same subscription needless. */
-  private static boolean replaces(SessionInput<Turn> later, long subscription) {
-    if (later instanceof Input.Stands stands) {
+  private static boolean replaces(SessionInput<ImapStepBuilder> later, long subscription) {
+    if (later instanceof SelectedMailboxEvent.ViewUpdated stands) {
       return stands.subscription() == subscription;
     }
-    return later instanceof Input.Gone gone && gone.subscription() == subscription;
+    return later instanceof SelectedMailboxEvent.MailboxGone gone
+        && gone.subscription() == subscription;
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.staffetta.imap;
 
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import java.util.ArrayList;
 import java.util.List;
 

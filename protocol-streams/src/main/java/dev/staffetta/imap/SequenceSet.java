@@ -1,7 +1,7 @@
 package dev.staffetta.imap;
 
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +27,7 @@ public record SequenceSet(List<Range> ranges) {
    */
   public static final SequenceSet SAVED = new SequenceSet(List.of());
 
-  private static final long LARGEST_NUMBER = 0xFFFF_FFFFL;
+  private static final long MAX_NUMBER = 0xFFFF_FFFFL;
 
   /** Both ends belong to it, {@code first <= last}; either may be {@link SequenceSet#STAR}. */
   public record Range(long first, long last) {
@@ -96,7 +96,7 @@ public record SequenceSet(List<Range> ranges) {
       }
       value = value * 10 + (digit - '0');
     }
-    return value <= LARGEST_NUMBER ? value : 0;
+    return value <= MAX_NUMBER ? value : 0;
   }
 
   private static List<Range> merged(List<Range> ranges) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
 
 /** The core capability (RFC 8620 2): the limits on a client's requests. */
-public enum CoreCapability implements Capability {
+public enum CoreCapability implements JmapCapability {
   CORE;
 
   @Override
@@ -13,9 +13,9 @@ public enum CoreCapability implements Capability {
   }
 
   @Override
-  public ObjectNode ofServer(JmapSettings settings) {
+  public ObjectNode serverProperties(JmapSettings settings) {
     ObjectNode json =
-        Json.object()
+        JmapJson.object()
             .put("maxSizeUpload", settings.maxUploadSizeInBytes())
             .put("maxConcurrentUpload", settings.maxConcurrentUploads())
             .put("maxSizeRequest", settings.maxRequestSizeInBytes())
@@ -23,12 +23,12 @@ public enum CoreCapability implements Capability {
             .put("maxCallsInRequest", settings.maxCallsInRequest())
             .put("maxObjectsInGet", settings.maxObjectsInGet())
             .put("maxObjectsInSet", settings.maxObjectsInSet());
-    json.set("collationAlgorithms", Json.strings(QueryCall.COLLATIONS));
+    json.set("collationAlgorithms", JmapJson.strings(QueryArguments.COLLATIONS));
     return json;
   }
 
   @Override
-  public boolean isOfAccounts() {
+  public boolean isAccountCapability() {
     return false;
   }
 }

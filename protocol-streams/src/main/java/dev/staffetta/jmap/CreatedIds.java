@@ -36,7 +36,7 @@ public final class CreatedIds {
   }
 
   /** The same; what nothing was created by stays as it is written, and names nothing. */
-  public String orAsWritten(String id) {
+  public String resolveOrKeep(String id) {
     return resolve(id).orElse(id);
   }
 

@@ -1,17 +1,17 @@
 package dev.staffetta.jmap;
 
-import dev.staffetta.ports.Absence;
+import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.Notes;
-import dev.staffetta.ports.Scripts;
+import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
-import dev.staffetta.smtp.DirectSubmission;
+import dev.staffetta.ports.VacationSettingsStore;
+import dev.staffetta.smtp.submission.DirectSubmission;
 import org.apache.pekko.stream.Materializer;
 
 /**
@@ -26,14 +26,14 @@ public record JmapPorts(
     Folders folders,
     Directory directory,
     Mailboxes mailboxes,
-    Mails mails,
-    Contents contents,
+    EmailIndex mails,
+    ContentStore contents,
     Spool spool,
-    Deliveries deliveries,
+    DeliveryService deliveries,
     DirectSubmission submission,
-    Notes notes,
-    Scripts scripts,
-    Absence absence,
+    AccountNoteStore notes,
+    SieveScriptStore scripts,
+    VacationSettingsStore absence,
     Materializer materializer,
     long recoveryEpoch) {
   /** Ports over a store that was never rolled back. */
@@ -42,14 +42,14 @@ public record JmapPorts(
       Folders folders,
       Directory directory,
       Mailboxes mailboxes,
-      Mails mails,
-      Contents contents,
+      EmailIndex mails,
+      ContentStore contents,
       Spool spool,
-      Deliveries deliveries,
+      DeliveryService deliveries,
       DirectSubmission submission,
-      Notes notes,
-      Scripts scripts,
-      Absence absence,
+      AccountNoteStore notes,
+      SieveScriptStore scripts,
+      VacationSettingsStore absence,
       Materializer materializer) {
     this(
         accounts,

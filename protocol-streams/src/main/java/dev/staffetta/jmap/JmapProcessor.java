@@ -2,8 +2,8 @@ package dev.staffetta.jmap;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Accounts.Admission;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,27 +21,30 @@ public final class JmapProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(JmapProcessor.class);
 
   /** What these have done must be told, however much was told before. */
-  private static final Pattern CHANGING = Pattern.compile(".*/(set|import|copy|upload)");
+  private static final Pattern MUTATING_METHODS = Pattern.compile(".*/(set|import|copy|upload)");
 
   /** What is answered so far; changed by one call after the other. */
   private static final class Responses {
-    private final List<Invocation> all = new ArrayList<>();
+    private final List<JmapInvocation> all = new ArrayList<>();
     private long size;
   }
 
   private final JmapPorts ports;
   private final StateEpoch epoch;
   private final JmapSettings settings;
-  private final Uploads uploads;
-  private final Map<String, Method> methods;
+  private final UploadHandler uploads;
+  private final Map<String, JmapMethod> methods;
 
   /** With all methods there are. */
-  public JmapProcessor(JmapPorts ports, JmapSettings settings, Uploads uploads) {
-    this(ports, settings, uploads, Methods.byName());
+  public JmapProcessor(JmapPorts ports, JmapSettings settings, UploadHandler uploads) {
+    this(ports, settings, uploads, JmapMethodRegistry.byName());
   }
 
   JmapProcessor(
-      JmapPorts ports, JmapSettings settings, Uploads uploads, Map<String, Method> methods) {
+      JmapPorts ports,
+      JmapSettings settings,
+      UploadHandler uploads,
+      Map<String, JmapMethod> methods) {
     this.ports = ports;
     this.epoch = new StateEpoch(ports.recoveryEpoch());
     this.settings = settings;
@@ -50,35 +53,36 @@ public final class JmapProcessor {
   }
 
   /** Answers a request of a client that logged in by the account's own password. */
-  public CompletionStage<JmapResponse> answer(
+  public CompletionStage<JmapResponse> process(
       JmapRequest request, AccountId account, String sessionState) {
-    return answer(request, account, Admission.OWN_PASSWORD, sessionState);
+    return process(request, account, AuthenticatedSession.OWN_PASSWORD, sessionState);
   }
 
   /**
    * Answers a request.
    *
    * @param account who asks
-   * @param credential what they logged in by, see {@link Admission#credential}
+   * @param credential what they logged in by, see {@link AuthenticatedSession#credential}
    * @param sessionState of his session object
-   * @throws RequestError when the request as a whole is refused
+   * @throws JmapRequestException when the request as a whole is refused
    */
-  public CompletionStage<JmapResponse> answer(
+  public CompletionStage<JmapResponse> process(
       JmapRequest request, AccountId account, String credential, String sessionState) {
     for (String capability : request.using()) {
-      if (!Capabilities.isKnown(capability)) {
-        throw RequestError.unknownCapability("this server has no " + capability);
+      if (!JmapCapabilities.isKnown(capability)) {
+        throw JmapRequestException.unknownCapability("this server has no " + capability);
       }
     }
     if (request.methodCalls().size() > settings.maxCallsInRequest()) {
-      throw RequestError.limit(
+      throw JmapRequestException.limit(
           "maxCallsInRequest", "at most " + settings.maxCallsInRequest() + " method calls");
     }
     CreatedIds created = new CreatedIds(request.createdIds().orElse(Map.of()));
-    CallContext context =
-        new CallContext(account, ports, settings, uploads, created, request.using(), credential);
+    JmapCallContext context =
+        new JmapCallContext(
+            account, ports, settings, uploads, created, request.using(), credential);
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
-    for (Invocation call : request.methodCalls()) {
+    for (JmapInvocation call : request.methodCalls()) {
       responses = responses.thenCompose(before -> call(call, request.using(), before, context));
     }
     return responses.thenApply(
@@ -90,19 +94,20 @@ public final class JmapProcessor {
   }
 
   private CompletionStage<Responses> call(
-      Invocation call, List<String> using, Responses before, CallContext context) {
-    return answer(call, using, before, context)
+      JmapInvocation call, List<String> using, Responses before, JmapCallContext context) {
+    return process(call, using, before, context)
         .handle(
             (answer, failure) -> {
               if (failure != null) {
                 before.all.add(error(call, failure));
                 return CompletableFuture.completedStage(before);
               }
-              Invocation response =
-                  new Invocation(
+              JmapInvocation response =
+                  new JmapInvocation(
                       call.name(), epoch.tag(call.name(), answer.arguments()), call.callId());
-              long size = JsonSize.of(response.arguments(), settings.maxResponseSizeInBytes());
-              boolean isTold = CHANGING.matcher(call.name()).matches();
+              long size =
+                  JsonSizeEstimator.of(response.arguments(), settings.maxResponseSizeInBytes());
+              boolean isTold = MUTATING_METHODS.matcher(call.name()).matches();
               if (!isTold && before.size + size > settings.maxResponseSizeInBytes()) {
                 before.all.add(error(call, tooMuch()));
                 return CompletableFuture.completedStage(before);
@@ -110,9 +115,9 @@ public final class JmapProcessor {
               before.all.add(response);
               before.size += size;
               CompletionStage<Responses> all = CompletableFuture.completedStage(before);
-              for (Answer.Implied implied : answer.implied()) {
-                Invocation next =
-                    new Invocation(implied.method(), implied.arguments(), call.callId());
+              for (JmapMethodResult.ImplicitCall implied : answer.implied()) {
+                JmapInvocation next =
+                    new JmapInvocation(implied.method(), implied.arguments(), call.callId());
                 all = all.thenCompose(so -> call(next, capabilityOf(next), so, context));
               }
               return all;
@@ -120,8 +125,8 @@ public final class JmapProcessor {
         .thenCompose(all -> all);
   }
 
-  private MethodError tooMuch() {
-    return new MethodError(
+  private JmapMethodException tooMuch() {
+    return new JmapMethodException(
         "requestTooLarge",
         "the response would be larger than "
             + settings.maxResponseSizeInBytes()
@@ -129,38 +134,39 @@ public final class JmapProcessor {
   }
 
   /** What is implied needs no word of the client. */
-  private List<String> capabilityOf(Invocation implied) {
+  private List<String> capabilityOf(JmapInvocation implied) {
     return List.of(methods.get(implied.name()).capability().uri());
   }
 
-  private CompletionStage<Answer> answer(
-      Invocation call, List<String> using, Responses before, CallContext context) {
-    Method method = methods.get(call.name());
+  private CompletionStage<JmapMethodResult> process(
+      JmapInvocation call, List<String> using, Responses before, JmapCallContext context) {
+    JmapMethod method = methods.get(call.name());
     if (method == null || !using.contains(method.capability().uri())) {
       return CompletableFuture.failedStage(
-          new MethodError(
+          new JmapMethodException(
               "unknownMethod", "no method of this name in the capabilities that the request uses"));
     }
     try {
-      ObjectNode arguments = ResultReferences.resolve(call.arguments(), before.all);
+      ObjectNode arguments = ResultReferenceResolver.resolve(call.arguments(), before.all);
       int most = settings.maxRequestSizeInBytes();
-      if (ResultReferences.areIn(call.arguments()) && JsonSize.of(arguments, most) > most) {
-        throw new MethodError(
+      if (ResultReferenceResolver.hasReferences(call.arguments())
+          && JsonSizeEstimator.of(arguments, most) > most) {
+        throw new JmapMethodException(
             "requestTooLarge", "with what it refers to the call is larger than a request may be");
       }
-      return method.answer(new Arguments(epoch.untag(call.name(), arguments)), context);
+      return method.invoke(new MethodArguments(epoch.untag(call.name(), arguments)), context);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }
   }
 
-  private static Invocation error(Invocation call, Throwable failure) {
-    MethodError error = MethodError.of(failure);
+  private static JmapInvocation error(JmapInvocation call, Throwable failure) {
+    JmapMethodException error = JmapMethodException.of(failure);
     if (error.type().equals("serverUnavailable")) {
       LOG.debug("{} cannot be answered now", call.name(), failure);
     } else if (error.type().equals("serverFail")) {
       LOG.warn("{} cannot be answered", call.name(), failure);
     }
-    return new Invocation("error", error.json(), call.callId());
+    return new JmapInvocation("error", error.json(), call.callId());
   }
 }

@@ -14,19 +14,21 @@ import java.util.Optional;
  * @param createdIds by the ids that the client chose; empty: it does not want to hear of them
  */
 public record JmapRequest(
-    List<String> using, List<Invocation> methodCalls, Optional<Map<String, String>> createdIds) {
+    List<String> using,
+    List<JmapInvocation> methodCalls,
+    Optional<Map<String, String>> createdIds) {
 
-  /** Reads one; refused with {@link RequestError} when it is none. */
+  /** Reads one; refused with {@link JmapRequestException} when it is none. */
   public static JmapRequest read(JsonNode json) {
     JsonNode using = json.path("using");
     JsonNode calls = json.path("methodCalls");
     if (!using.isArray() || !calls.isArray()) {
-      throw RequestError.notRequest("a request is an object with using and methodCalls");
+      throw JmapRequestException.notRequest("a request is an object with using and methodCalls");
     }
     List<String> capabilities = new ArrayList<>();
     using.forEach(each -> capabilities.add(text(each, "using is a list of texts")));
-    List<Invocation> invocations = new ArrayList<>(calls.size());
-    calls.forEach(each -> invocations.add(Invocation.read(each)));
+    List<JmapInvocation> invocations = new ArrayList<>(calls.size());
+    calls.forEach(each -> invocations.add(JmapInvocation.read(each)));
     return new JmapRequest(capabilities, invocations, createdIds(json.path("createdIds")));
   }
 
@@ -35,7 +37,7 @@ public record JmapRequest(
       return Optional.empty();
     }
     if (!json.isObject()) {
-      throw RequestError.notRequest("createdIds is an object");
+      throw JmapRequestException.notRequest("createdIds is an object");
     }
     Map<String, String> ids = new LinkedHashMap<>();
     json.properties()
@@ -45,7 +47,7 @@ public record JmapRequest(
 
   private static String text(JsonNode json, String otherwise) {
     if (!json.isTextual()) {
-      throw RequestError.notRequest(otherwise);
+      throw JmapRequestException.notRequest(otherwise);
     }
     return json.textValue();
   }

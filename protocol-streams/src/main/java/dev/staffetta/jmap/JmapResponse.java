@@ -13,13 +13,13 @@ import java.util.Optional;
  * @param sessionState of the session object as it is now
  */
 public record JmapResponse(
-    List<Invocation> methodResponses,
+    List<JmapInvocation> methodResponses,
     Optional<Map<String, String>> createdIds,
     String sessionState) {
 
   /** As it is sent. */
   public ObjectNode json() {
-    ObjectNode json = Json.object();
+    ObjectNode json = JmapJson.object();
     ArrayNode responses = json.putArray("methodResponses");
     methodResponses.forEach(response -> responses.add(response.json()));
     createdIds.ifPresent(

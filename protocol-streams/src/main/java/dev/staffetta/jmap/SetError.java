@@ -1,7 +1,7 @@
 package dev.staffetta.jmap;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.util.Collection;
 
 /**
@@ -13,13 +13,13 @@ import java.util.Collection;
 public record SetError(String type, String description, ObjectNode details) {
   /** Without more than a sentence. */
   public SetError(String type, String description) {
-    this(type, description, Json.object());
+    this(type, description, JmapJson.object());
   }
 
   /** Some properties may not be so. */
   public static SetError invalidProperties(String description, Collection<String> properties) {
-    ObjectNode details = Json.object();
-    details.set("properties", Json.strings(properties));
+    ObjectNode details = JmapJson.object();
+    details.set("properties", JmapJson.strings(properties));
     return new SetError("invalidProperties", description, details);
   }
 
@@ -28,10 +28,10 @@ public record SetError(String type, String description, ObjectNode details) {
     return new SetError("notFound", "there is no such object");
   }
 
-  /** What one object failed with: a {@link SetRefused}, or a port's refusal. */
+  /** What one object failed with: a {@link SetErrorException}, or a port's refusal. */
   public static SetError of(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof SetRefused refused) {
+      if (t instanceof SetErrorException refused) {
         return refused.error();
       }
     }

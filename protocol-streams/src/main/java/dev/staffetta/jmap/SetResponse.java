@@ -5,20 +5,20 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * Collects the outcome for each object of a {@link SetCall}. Filled by one step at a time, possibly
- * on different threads.
+ * Collects the outcome for each object of a {@link SetArguments}. Filled by one step at a time,
+ * possibly on different threads.
  */
 public final class SetResponse {
-  private final CallContext context;
-  private final ObjectNode created = Json.object();
-  private final ObjectNode updated = Json.object();
-  private final ArrayNode destroyed = Json.array();
-  private final ObjectNode notCreated = Json.object();
-  private final ObjectNode notUpdated = Json.object();
-  private final ObjectNode notDestroyed = Json.object();
+  private final JmapCallContext context;
+  private final ObjectNode created = JmapJson.object();
+  private final ObjectNode updated = JmapJson.object();
+  private final ArrayNode destroyed = JmapJson.array();
+  private final ObjectNode notCreated = JmapJson.object();
+  private final ObjectNode notUpdated = JmapJson.object();
+  private final ObjectNode notDestroyed = JmapJson.object();
 
   /** Of a call that has done nothing yet. */
-  public SetResponse(CallContext context) {
+  public SetResponse(JmapCallContext context) {
     this.context = context;
   }
 
@@ -65,7 +65,7 @@ public final class SetResponse {
   /** The response; what there is none of is {@code null}. */
   public synchronized ObjectNode json(String oldState, String newState) {
     ObjectNode json =
-        Json.object()
+        JmapJson.object()
             .put("accountId", context.accountId())
             .put("oldState", oldState)
             .put("newState", newState);

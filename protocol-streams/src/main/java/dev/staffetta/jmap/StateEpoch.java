@@ -27,7 +27,7 @@ record StateEpoch(long epoch) {
     if (!appliesTo(method)) {
       return response;
     }
-    ObjectNode tagged = Json.object().setAll(response);
+    ObjectNode tagged = JmapJson.object().setAll(response);
     for (String name : IN_RESPONSES) {
       if (response.path(name).isTextual()) {
         tagged.put(name, tag(response.get(name).textValue()));
@@ -39,23 +39,25 @@ record StateEpoch(long epoch) {
   /**
    * A client's arguments as the method takes them.
    *
-   * @throws MethodError if they name a state of another epoch
+   * @throws JmapMethodException if they name a state of another epoch
    */
   ObjectNode untag(String method, ObjectNode arguments) {
     if (!appliesTo(method)) {
       return arguments;
     }
-    ObjectNode plain = Json.object().setAll(arguments);
-    untag(plain, "sinceState", ChangesCall::cannotCalculate);
-    untag(plain, "sinceQueryState", ChangesCall::cannotCalculate);
+    ObjectNode plain = JmapJson.object().setAll(arguments);
+    untag(plain, "sinceState", ChangesArguments::cannotCalculate);
+    untag(plain, "sinceQueryState", ChangesArguments::cannotCalculate);
     untag(
         plain,
         "ifInState",
-        () -> new MethodError("stateMismatch", "the state is from before the server was restored"));
+        () ->
+            new JmapMethodException(
+                "stateMismatch", "the state is from before the server was restored"));
     return plain;
   }
 
-  private void untag(ObjectNode arguments, String name, Supplier<MethodError> otherwise) {
+  private void untag(ObjectNode arguments, String name, Supplier<JmapMethodException> otherwise) {
     if (arguments.path(name).isTextual()) {
       String state = arguments.get(name).textValue();
       if (!state.startsWith(prefix())) {

@@ -6,7 +6,7 @@ import dev.staffetta.config.JmapSettings;
 /**
  * The capability for requests, responses and change notifications over one WebSocket (RFC 8887 3).
  */
-public enum WebSocketCapability implements Capability {
+public enum WebSocketCapability implements JmapCapability {
   WEB_SOCKET;
 
   @Override
@@ -16,12 +16,12 @@ public enum WebSocketCapability implements Capability {
 
   /** Its URL comes with the others', since it depends on how the client reaches the server. */
   @Override
-  public ObjectNode ofServer(JmapSettings settings) {
-    return Json.object().put("supportsPush", true);
+  public ObjectNode serverProperties(JmapSettings settings) {
+    return JmapJson.object().put("supportsPush", true);
   }
 
   @Override
-  public boolean isOfAccounts() {
+  public boolean isAccountCapability() {
     return false;
   }
 }

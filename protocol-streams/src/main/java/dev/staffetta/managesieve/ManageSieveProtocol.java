@@ -2,28 +2,33 @@ package dev.staffetta.managesieve;
 
 import dev.staffetta.config.ImapSettings;
 import dev.staffetta.ports.Accounts;
-import dev.staffetta.ports.Scripts;
-import dev.staffetta.wire.Backchannel;
+import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.wire.Framer;
-import dev.staffetta.wire.Outgoing;
+import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.TurnProtocol;
+import dev.staffetta.wire.SessionOutput;
+import dev.staffetta.wire.StepProtocol;
 import java.time.Duration;
 import java.util.Optional;
 
 /** One ManageSieve connection: its session bound to the ports. */
 public final class ManageSieveProtocol
-    implements TurnProtocol<Turn, SessionState, CommandFrame, Outgoing, Surroundings> {
+    implements StepProtocol<
+        ManageSieveStepBuilder,
+        ManageSieveState,
+        ManageSieveFrame,
+        SessionOutput,
+        ManageSieveEnvironment> {
   private final ImapSettings settings;
   private final Accounts accounts;
-  private final Scripts scripts;
+  private final SieveScriptStore scripts;
 
   /**
    * Binds a new connection.
    *
    * @param settings whose errors, failed logins and times are the same here
    */
-  public ManageSieveProtocol(ImapSettings settings, Accounts accounts, Scripts scripts) {
+  public ManageSieveProtocol(ImapSettings settings, Accounts accounts, SieveScriptStore scripts) {
     this.settings = settings;
     this.accounts = accounts;
     this.scripts = scripts;
@@ -35,53 +40,54 @@ public final class ManageSieveProtocol
   }
 
   @Override
-  public Framer<CommandFrame> framer() {
-    return new CommandFramer(settings.maxCommandBeforeLoginInBytes());
+  public Framer<ManageSieveFrame> framer() {
+    return new ManageSieveFramer(settings.maxCommandBeforeLoginInBytes());
   }
 
   @Override
-  public SessionInput<Turn> frame(CommandFrame frame) {
+  public SessionInput<ManageSieveStepBuilder> frame(ManageSieveFrame frame) {
     return ManageSieveSession.received(frame);
   }
 
   @Override
-  public Optional<SessionInput<Turn>> endOfInput() {
+  public Optional<SessionInput<ManageSieveStepBuilder>> endOfInput() {
     return Optional.empty();
   }
 
   @Override
-  public SessionInput<Turn> timedOut() {
+  public SessionInput<ManageSieveStepBuilder> timedOut() {
     return ManageSieveSession.timedOut();
   }
 
   @Override
-  public SessionInput<Turn> shutdown() {
+  public SessionInput<ManageSieveStepBuilder> shutdown() {
     return ManageSieveSession.shutdown();
   }
 
   /** RFC 5804 1.2 has no less than 30 minutes for who has logged in, as IMAP does. */
   @Override
-  public Duration timeout(SessionState state) {
+  public Duration timeout(ManageSieveState state) {
     return state.login().isPresent() ? settings.autologout() : settings.loginTimeout();
   }
 
   @Override
-  public boolean readsDuringEffects(SessionState state) {
+  public boolean readsDuringEffects(ManageSieveState state) {
     return false;
   }
 
   @Override
-  public Outgoing render(Outgoing reply) {
+  public SessionOutput render(SessionOutput reply) {
     return reply;
   }
 
   @Override
-  public Surroundings surroundings(Backchannel<SessionInput<Turn>> session) {
-    return new Surroundings(accounts, scripts, session);
+  public ManageSieveEnvironment environment(
+      SessionBackchannel<SessionInput<ManageSieveStepBuilder>> session) {
+    return new ManageSieveEnvironment(accounts, scripts, session);
   }
 
   @Override
-  public void closed(SessionState state) {
+  public void closed(ManageSieveState state) {
     // What it holds is let go by itself.
   }
 }

@@ -23,8 +23,8 @@ public final class AddressParser {
     }
   }
 
-  private final FieldScanner scanner;
-  private final List<Address> found = new ArrayList<>();
+  private final StructuredFieldScanner scanner;
+  private final List<HeaderAddress> found = new ArrayList<>();
   private boolean isInGroup;
 
   // What was read since the last address.
@@ -38,7 +38,7 @@ public final class AddressParser {
   private String host = "";
 
   private AddressParser(String value) {
-    this.scanner = new FieldScanner(value);
+    this.scanner = new StructuredFieldScanner(value);
   }
 
   /**
@@ -46,7 +46,7 @@ public final class AddressParser {
    *
    * @param most so many; what follows is left out
    */
-  public static List<Address> parse(String value, int most) {
+  public static List<HeaderAddress> parse(String value, int most) {
     AddressParser parser = new AddressParser(value);
     while (!parser.scanner.atEnd() && parser.found.size() < most) {
       parser.step();
@@ -58,7 +58,7 @@ public final class AddressParser {
 
   private void step() {
     char c = scanner.peek();
-    if (FieldScanner.isSpace(c)) {
+    if (StructuredFieldScanner.isSpace(c)) {
       scanner.next();
       isSpaced = true;
     } else if (c == '(') {
@@ -87,7 +87,7 @@ public final class AddressParser {
       endGroup();
     } else if (c == ':' && !isInGroup && !hasAngles && !hasAt) {
       scanner.next();
-      found.add(Address.groupStart(phrase(0, words.size())));
+      found.add(HeaderAddress.groupStart(phrase(0, words.size())));
       isInGroup = true;
       clear();
     } else if (c == '@') {
@@ -121,7 +121,7 @@ public final class AddressParser {
       } else if (c == '>') {
         scanner.next();
         break;
-      } else if (FieldScanner.isSpace(c) || c == '<') {
+      } else if (StructuredFieldScanner.isSpace(c) || c == '<') {
         scanner.next();
       } else if (c == '(') {
         scanner.comment();
@@ -181,12 +181,12 @@ public final class AddressParser {
   }
 
   private void add(String name) {
-    found.add(Address.of(name.isEmpty() ? comment : name, route, mailbox, host));
+    found.add(HeaderAddress.of(name.isEmpty() ? comment : name, route, mailbox, host));
   }
 
   private void endGroup() {
     if (isInGroup) {
-      found.add(Address.GROUP_END);
+      found.add(HeaderAddress.GROUP_END);
       isInGroup = false;
     }
   }

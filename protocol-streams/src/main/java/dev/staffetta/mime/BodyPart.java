@@ -27,13 +27,13 @@ public record BodyPart(
     Optional<ContentDisposition> disposition,
     List<String> languages,
     Optional<String> location,
-    Contained contained) {
+    Structure contained) {
   /** What a body consists of. */
-  public sealed interface Contained {}
+  public sealed interface Structure {}
 
   /** Nothing that has a structure of its own. */
-  public record Nothing() implements Contained {
-    static final Nothing INSTANCE = new Nothing();
+  public record Leaf() implements Structure {
+    static final Leaf INSTANCE = new Leaf();
   }
 
   /**
@@ -41,7 +41,7 @@ public record BodyPart(
    *
    * @param parts empty when its boundary never appears
    */
-  public record Parts(List<BodyPart> parts) implements Contained {
+  public record Parts(List<BodyPart> parts) implements Structure {
     public Parts {
       parts = List.copyOf(parts);
     }
@@ -54,7 +54,7 @@ public record BodyPart(
    *     what decoding gives
    */
   public record EmbeddedMessage(MessageEnvelope envelope, BodyPart body, Optional<BodyPart> decoded)
-      implements Contained {
+      implements Structure {
     EmbeddedMessage(MessageEnvelope envelope, BodyPart body) {
       this(envelope, body, Optional.empty());
     }
@@ -73,7 +73,7 @@ public record BodyPart(
     return with(headerOffset + bytes, headerSize, moved(contained, bytes));
   }
 
-  private static Contained moved(Contained contained, int bytes) {
+  private static Structure moved(Structure contained, int bytes) {
     if (contained instanceof Parts multipart) {
       return new Parts(multipart.parts().stream().map(part -> part.movedBy(bytes)).toList());
     }
@@ -84,7 +84,7 @@ public record BodyPart(
     return contained;
   }
 
-  BodyPart with(long newHeaderOffset, long newHeaderSize, Contained newContained) {
+  BodyPart with(long newHeaderOffset, long newHeaderSize, Structure newContained) {
     return new BodyPart(
         newHeaderOffset,
         newHeaderSize,

@@ -14,7 +14,7 @@ final class Charsets {
   /** ISO 8859-1 with printable characters where that has controls. */
   static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
 
-  private static final int LONGEST_NAME = 80;
+  private static final int MAX_NAME_LENGTH = 80;
 
   private static final Map<String, Charset> BY_NAME = new HashMap<>();
 
@@ -89,7 +89,7 @@ final class Charsets {
   private static Optional<Charset> find(String name) {
     String wanted = name.strip().toLowerCase(Locale.ROOT);
     Charset charset = BY_NAME.get(wanted);
-    if (charset == null && wanted.length() <= LONGEST_NAME) {
+    if (charset == null && wanted.length() <= MAX_NAME_LENGTH) {
       charset = BY_SHORT_NAME.get(shortened(wanted));
     }
     int end = wanted.indexOf(' ');
@@ -100,16 +100,16 @@ final class Charsets {
     return Optional.ofNullable(charset);
   }
 
-  /** Text in a charset; when that is unknown, as {@link #guess}. */
+  /** Text in a charset; when that is unknown, as {@link #decodeUnlabelled}. */
   static String decode(byte[] octets, String charset) {
     Optional<Charset> known = named(charset);
     return known.isPresent()
         ? new String(octets, known.get())
-        : guess(new String(octets, StandardCharsets.ISO_8859_1));
+        : decodeUnlabelled(new String(octets, StandardCharsets.ISO_8859_1));
   }
 
   /** Text that says no charset: UTF-8 if it can be that, else windows-1252. */
-  static String guess(String octets) {
+  static String decodeUnlabelled(String octets) {
     if (octets.chars().allMatch(c -> c < 0x80)) {
       return octets;
     }

@@ -9,13 +9,13 @@ import java.util.Optional;
  * @param type lower-case: {@code inline}, {@code attachment}
  * @param parameters in order
  */
-public record ContentDisposition(String type, List<Parameter> parameters) {
+public record ContentDisposition(String type, List<MimeParameter> parameters) {
   public ContentDisposition {
     parameters = List.copyOf(parameters);
   }
 
   /** The value of a parameter, RFC 2231 decoded. */
   public Optional<String> parameter(String name) {
-    return ParameterValues.decoded(parameters, name);
+    return MimeParameterDecoder.decoded(parameters, name);
   }
 }

@@ -10,12 +10,12 @@ import java.util.Optional;
  * @param subtype lower-case: {@code plain}
  * @param parameters in order
  */
-public record ContentType(String type, String subtype, List<Parameter> parameters) {
+public record ContentType(String type, String subtype, List<MimeParameter> parameters) {
   /**
    * What a body without a Content-Type field is, or with one that cannot be read (RFC 2045 5.2).
    */
   public static final ContentType DEFAULT =
-      new ContentType("text", "plain", List.of(new Parameter("charset", "us-ascii")));
+      new ContentType("text", "plain", List.of(new MimeParameter("charset", "us-ascii")));
 
   /** What a part of a multipart/digest without a Content-Type field is (RFC 2046 5.1.5). */
   static final ContentType DIGEST_DEFAULT = new ContentType("message", "rfc822", List.of());
@@ -39,6 +39,6 @@ public record ContentType(String type, String subtype, List<Parameter> parameter
 
   /** The value of a parameter, RFC 2231 decoded. */
   public Optional<String> parameter(String name) {
-    return ParameterValues.decoded(parameters, name);
+    return MimeParameterDecoder.decoded(parameters, name);
   }
 }

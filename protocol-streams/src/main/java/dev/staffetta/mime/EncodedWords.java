@@ -11,7 +11,7 @@ import java.util.Locale;
  */
 public final class EncodedWords {
   /** The longest name of a charset with a language (RFC 2231 5) that is looked at. */
-  private static final int LONGEST_CHARSET = 80;
+  private static final int MAX_CHARSET_LENGTH = 80;
 
   /** So many are 60 characters of base64, within the 75 of RFC 2047 2. */
   private static final int OCTETS_IN_WORD = 45;
@@ -27,7 +27,7 @@ public final class EncodedWords {
   public static String decode(String octets) {
     int start = octets.indexOf("=?");
     if (start < 0) {
-      return Charsets.guess(octets);
+      return Charsets.decodeUnlabelled(octets);
     }
     StringBuilder text = new StringBuilder();
     String charset = "";
@@ -47,7 +47,7 @@ public final class EncodedWords {
       if (!follows || !itsCharset.equals(charset)) {
         text.append(Charsets.decode(encoded.toByteArray(), charset));
         encoded.reset();
-        text.append(follows ? "" : Charsets.guess(between));
+        text.append(follows ? "" : Charsets.decodeUnlabelled(between));
       }
       charset = itsCharset;
       decodeWord(octets, start, end, encoded);
@@ -55,7 +55,7 @@ public final class EncodedWords {
       start = octets.indexOf("=?", end);
     }
     text.append(Charsets.decode(encoded.toByteArray(), charset));
-    return text.append(Charsets.guess(octets.substring(rest))).toString();
+    return text.append(Charsets.decodeUnlabelled(octets.substring(rest))).toString();
   }
 
   /** Text as encoded words that stand in a phrase, divided by spaces (RFC 2047 5). */
@@ -92,7 +92,7 @@ public final class EncodedWords {
     }
     int encoding = octets.indexOf('?', start + 2);
     if (encoding <= start + 2
-        || encoding > start + LONGEST_CHARSET
+        || encoding > start + MAX_CHARSET_LENGTH
         || encoding + 3 >= octets.length()
         || "bBqQ".indexOf(octets.charAt(encoding + 1)) < 0
         || octets.charAt(encoding + 2) != '?') {

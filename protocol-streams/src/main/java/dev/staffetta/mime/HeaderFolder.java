@@ -9,10 +9,10 @@ import java.io.ByteArrayOutputStream;
  */
 public final class HeaderFolder {
   /** Without its line end. */
-  private static final int LONGEST_LINE = EightBitSurvey.LONGEST_LINE;
+  private static final int MAX_LINE_LENGTH = EightBitScanner.MAX_LINE_LENGTH;
 
   /** The current line, and a CR that may end it. */
-  private final byte[] line = new byte[LONGEST_LINE + 1];
+  private final byte[] line = new byte[MAX_LINE_LENGTH + 1];
 
   private int size;
 
@@ -24,7 +24,7 @@ public final class HeaderFolder {
         finish(out);
         out.write(b);
       } else {
-        if (size > LONGEST_LINE || (size == LONGEST_LINE && b != '\r')) {
+        if (size > MAX_LINE_LENGTH || (size == MAX_LINE_LENGTH && b != '\r')) {
           fold(out);
         }
         line[size++] = b;

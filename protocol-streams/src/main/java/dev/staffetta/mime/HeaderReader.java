@@ -32,17 +32,17 @@ public final class HeaderReader {
     default void body(byte[] bytes, int from, int to) {}
   }
 
-  private enum Place {
+  private enum State {
     LINE_START,
     INSIDE_LINE,
     BODY
   }
 
   /** No field's name is longer than a line (RFC 5322 2.1.1). */
-  private static final int LONGEST_NAME = 1000;
+  private static final int MAX_NAME_LENGTH = 1000;
 
   private final Listener listener;
-  private Place place = Place.LINE_START;
+  private State place = State.LINE_START;
 
   /** Whether anything was told. */
   private boolean isBegun;
@@ -59,12 +59,12 @@ public final class HeaderReader {
 
   /** Whether the header has ended. */
   public boolean isInBody() {
-    return place == Place.BODY;
+    return place == State.BODY;
   }
 
   /** The header ends here, though no empty line says so; to be called by the listener. */
   public void endHeader() {
-    place = Place.BODY;
+    place = State.BODY;
   }
 
   /** Takes the bytes from {@code from} up to {@code to} as the next chunk. */
@@ -94,23 +94,23 @@ public final class HeaderReader {
 
   private int beginLine(byte[] bytes, int from, int to) {
     if (heldSize == 0 && (bytes[from] == ' ' || bytes[from] == '\t')) {
-      place = Place.INSIDE_LINE;
+      place = State.INSIDE_LINE;
       if (!isBegun) {
         // There is no field that it could belong to.
         tell("", bytes, from, from);
       }
       return from;
     }
-    int limit = Math.min(to, from + LONGEST_NAME - heldSize);
+    int limit = Math.min(to, from + MAX_NAME_LENGTH - heldSize);
     int at = OctetSearch.first(':', '\n', bytes, from, limit);
-    boolean isKnown = at < limit || at - from == LONGEST_NAME - heldSize;
+    boolean isKnown = at < limit || at - from == MAX_NAME_LENGTH - heldSize;
     int end = at < limit ? at + 1 : at;
     if (heldSize == 0 && isKnown) {
       tellLine(bytes, from, end);
       return end;
     }
     if (held.length < heldSize + end - from) {
-      held = Arrays.copyOf(held, Math.min(LONGEST_NAME, 2 * (heldSize + end - from)));
+      held = Arrays.copyOf(held, Math.min(MAX_NAME_LENGTH, 2 * (heldSize + end - from)));
     }
     System.arraycopy(bytes, from, held, heldSize, end - from);
     heldSize += end - from;
@@ -126,10 +126,10 @@ public final class HeaderReader {
   private void tellLine(byte[] bytes, int from, int to) {
     byte last = bytes[to - 1];
     if (last != '\n') {
-      place = Place.INSIDE_LINE;
+      place = State.INSIDE_LINE;
       tell(last == ':' ? name(bytes, from, to - 1) : "", bytes, from, to);
     } else if (to - from == 1 || (to - from == 2 && bytes[from] == '\r')) {
-      place = Place.BODY;
+      place = State.BODY;
       listener.end(bytes, from, to);
     } else {
       tell("", bytes, from, to);
@@ -152,14 +152,14 @@ public final class HeaderReader {
         return "";
       }
     }
-    return FieldNames.of(bytes, from, end);
+    return HeaderNameCache.of(bytes, from, end);
   }
 
   private int goOn(byte[] bytes, int from, int to) {
     int at = OctetSearch.first('\n', bytes, from, to);
     int end = at < to ? at + 1 : at;
     if (at < to) {
-      place = Place.LINE_START;
+      place = State.LINE_START;
     }
     listener.more(bytes, from, end);
     return end;

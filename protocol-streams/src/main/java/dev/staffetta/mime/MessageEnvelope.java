@@ -17,12 +17,12 @@ import java.util.Optional;
 public record MessageEnvelope(
     Optional<String> date,
     Optional<String> subject,
-    List<Address> from,
-    List<Address> sender,
-    List<Address> replyTo,
-    List<Address> to,
-    List<Address> cc,
-    List<Address> bcc,
+    List<HeaderAddress> from,
+    List<HeaderAddress> sender,
+    List<HeaderAddress> replyTo,
+    List<HeaderAddress> to,
+    List<HeaderAddress> cc,
+    List<HeaderAddress> bcc,
     Optional<String> inReplyTo,
     Optional<String> messageId) {
   /** Of a header without any of these fields. */
@@ -49,12 +49,12 @@ public record MessageEnvelope(
   }
 
   /** The sender, which is the author when there is no other (RFC 9051 7.5.2). */
-  public List<Address> effectiveSender() {
+  public List<HeaderAddress> effectiveSender() {
     return sender.isEmpty() ? from : sender;
   }
 
   /** Whom to reply to, which is the author when nobody else is named (RFC 9051 7.5.2). */
-  public List<Address> effectiveReplyTo() {
+  public List<HeaderAddress> effectiveReplyTo() {
     return replyTo.isEmpty() ? from : replyTo;
   }
 }

@@ -7,31 +7,32 @@ import org.apache.pekko.util.ByteString;
 /**
  * Streaming parser for a message's envelope and MIME structure (RFC 5322 2, RFC 2045, 2046).
  *
- * <p>Accepts chunks of any size and retains only the first {@link #LONGEST_PREFIX} bytes of a line,
- * the values of known header fields and one record per part, all within {@link MimeLimits}. Any
- * input parses as a message, in linear time. A line ends with CRLF or a bare LF; a bare CR is text.
+ * <p>Accepts chunks of any size and retains only the first {@link #MAX_PREFIX_LENGTH} bytes of a
+ * line, the values of known header fields and one record per part, all within {@link MimeLimits}.
+ * Any input parses as a message, in linear time. A line ends with CRLF or a bare LF; a bare CR is
+ * text.
  *
  * <p>Used by one thread at a time, for one message.
  */
 public final class MessageParser {
   /** Two hyphens, a boundary, two hyphens: no more of a line tells what it is. */
-  private static final int LONGEST_PREFIX = 2 + OpenPart.LONGEST_BOUNDARY + 2;
+  private static final int MAX_PREFIX_LENGTH = 2 + BodyPartBuilder.MAX_BOUNDARY_LENGTH + 2;
 
   /** What a line turned out to be, to be carried out when it ends. */
-  private enum Line {
+  private enum LineKind {
     TEXT,
     END_OF_HEADER,
     DELIMITER
   }
 
   private final MimeLimits limits;
-  private final HeaderFields.Budgets budgets;
+  private final HeaderFieldCollector.Budgets budgets;
 
   /** How deep the message is within others that are parsed already. */
   private final int depth;
 
   /** From the message itself down to the part that the current line belongs to. */
-  private final List<OpenPart> open = new ArrayList<>();
+  private final List<BodyPartBuilder> open = new ArrayList<>();
 
   private int partCount;
 
@@ -57,11 +58,11 @@ public final class MessageParser {
   private boolean previousLineHasText;
 
   /** The beginning of the current line, while it is not known what it is. */
-  private final byte[] prefix = new byte[LONGEST_PREFIX];
+  private final byte[] prefix = new byte[MAX_PREFIX_LENGTH];
 
   private int prefixSize;
   private boolean isPrefixDone;
-  private Line line = Line.TEXT;
+  private LineKind line = LineKind.TEXT;
 
   /** What is being taken. */
   private byte[] chunk = {};
@@ -70,7 +71,7 @@ public final class MessageParser {
   private int chunkTo;
 
   /** Of the last message within the message that is encoded; none is within it. */
-  private BodyStart encoded = new BodyStart(0);
+  private BodyPrefixBuffer encoded = new BodyPrefixBuffer(0);
 
   /** A parser for one message. */
   public MessageParser() {
@@ -78,11 +79,11 @@ public final class MessageParser {
   }
 
   MessageParser(MimeLimits limits) {
-    this(limits, HeaderFields.Budgets.of(limits), 0, 0);
+    this(limits, HeaderFieldCollector.Budgets.of(limits), 0, 0);
   }
 
   private MessageParser(
-      MimeLimits limits, HeaderFields.Budgets budgets, int depth, int partsBefore) {
+      MimeLimits limits, HeaderFieldCollector.Budgets budgets, int depth, int partsBefore) {
     this.limits = limits;
     this.budgets = budgets;
     this.depth = depth;
@@ -124,7 +125,7 @@ public final class MessageParser {
         at = takePrefix(bytes, at, to, from);
       }
     }
-    if (open.get(open.size() - 1).kind() == OpenPart.Kind.ENCODED_MESSAGE) {
+    if (open.get(open.size() - 1).kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
       encoded.take(bytes, from, to, offset);
     }
     offset += to - from;
@@ -150,7 +151,7 @@ public final class MessageParser {
       return true;
     }
     // Within a line of header or prefix there is always something; else only boundaries matter.
-    if (!open.get(open.size() - 1).headerEnded() || line != Line.TEXT) {
+    if (!open.get(open.size() - 1).headerEnded() || line != LineKind.TEXT) {
       return false;
     }
     return boundaries == 0;
@@ -172,8 +173,8 @@ public final class MessageParser {
       if (b == '\n') {
         boolean crlf = prefixSize > 0 && prefix[prefixSize - 1] == '\r';
         takeLine(crlf ? prefixSize - 1 : prefixSize);
-        OpenPart part = open.get(open.size() - 1);
-        if (!part.headerEnded() && line == Line.TEXT) {
+        BodyPartBuilder part = open.get(open.size() - 1);
+        if (!part.headerEnded() && line == LineKind.TEXT) {
           part.fields().offer(prefix, crlf ? prefixSize - 1 : prefixSize, prefixSize);
           part.fields().offer(bytes, at - 1, at);
         }
@@ -181,7 +182,7 @@ public final class MessageParser {
         return at;
       }
       prefix[prefixSize++] = b;
-      if (prefixSize == LONGEST_PREFIX) {
+      if (prefixSize == MAX_PREFIX_LENGTH) {
         takeLine(prefixSize);
         isPrefixDone = true;
         return at;
@@ -196,14 +197,14 @@ public final class MessageParser {
    */
   private int takeRestOfLine(byte[] bytes, int from, int to, int chunkStart) {
     int at = from;
-    OpenPart part = open.get(open.size() - 1);
-    boolean isBody = part.headerEnded() && line == Line.TEXT;
+    BodyPartBuilder part = open.get(open.size() - 1);
+    boolean isBody = part.headerEnded() && line == LineKind.TEXT;
     while (true) {
       int newline = at;
       while (newline < to && bytes[newline] != '\n') {
         newline++;
       }
-      if (!part.headerEnded() && line == Line.TEXT) {
+      if (!part.headerEnded() && line == LineKind.TEXT) {
         part.fields().offer(bytes, at, Math.min(newline + 1, to));
       }
       if (newline == to) {
@@ -224,12 +225,12 @@ public final class MessageParser {
 
   /** Finds out what the line is, of which the first {@code size} bytes are in the prefix. */
   private void takeLine(int size) {
-    OpenPart part = open.get(open.size() - 1);
+    BodyPartBuilder part = open.get(open.size() - 1);
     if (size >= 2 && prefix[0] == '-' && prefix[1] == '-' && takeDelimiter(size)) {
-      line = Line.DELIMITER;
+      line = LineKind.DELIMITER;
     } else if (!part.headerEnded()) {
       if (size == 0) {
-        line = Line.END_OF_HEADER;
+        line = LineKind.END_OF_HEADER;
       } else {
         part.fields().offer(prefix, 0, size);
       }
@@ -244,7 +245,7 @@ public final class MessageParser {
    * equal ones the innermost.
    */
   private boolean takeDelimiter(int size) {
-    DelimiterLine delimiter = new DelimiterLine(prefix, size);
+    MultipartDelimiterLine delimiter = new MultipartDelimiterLine(prefix, size);
     int found = -1;
     boolean isAllOfTheLine = false;
     for (int i = open.size() - 1; i >= 0; i--) {
@@ -282,31 +283,31 @@ public final class MessageParser {
     lineStart = after;
     prefixSize = 0;
     isPrefixDone = false;
-    Line ended = line;
-    line = Line.TEXT;
-    OpenPart part = open.get(open.size() - 1);
-    if (ended == Line.END_OF_HEADER) {
+    LineKind ended = line;
+    line = LineKind.TEXT;
+    BodyPartBuilder part = open.get(open.size() - 1);
+    if (ended == LineKind.END_OF_HEADER) {
       endHeader(part);
-    } else if (ended == Line.DELIMITER && part.boundary().length > 0) {
+    } else if (ended == LineKind.DELIMITER && part.boundary().length > 0) {
       push(after, part.defaultTypeOfParts(), false);
     }
   }
 
-  private void endHeader(OpenPart part) {
+  private void endHeader(BodyPartBuilder part) {
     endHeader(part, lineStart, open.size());
-    if (part.kind() == OpenPart.Kind.MESSAGE) {
+    if (part.kind() == BodyPartBuilder.Kind.MESSAGE) {
       push(lineStart, ContentType.DEFAULT, true);
-    } else if (part.kind() == OpenPart.Kind.ENCODED_MESSAGE) {
-      encoded = new BodyStart(part.bodyOffset());
-    } else if (part.kind() == OpenPart.Kind.MULTIPART) {
+    } else if (part.kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
+      encoded = new BodyPrefixBuffer(part.bodyOffset());
+    } else if (part.kind() == BodyPartBuilder.Kind.MULTIPART) {
       boundaries++;
     }
   }
 
-  private void endHeader(OpenPart part, long at, int around) {
+  private void endHeader(BodyPartBuilder part, long at, int around) {
     boolean hasRoom = partCount + 1 < limits.parts();
     part.endHeader(at, newlines, hasRoom && depth + around < limits.depth());
-    if (part.kind() == OpenPart.Kind.ENCODED_MESSAGE) {
+    if (part.kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
       // Its body, which nobody opens.
       partCount++;
     }
@@ -314,9 +315,10 @@ public final class MessageParser {
 
   /** Opens a part, whose header begins here. */
   private void push(long start, ContentType defaultType, boolean isMessage) {
-    HeaderFields.Budgets own = open.isEmpty() ? budgets : budgets.within();
-    OpenPart part =
-        new OpenPart(limits, start, defaultType, new HeaderFields(limits, own, isMessage));
+    HeaderFieldCollector.Budgets own = open.isEmpty() ? budgets : budgets.within();
+    BodyPartBuilder part =
+        new BodyPartBuilder(
+            limits, start, defaultType, new HeaderFieldCollector(limits, own, isMessage));
     open.add(part);
     partCount++;
     if (partCount == limits.parts()) {
@@ -330,11 +332,11 @@ public final class MessageParser {
    * Reads the message that a part has in its body, encoded: all of it unless it is long, or in one
    * that was encoded itself, since each byte is decoded once.
    */
-  private void lookInto(OpenPart part, long bodySize) {
+  private void lookInto(BodyPartBuilder part, long bodySize) {
     byte[] start = encoded.upTo(bodySize);
     byte[] text = part.decode(start);
     if (depth > 0 || start.length < bodySize || partCount + 1 >= limits.parts()) {
-      part.containStart(text, new HeaderFields(limits, budgets.within(), true));
+      part.setEmbeddedHeader(text, new HeaderFieldCollector(limits, budgets.within(), true));
       return;
     }
     MessageParser inner =
@@ -343,7 +345,7 @@ public final class MessageParser {
     MessageSummary message = inner.finish();
     // Its body was counted already.
     partCount = inner.partCount - 1;
-    part.containDecoded(message.envelope(), message.body());
+    part.setDecodedMessage(message.envelope(), message.body());
   }
 
   /** Ends all open parts but the outermost {@code remaining}. */
@@ -354,7 +356,7 @@ public final class MessageParser {
     // The outermost one keeps its whole header, so what it contains begins behind that.
     long end = Math.max(lastEnd, open.get(remaining).bodyOffset());
     for (int i = open.size() - 1; i >= remaining; i--) {
-      OpenPart part = open.remove(i);
+      BodyPartBuilder part = open.remove(i);
       boolean hasBody = part.headerEnded();
       if (!hasBody) {
         // A delimiter ends a header too, just before its own line.
@@ -362,7 +364,7 @@ public final class MessageParser {
       } else if (part.boundary().length > 0) {
         boundaries--;
       }
-      if (part.kind() == OpenPart.Kind.ENCODED_MESSAGE) {
+      if (part.kind() == BodyPartBuilder.Kind.ENCODED_MESSAGE) {
         if (hasBody) {
           // Without a body, this is still the start of an earlier part.
           encoded.take(chunk, chunkFrom, chunkTo, offset);
@@ -373,8 +375,8 @@ public final class MessageParser {
       if (i == 0) {
         envelope = part.fields().envelope();
         root = ended;
-      } else if (open.get(i - 1).kind() == OpenPart.Kind.MESSAGE) {
-        open.get(i - 1).contain(part.fields().envelope(), ended);
+      } else if (open.get(i - 1).kind() == BodyPartBuilder.Kind.MESSAGE) {
+        open.get(i - 1).setEmbeddedMessage(part.fields().envelope(), ended);
       } else {
         open.get(i - 1).add(ended);
       }

@@ -34,7 +34,7 @@ public final class MessageSummary {
   }
 
   private MessageSummary(byte[] stored) {
-    this.size = SummaryReader.size(stored);
+    this.size = MessageSummaryReader.size(stored);
     this.stored = stored;
   }
 
@@ -47,7 +47,7 @@ public final class MessageSummary {
   public MessageEnvelope envelope() {
     MessageEnvelope known = envelope;
     if (known == null) {
-      known = SummaryReader.envelope(stored);
+      known = MessageSummaryReader.envelope(stored);
       envelope = known;
     }
     return known;
@@ -57,7 +57,7 @@ public final class MessageSummary {
   public BodyPart body() {
     BodyPart known = body;
     if (known == null) {
-      known = SummaryReader.body(stored);
+      known = MessageSummaryReader.body(stored);
       body = known;
     }
     return known;
@@ -66,7 +66,7 @@ public final class MessageSummary {
   /** Size of the header in bytes, with the empty line that ends it. */
   public long headerSize() {
     BodyPart known = body;
-    return known == null ? SummaryReader.headerSize(stored) : known.headerSize();
+    return known == null ? MessageSummaryReader.headerSize(stored) : known.headerSize();
   }
 
   /**
@@ -81,7 +81,7 @@ public final class MessageSummary {
 
   /** Its stored form; every later version reads it. */
   public byte[] toBytes() {
-    return SummaryFormat.write(this);
+    return MessageSummaryWriter.write(this);
   }
 
   /**

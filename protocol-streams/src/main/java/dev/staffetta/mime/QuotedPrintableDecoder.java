@@ -7,7 +7,7 @@ final class QuotedPrintableDecoder implements TransferDecoder {
   /**
    * White space at the end of a line is dropped; so much of it is held back until that is known.
    */
-  private static final int LONGEST_SPACE = 1000;
+  private static final int MAX_SPACE_LENGTH = 1000;
 
   private static final int NONE = -1;
 
@@ -88,7 +88,7 @@ final class QuotedPrintableDecoder implements TransferDecoder {
 
   private void text(byte b, ByteArrayOutputStream out) {
     if (b == ' ' || b == '\t') {
-      if (space.size() == LONGEST_SPACE) {
+      if (space.size() == MAX_SPACE_LENGTH) {
         flushSpace(out);
       }
       space.write(b);

@@ -1,27 +1,29 @@
 package dev.staffetta.mime;
 
-import dev.staffetta.mime.PartStretch.Kind;
-import dev.staffetta.mime.SevenBitForm.Change;
+import dev.staffetta.mime.PartRange.Kind;
+import dev.staffetta.mime.SevenBitEncodingPlan.Change;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** Encodes a message according to its {@link SevenBitForm}, chunk by chunk. Not thread-safe. */
+/**
+ * Encodes a message according to its {@link SevenBitEncodingPlan}, chunk by chunk. Not thread-safe.
+ */
 public final class SevenBitEncoder {
-  private final SevenBitForm form;
-  private final List<PartStretch> segments;
+  private final SevenBitEncodingPlan form;
+  private final List<PartRange> segments;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private int current;
   private long offset;
 
   /** Of the current segment, where it changes. */
-  private Optional<RewrittenHeader> header = Optional.empty();
+  private Optional<PartHeaderRewriter> header = Optional.empty();
 
   private Optional<TransferDecoder> decoder = Optional.empty();
   private Optional<TransferEncoder> encoder = Optional.empty();
 
-  SevenBitEncoder(SevenBitForm form) {
+  SevenBitEncoder(SevenBitEncodingPlan form) {
     this.form = form;
     this.segments = form.segments();
     enter();
@@ -70,11 +72,11 @@ public final class SevenBitEncoder {
       return;
     }
     Change change = form.change(current).get();
-    PartStretch segment = segments.get(current);
+    PartRange segment = segments.get(current);
     if (segment.kind() == Kind.HEADER) {
       header =
           Optional.of(
-              new RewrittenHeader(
+              new PartHeaderRewriter(
                   segment.isOfMessage() && change.isRecoded(),
                   change.encoding(),
                   change.dropsEncoding(),
@@ -97,7 +99,7 @@ public final class SevenBitEncoder {
       byte[] octets = decoder.orElseThrow().decode(bytes, from, to);
       encoder.get().encode(octets, 0, octets.length, out);
     } else if (segments.get(current).kind() == Kind.BETWEEN
-        && form.width() == SevenBitForm.Width.SEVEN_BIT) {
+        && form.width() == SevenBitEncodingPlan.Width.SEVEN_BIT) {
       // Text before, between and behind parts, which nobody shows (RFC 2046 5.1.1).
       for (int i = from; i < to; i++) {
         out.write(bytes[i] < 0 ? '?' : bytes[i]);
@@ -108,7 +110,7 @@ public final class SevenBitEncoder {
   }
 
   private void leave() {
-    header.ifPresent(RewrittenHeader::finish);
+    header.ifPresent(PartHeaderRewriter::finish);
     if (encoder.isPresent()) {
       byte[] octets = decoder.orElseThrow().finish();
       encoder.get().encode(octets, 0, octets.length, out);

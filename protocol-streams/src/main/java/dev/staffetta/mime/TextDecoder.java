@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public final class TextDecoder {
   /** More than any charset needs for one character. */
-  private static final int LONGEST_REST = 32;
+  private static final int MAX_PENDING_BYTES = 32;
 
   private final TransferDecoder transfer;
   private final CharsetDecoder charset;
@@ -57,7 +57,7 @@ public final class TextDecoder {
   /**
    * Whether the body was so far what the part says: in an encoding and a charset that are known.
    */
-  public boolean isAsSaid() {
+  public boolean matchesDeclaredEncoding() {
     return isAsSaid;
   }
 
@@ -90,7 +90,7 @@ public final class TextDecoder {
       }
     }
     // A decoder that leaves more than a character undone would hoard.
-    while (in.remaining() > LONGEST_REST) {
+    while (in.remaining() > MAX_PENDING_BYTES) {
       replace(in, 1, text);
     }
     rest = new byte[in.remaining()];

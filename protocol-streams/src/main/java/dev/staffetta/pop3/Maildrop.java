@@ -1,11 +1,11 @@
 package dev.staffetta.pop3;
 
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.wire.Login;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.wire.ConnectionLogin;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -20,23 +20,23 @@ import java.util.stream.IntStream;
  * @param octets of all messages, in bytes
  */
 record Maildrop(
-    Login login,
+    ConnectionLogin login,
     MailboxId mailbox,
     long uidValidity,
     MessageTable messages,
     long octets,
-    Deletions deletions,
-    ReadAhead ahead) {
+    DeletionMarks deletions,
+    Pop3ReadAheadCache ahead) {
 
-  static Maildrop of(Login login, MailboxView inbox) {
+  static Maildrop of(ConnectionLogin login, MailboxView inbox) {
     return new Maildrop(
         login,
         inbox.id(),
         inbox.uidValidity(),
         inbox.messages(),
         inbox.messages().stream().mapToLong(Message::size).sum(),
-        Deletions.NONE,
-        ReadAhead.NONE);
+        DeletionMarks.NONE,
+        Pop3ReadAheadCache.NONE);
   }
 
   /** How many messages are not marked. */
@@ -71,14 +71,14 @@ record Maildrop(
 
   /** Without marks. */
   Maildrop unmark() {
-    return withDeletions(Deletions.NONE);
+    return withDeletions(DeletionMarks.NONE);
   }
 
-  private Maildrop withDeletions(Deletions marked) {
+  private Maildrop withDeletions(DeletionMarks marked) {
     return new Maildrop(login, mailbox, uidValidity, messages, octets, marked, ahead);
   }
 
-  Maildrop with(ReadAhead read) {
+  Maildrop with(Pop3ReadAheadCache read) {
     return new Maildrop(login, mailbox, uidValidity, messages, octets, deletions, read);
   }
 

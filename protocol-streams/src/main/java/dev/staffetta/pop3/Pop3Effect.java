@@ -1,11 +1,11 @@
 package dev.staffetta.pop3;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.wire.Login;
+import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.apache.pekko.util.ByteString;
  *
  * @param <A> the answer
  */
-sealed interface Pop3Effect<A> extends SessionEffect<Pop3Surroundings, A> {
+sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
   /**
    * Is this the password? Then the maildrop is locked before the INBOX is read, so that no other
    * session changes what is read.
@@ -29,19 +29,19 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Surroundings, A> {
    */
   record LogIn(String user, String password, InetAddress client) implements Pop3Effect<Maildrop> {
     @Override
-    public CompletionStage<Maildrop> run(Pop3Surroundings with) {
-      return Login.by(with.accounts(), user, password, client, with.session())
-          .thenCompose(login -> login.orEnd(lock(login, with)));
+    public CompletionStage<Maildrop> run(Pop3Environment with) {
+      return ConnectionLogin.authenticate(with.accounts(), user, password, client, with.session())
+          .thenCompose(login -> login.endOnFailure(lock(login, with)));
     }
 
-    private static CompletionStage<Maildrop> lock(Login login, Pop3Surroundings with) {
+    private static CompletionStage<Maildrop> lock(ConnectionLogin login, Pop3Environment with) {
       return with.accounts()
           .lockMaildrop(login.account())
           .thenApply(lock -> login.holding(with.session().hold(lock::release)))
-          .thenCompose(locked -> locked.orEnd(open(locked, with)));
+          .thenCompose(locked -> locked.endOnFailure(open(locked, with)));
     }
 
-    private static CompletionStage<Maildrop> open(Login login, Pop3Surroundings with) {
+    private static CompletionStage<Maildrop> open(ConnectionLogin login, Pop3Environment with) {
       return with.mailboxes()
           .view(MailboxId.inboxOf(login.account()))
           .thenApply(inbox -> Maildrop.of(login, inbox));
@@ -55,10 +55,10 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Surroundings, A> {
   }
 
   /** Whole messages; empty where one is gone. */
-  record ReadSmall(AccountId account, List<Contents.SmallStretch> messages)
+  record ReadSmall(AccountId account, List<ContentStore.SmallRange> messages)
       implements Pop3Effect<List<Optional<ByteString>>> {
     @Override
-    public CompletionStage<List<Optional<ByteString>>> run(Pop3Surroundings with) {
+    public CompletionStage<List<Optional<ByteString>>> run(Pop3Environment with) {
       return with.contents().readSmall(account, messages);
     }
   }
@@ -69,7 +69,7 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Surroundings, A> {
    */
   record Update(Maildrop maildrop) implements Pop3Effect<Done> {
     @Override
-    public CompletionStage<Done> run(Pop3Surroundings with) {
+    public CompletionStage<Done> run(Pop3Environment with) {
       UidSet marked = maildrop.marked();
       CompletionStage<?> removed =
           marked.isEmpty()

@@ -2,33 +2,33 @@ package dev.staffetta.pop3;
 
 import dev.staffetta.config.Pop3Settings;
 import dev.staffetta.ports.Accounts;
-import dev.staffetta.ports.Contents;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.wire.Backchannel;
 import dev.staffetta.wire.Framer;
-import dev.staffetta.wire.Outgoing;
+import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.TurnProtocol;
+import dev.staffetta.wire.SessionOutput;
+import dev.staffetta.wire.StepProtocol;
 import java.time.Duration;
 import java.util.Optional;
 
 /** One POP3 connection: its session bound to the ports. */
 public final class Pop3Protocol
-    implements TurnProtocol<Turn, Pop3State, Pop3Frame, Pop3Reply, Pop3Surroundings> {
+    implements StepProtocol<Pop3StepBuilder, Pop3State, Pop3Frame, Pop3Reply, Pop3Environment> {
   private final Pop3Settings settings;
   private final Accounts accounts;
   private final Mailboxes mailboxes;
-  private final Contents contents;
-  private final Pop3Rendering rendering;
+  private final ContentStore contents;
+  private final Pop3ReplyRenderer rendering;
 
   /** Binds a new connection. */
   public Pop3Protocol(
-      Pop3Settings settings, Accounts accounts, Mailboxes mailboxes, Contents contents) {
+      Pop3Settings settings, Accounts accounts, Mailboxes mailboxes, ContentStore contents) {
     this.settings = settings;
     this.accounts = accounts;
     this.mailboxes = mailboxes;
     this.contents = contents;
-    this.rendering = new Pop3Rendering(contents);
+    this.rendering = new Pop3ReplyRenderer(contents);
   }
 
   @Override
@@ -42,23 +42,23 @@ public final class Pop3Protocol
   }
 
   @Override
-  public SessionInput<Turn> frame(Pop3Frame frame) {
+  public SessionInput<Pop3StepBuilder> frame(Pop3Frame frame) {
     return Pop3Session.received(frame);
   }
 
   /** RFC 1939 6: a session that ends without QUIT removes nothing. */
   @Override
-  public Optional<SessionInput<Turn>> endOfInput() {
+  public Optional<SessionInput<Pop3StepBuilder>> endOfInput() {
     return Optional.empty();
   }
 
   @Override
-  public SessionInput<Turn> timedOut() {
+  public SessionInput<Pop3StepBuilder> timedOut() {
     return Pop3Session.timedOut();
   }
 
   @Override
-  public SessionInput<Turn> shutdown() {
+  public SessionInput<Pop3StepBuilder> shutdown() {
     return Pop3Session.shutdown();
   }
 
@@ -73,13 +73,13 @@ public final class Pop3Protocol
   }
 
   @Override
-  public Outgoing render(Pop3Reply reply) {
+  public SessionOutput render(Pop3Reply reply) {
     return reply.accept(rendering);
   }
 
   @Override
-  public Pop3Surroundings surroundings(Backchannel<SessionInput<Turn>> session) {
-    return new Pop3Surroundings(accounts, mailboxes, contents, session);
+  public Pop3Environment environment(SessionBackchannel<SessionInput<Pop3StepBuilder>> session) {
+    return new Pop3Environment(accounts, mailboxes, contents, session);
   }
 
   @Override

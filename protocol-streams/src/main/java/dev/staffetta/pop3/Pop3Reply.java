@@ -1,8 +1,8 @@
 package dev.staffetta.pop3;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,12 +22,12 @@ sealed interface Pop3Reply {
   }
 
   /** {@code -ERR [code] text}. */
-  record Err(Optional<ResponseCode> code, String text) implements Pop3Reply {
+  record Err(Optional<Pop3ResponseCode> code, String text) implements Pop3Reply {
     /** In place of a message. */
     static Err unreadable(Refusal.Code why) {
       return why == Refusal.Code.NONEXISTENT
           ? new Err(Optional.empty(), "the message is gone, another session removed it")
-          : new Err(Optional.of(ResponseCode.SYS_TEMP), "the message cannot be read now");
+          : new Err(Optional.of(Pop3ResponseCode.SYS_TEMP), "the message cannot be read now");
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.staffetta.pop3;
 
-import dev.staffetta.wire.Connection;
+import dev.staffetta.wire.ConnectionInfo;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,17 +12,17 @@ import java.util.Optional;
  * @param maildrop locked, in the TRANSACTION state; empty: AUTHORIZATION
  */
 record Pop3State(
-    Client client, Reading reading, Optional<String> user, Optional<Maildrop> maildrop) {
+    Client client, Pop3InputHandler reading, Optional<String> user, Optional<Maildrop> maildrop) {
   /** With nothing known but the client. */
   static Pop3State of(Client client) {
-    return new Pop3State(client, Reading.COMMAND, Optional.empty(), Optional.empty());
+    return new Pop3State(client, Pop3InputHandler.COMMAND, Optional.empty(), Optional.empty());
   }
 
   Pop3State with(Client other) {
     return new Pop3State(other, reading, user, maildrop);
   }
 
-  Pop3State with(Reading next) {
+  Pop3State with(Pop3InputHandler next) {
     return new Pop3State(client, next, user, maildrop);
   }
 
@@ -31,7 +31,7 @@ record Pop3State(
   }
 
   Pop3State with(Maildrop other) {
-    return new Pop3State(client, Reading.COMMAND, Optional.empty(), Optional.of(other));
+    return new Pop3State(client, Pop3InputHandler.COMMAND, Optional.empty(), Optional.of(other));
   }
 
   /**
@@ -43,7 +43,7 @@ record Pop3State(
    * @param loginDeadline when it must have logged in
    */
   record Client(
-      Connection connection, boolean tls, int errors, int failedLogins, Instant loginDeadline) {
+      ConnectionInfo connection, boolean tls, int errors, int failedLogins, Instant loginDeadline) {
     /**
      * Whether a password may come: never in plain text over a network (RFC 2595 2.3), but to this
      * very machine.

@@ -4,12 +4,13 @@
  * dev.staffetta.wire} and {@link dev.staffetta.ports}.
  *
  * <p>The path of a command: {@link dev.staffetta.pop3.Pop3Framer} splits off a line, {@link
- * dev.staffetta.pop3.Pop3Session} passes it to the current {@link dev.staffetta.pop3.Reading},
- * {@link dev.staffetta.pop3.Pop3Grammar} parses it into a {@link dev.staffetta.pop3.Pop3Command},
- * and {@link dev.staffetta.pop3.Commands} answers with a {@link dev.staffetta.pop3.Pop3Reply}, or
- * first requests a {@link dev.staffetta.pop3.Pop3Effect}.
+ * dev.staffetta.pop3.Pop3Session} passes it to the current {@link
+ * dev.staffetta.pop3.Pop3InputHandler}, {@link dev.staffetta.pop3.Pop3CommandParser} parses it into
+ * a {@link dev.staffetta.pop3.Pop3Command}, and {@link dev.staffetta.pop3.Pop3CommandHandler}
+ * answers with a {@link dev.staffetta.pop3.Pop3Reply}, or first requests a {@link
+ * dev.staffetta.pop3.Pop3Effect}.
  *
  * <p>The maildrop is a snapshot of the INBOX at login. Messages are sent byte for byte as stored;
- * see {@link dev.staffetta.pop3.DotStuffing} for those whose lines do not end in CRLF.
+ * see {@link dev.staffetta.pop3.Pop3DotStuffer} for those whose lines do not end in CRLF.
  */
 package dev.staffetta.pop3;

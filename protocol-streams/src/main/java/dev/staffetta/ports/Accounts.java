@@ -1,5 +1,7 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
 import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -17,29 +19,29 @@ public interface Accounts {
    * @param client whose failures are counted
    * @param end ends the session, at the earliest while its password is verified; called from any
    *     thread, may be called twice
-   * @return {@link Refusal.Code#NOPERM} when user or password are wrong
+   * @return {@link dev.staffetta.model.Refusal.Code#NOPERM} when user or password are wrong
    */
-  CompletionStage<Admission> authenticate(
+  CompletionStage<AuthenticatedSession> authenticate(
       String user, String password, InetAddress client, Runnable end);
 
   /**
-   * The ids of the account's credentials that are valid now, see {@link Admission#credential}. It
-   * always includes {@link Admission#OWN_PASSWORD}.
+   * The ids of the account's credentials that are valid now, see {@link
+   * AuthenticatedSession#credential}. It always includes {@link AuthenticatedSession#OWN_PASSWORD}.
    */
   CompletionStage<Set<String>> validCredentials(AccountId account);
 
   /**
-   * Locks an account's maildrop for one POP3 session (RFC 1939 8); {@link Refusal.Code#INUSE} when
-   * another has it.
+   * Locks an account's maildrop for one POP3 session (RFC 1939 8); {@link
+   * dev.staffetta.model.Refusal.Code#INUSE} when another has it.
    *
    * @return a lease; it ends when closed or with this node
    */
   CompletionStage<MaildropLock> lockMaildrop(AccountId account);
 
   /**
-   * Counts a recipient that the account is to send to; refused with {@link Refusal.Code#LIMIT} when
-   * it has sent to as many in an hour, or a day, as it may. Asked twice it counts twice, which does
-   * little harm.
+   * Counts a recipient that the account is to send to; refused with {@link
+   * dev.staffetta.model.Refusal.Code#LIMIT} when it has sent to as many in an hour, or a day, as it
+   * may. Asked twice it counts twice, which does little harm.
    */
   CompletionStage<Void> countRecipient(AccountId account);
 
@@ -51,23 +53,24 @@ public interface Accounts {
    *     #OWN_PASSWORD}; may be stored, since nobody can log in with it
    * @param maySend false for an app password that opens neither SMTP nor JMAP
    */
-  record Admission(AccountId account, Runnable left, String credential, boolean maySend) {
+  record AuthenticatedSession(
+      AccountId account, Runnable left, String credential, boolean maySend) {
     /** The id of the account's own password, whatever it is. */
     public static final String OWN_PASSWORD = "password";
 
     /** By the account's own password. */
-    public Admission(AccountId account, Runnable left) {
+    public AuthenticatedSession(AccountId account, Runnable left) {
       this(account, left, OWN_PASSWORD, true);
     }
 
     /** The same session, by another credential. */
-    public Admission withCredential(String id) {
-      return new Admission(account, left, id, maySend);
+    public AuthenticatedSession withCredential(String id) {
+      return new AuthenticatedSession(account, left, id, maySend);
     }
 
     /** The same session, by an app password for these protocols. */
-    public Admission limitedTo(Set<MailProtocol> protocols) {
-      return new Admission(
+    public AuthenticatedSession limitedTo(Set<MailProtocol> protocols) {
+      return new AuthenticatedSession(
           account,
           left,
           credential,

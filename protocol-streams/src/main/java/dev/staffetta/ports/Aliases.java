@@ -1,5 +1,7 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -32,7 +34,7 @@ public interface Aliases {
   CompletionStage<List<Forward>> forwards(String domain);
 
   /** Mail for an account is in its mailbox again, and nowhere else. */
-  CompletionStage<Void> endForward(AccountId account);
+  CompletionStage<Void> removeForward(AccountId account);
 
   /** Who gets mail for the postmaster of a domain (RFC 5321 4.5.1). */
   CompletionStage<Postmaster> postmaster(String domain);
@@ -42,7 +44,7 @@ public interface Aliases {
    * an alias. Who gets another's mail by forwarding, or postmaster's since nobody was named, may
    * not.
    */
-  CompletionStage<Boolean> leadsTo(MailAddress address, AccountId account);
+  CompletionStage<Boolean> resolvesTo(MailAddress address, AccountId account);
 
   /** An alias and where it leads. */
   record Alias(MailAddress address, List<MailAddress> targets) {

@@ -1,5 +1,8 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +27,7 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
    * Adds one of many accounts that come at once: its password is first kept by a hash that takes no
    * time, and as well as any other a while later.
    */
-  default CompletionStage<Void> addAccountQuickly(AccountId account, String password) {
+  default CompletionStage<Void> addAccountWithFastHash(AccountId account, String password) {
     return addAccount(account, password);
   }
 

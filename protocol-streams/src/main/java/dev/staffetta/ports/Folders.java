@@ -1,5 +1,9 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.SpecialUse;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -42,13 +46,13 @@ public interface Folders {
   CompletionStage<Void> rename(AccountId account, String from, String to);
 
   /** Gives two folders, neither of them below the other, each other's name at once. */
-  CompletionStage<Void> exchange(AccountId account, String one, String other);
+  CompletionStage<Void> swapNames(AccountId account, String one, String other);
 
   /**
    * Says what a folder is for, and where it stands among its siblings (RFC 8621 2). Another one
    * that was for the same is for nothing any more.
    */
-  CompletionStage<Void> arrange(
+  CompletionStage<Void> setUseAndSortOrder(
       AccountId account, String name, Optional<SpecialUse> use, OptionalInt sortOrder);
 
   /** Adds a name to the subscriptions; it need not exist (RFC 9051 6.3.7). */

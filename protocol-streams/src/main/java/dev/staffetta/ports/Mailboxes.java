@@ -1,5 +1,13 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -64,9 +72,9 @@ public interface Mailboxes {
       MailboxId id, long uid, SpooledMessage message, Set<String> flags, Instant internalDate);
 
   /**
-   * Adds messages whose contents are kept ({@link Contents#keep}), all or none. Their UIDs follow
-   * one another; the answer has that of the first. No mail is refused for want of room for its
-   * keywords.
+   * Adds messages whose contents are kept ({@link ContentStore#keep}), all or none. Their UIDs
+   * follow one another; the answer has that of the first. No mail is refused for want of room for
+   * its keywords.
    *
    * @param messages in their order; the mailbox gives them UIDs and modseqs, whatever these have
    * @param operation names this call: the same id again does not append again

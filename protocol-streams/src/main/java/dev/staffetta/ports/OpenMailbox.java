@@ -1,5 +1,7 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.MailboxView;
+
 /**
  * A mailbox that a session has selected. Until it is closed, the listener given at opening is
  * notified of each change.
@@ -10,7 +12,8 @@ public interface OpenMailbox {
 
   /**
    * Messages with this UID or a higher one are \Recent to this session (RFC 3501 2.3.2), but for
-   * those of which a {@link MailboxEvent.RecentElsewhere} is told; none: the UIDNEXT.
+   * those of which a {@link dev.staffetta.model.MailboxEvent.RecentElsewhere} is told; none: the
+   * UIDNEXT.
    */
   long recentFrom();
 

@@ -13,7 +13,7 @@ public interface Spool {
 
   /** Starts a mail that somebody else wrote: by every way in it is taken without NUL. */
   default Writer openMail() {
-    return new MailWriter(open());
+    return new NulStrippingWriter(open());
   }
 
   /**

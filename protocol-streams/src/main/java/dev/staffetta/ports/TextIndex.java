@@ -1,5 +1,7 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -18,18 +20,18 @@ public interface TextIndex {
   TextIndex EMPTY =
       new TextIndex() {
         @Override
-        public void expect(AccountId account) {
+        public void warmUp(AccountId account) {
           // Nothing ever gets ready here.
         }
 
         @Override
-        public CompletionStage<List<Found>> find(AccountId account, List<Sought> texts) {
+        public CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> texts) {
           return CompletableFuture.completedStage(
-              Collections.nCopies(texts.size(), mail -> Has.UNKNOWN));
+              Collections.nCopies(texts.size(), mail -> MatchResult.UNKNOWN));
         }
 
         @Override
-        public CompletionStage<List<Optional<Heading>>> headings(
+        public CompletionStage<List<Optional<SortFields>>> sortFields(
             AccountId account, List<ContentId> mails) {
           return CompletableFuture.completedStage(
               Collections.nCopies(mails.size(), Optional.empty()));
@@ -37,7 +39,7 @@ public interface TextIndex {
       };
 
   /** Where a text may be. */
-  enum Where {
+  enum TextField {
     /** Names and addresses, as {@code name <address>}; the start of them, when they are many. */
     FROM,
     TO,
@@ -57,14 +59,14 @@ public interface TextIndex {
    *
    * @param where in any of these
    */
-  record Sought(Set<Where> where, String text) {
-    public Sought {
+  record SearchTerm(Set<TextField> where, String text) {
+    public SearchTerm {
       where = Set.copyOf(where);
     }
   }
 
   /** Whether a mail has a text. */
-  enum Has {
+  enum MatchResult {
     YES,
     NO,
     /** It has to be read. */
@@ -72,8 +74,8 @@ public interface TextIndex {
   }
 
   /** Which mails have a text. For any thread; quickest when asked in the order of ids. */
-  interface Found {
-    Has of(ContentId mail);
+  interface IndexMatches {
+    MatchResult of(ContentId mail);
   }
 
   /**
@@ -84,14 +86,14 @@ public interface TextIndex {
    * @param subject without what replies put before it
    * @param sentAt in seconds since 1970
    */
-  record Heading(String from, String to, String subject, OptionalLong sentAt) {}
+  record SortFields(String from, String to, String subject, OptionalLong sentAt) {}
 
   /** Somebody will probably search in this account's mails: it may begin to get ready. */
-  void expect(AccountId account);
+  void warmUp(AccountId account);
 
   /** Looks for some texts; in their order. */
-  CompletionStage<List<Found>> find(AccountId account, List<Sought> texts);
+  CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> texts);
 
   /** The headings of mails in their order; empty for those that it does not know. */
-  CompletionStage<List<Optional<Heading>>> headings(AccountId account, List<ContentId> mails);
+  CompletionStage<List<Optional<SortFields>>> sortFields(AccountId account, List<ContentId> mails);
 }

@@ -5,7 +5,7 @@
  *
  * <p>Nothing here depends on a socket, an actor or a store; the module {@code mailbox-actors}
  * implements the interfaces with actors, and tests implement them with maps. Calls return a {@link
- * java.util.concurrent.CompletionStage} that fails with a {@link dev.staffetta.ports.Refusal} when
+ * java.util.concurrent.CompletionStage} that fails with a {@link dev.staffetta.model.Refusal} when
  * the request is refused, and with any other exception when the outcome is unknown (a temporary
  * error to the client).
  */

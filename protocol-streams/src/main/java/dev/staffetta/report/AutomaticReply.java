@@ -1,7 +1,7 @@
 package dev.staffetta.report;
 
 import dev.staffetta.mime.EncodedWords;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.MailAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,34 +29,34 @@ public record AutomaticReply(
     MailAddress to,
     Instant date,
     Optional<String> subject,
-    Words words,
-    Answered mail) {
+    Body words,
+    OriginalMessage mail) {
   /** What it says. */
-  public sealed interface Words {}
+  public sealed interface Body {}
 
   /** Text, the same as HTML, or both; where there is none of either a sentence says the least. */
-  public record Plain(Optional<String> text, Optional<String> html) implements Words {}
+  public record TextBody(Optional<String> text, Optional<String> html) implements Body {}
 
   /** A part of MIME, as its writer has it: fields, an empty line, a body (RFC 5230 4.4). */
-  public record Part(String text) implements Words {}
+  public record MimeBody(String text) implements Body {}
 
   /**
    * What is said again of the mail that is answered. All are fields' values, unfolded, a char an
    * octet.
    */
-  public record Answered(
+  public record OriginalMessage(
       Optional<String> subject, Optional<String> messageId, Optional<String> references) {}
 
-  private static final String LEAST = "I am away, and will read your mail when I am back.";
+  private static final String DEFAULT_TEXT = "I am away, and will read your mail when I am back.";
 
   private static final Pattern MESSAGE_ID =
       Pattern.compile("<[^<>\\s\\x00-\\x1f\\x7f-\\xff]{1,500}>");
 
   /** So many of the mails before it are named. */
-  private static final int MOST_REFERENCES = 20;
+  private static final int MAX_REFERENCES = 20;
 
   /** Longer ones are cut: who answers himself could make them grow for ever. */
-  private static final int LONGEST_SUBJECT = 500;
+  private static final int MAX_SUBJECT_LENGTH = 500;
 
   /** With CRLF line ends, and without a Return-Path. */
   public ByteString compose() {
@@ -64,7 +64,7 @@ public record AutomaticReply(
     message.append(field("From", author()));
     message.append(field("To", to.toString()));
     message.append(text("Subject", subject.filter(own -> !own.isBlank()).orElse(made())));
-    message.append(field("Date", ReportComposer.date(date)));
+    message.append(field("Date", DsnComposer.date(date)));
     message.append(field("Message-ID", "<" + id + "@" + from.domain() + ">"));
     List<String> ids = ids(mail.messageId());
     if (!ids.isEmpty()) {
@@ -77,15 +77,15 @@ public record AutomaticReply(
               "References",
               String.join(
                   " ",
-                  before.subList(Math.max(0, before.size() - MOST_REFERENCES), before.size()))));
+                  before.subList(Math.max(0, before.size() - MAX_REFERENCES), before.size()))));
     }
     message.append("Auto-Submitted: auto-replied\r\n").append("MIME-Version: 1.0\r\n");
-    message.append(words instanceof Part part ? part(part.text()) : plain((Plain) words));
+    message.append(words instanceof MimeBody part ? part(part.text()) : plain((TextBody) words));
     return ByteString.fromString(message.toString(), StandardCharsets.UTF_8);
   }
 
   private String author() {
-    String clean = FieldText.clean(name, true);
+    String clean = FieldTextFormatter.clean(name, true);
     if (clean.isEmpty()) {
       return from.toString();
     }
@@ -102,15 +102,15 @@ public record AutomaticReply(
   }
 
   private static String field(String name, String value) {
-    return FieldText.field(name, value);
+    return FieldTextFormatter.field(name, value);
   }
 
   private static String text(String name, String text) {
-    String clean = FieldText.clean(text, true);
+    String clean = FieldTextFormatter.clean(text, true);
     String cut =
-        clean.codePointCount(0, clean.length()) <= LONGEST_SUBJECT
+        clean.codePointCount(0, clean.length()) <= MAX_SUBJECT_LENGTH
             ? clean
-            : clean.substring(0, clean.offsetByCodePoints(0, LONGEST_SUBJECT));
+            : clean.substring(0, clean.offsetByCodePoints(0, MAX_SUBJECT_LENGTH));
     boolean isAscii = cut.chars().allMatch(c -> c < 0x80) && !cut.contains("=?");
     return field(name, isAscii ? cut : EncodedWords.encode(cut));
   }
@@ -124,12 +124,12 @@ public record AutomaticReply(
     return ids;
   }
 
-  private String plain(Plain said) {
+  private String plain(TextBody said) {
     String text =
         said.text()
             .or(() -> said.html().map(html -> Jsoup.parse(html).body().wholeText().strip()))
             .filter(own -> !own.isBlank())
-            .orElse(LEAST);
+            .orElse(DEFAULT_TEXT);
     if (said.html().filter(html -> !html.isBlank()).isEmpty()) {
       return body("plain", text);
     }

@@ -1,6 +1,6 @@
 package dev.staffetta.sasl;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -24,7 +24,7 @@ public record PlainCredentials(
     try {
       byte[] message = Base64.getDecoder().decode(base64.equals("=") ? "" : base64);
       // A NUL after the password only ends it, as in C: it cannot hold one.
-      return split(SentText.of(message).replaceFirst("\0\\z", "").split("\0", -1));
+      return split(CredentialDecoder.of(message).replaceFirst("\0\\z", "").split("\0", -1));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -39,7 +39,7 @@ public record PlainCredentials(
   }
 
   /** Whether the user wants to act as somebody else, which nobody here may. */
-  public boolean isForAnother() {
+  public boolean isImpersonation() {
     return authorizationIdentity.isPresent()
         && !name(authorizationIdentity.get()).equals(name(user));
   }

@@ -16,9 +16,9 @@ enum AddressPart {
   private static final char SEPARATOR = '+';
 
   /** Takes the tag that says it. */
-  static AddressPart of(Arguments arguments) throws SyntaxFault {
-    arguments.need(":user", Extension.SUBADDRESS);
-    arguments.need(":detail", Extension.SUBADDRESS);
+  static AddressPart of(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(":user", SieveExtension.SUBADDRESS);
+    arguments.requireExtension(":detail", SieveExtension.SUBADDRESS);
     return arguments
         .oneOf(":all", ":localpart", ":domain", ":user", ":detail")
         .map(tag -> valueOf(tag.substring(1).toUpperCase(Locale.ROOT)))

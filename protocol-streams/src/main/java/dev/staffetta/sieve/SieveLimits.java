@@ -6,43 +6,43 @@ package dev.staffetta.sieve;
  */
 public final class SieveLimits {
   /** Octets of a script. */
-  public static final int SCRIPT = 256 * 1024;
+  public static final int MAX_SCRIPT_SIZE = 256 * 1024;
 
   /** How deep blocks and tests may lie within others; RFC 5228 2.10.7 wants 15. */
-  public static final int NESTING = 32;
+  public static final int MAX_NESTING = 32;
 
   /** Arguments of one command, a list of texts being one. */
-  static final int ARGUMENTS = 64;
+  static final int MAX_ARGUMENTS = 64;
 
   /** Variables that a script sets; RFC 5229 6 wants 128. */
-  static final int VARIABLES = 256;
+  static final int MAX_VARIABLES = 256;
 
   /** Octets of a variable, which is cut there; RFC 5229 6 wants 4,000 characters. */
-  static final int VARIABLE = 16 * 1024;
+  static final int MAX_VARIABLE_OCTETS = 16 * 1024;
 
   /** Characters of all regular expressions, with numbered repetitions written out. */
-  static final int EXPRESSIONS = 200_000;
+  static final int MAX_TOTAL_REGEX_SIZE = 200_000;
 
   /** Octets of a text once its variables are in it. */
-  static final int TEXT = 256 * 1024;
+  static final int MAX_STRING_OCTETS = 256 * 1024;
 
   /** Octets of a list once its variables are expanded, and of the fields that one test selects. */
   static final int LIST = 1024 * 1024;
 
   /** What a run does with a mail, in all. */
-  public static final int ACTIONS = 32;
+  public static final int MAX_ACTIONS = 32;
 
   /** Addresses to which a run sends a mail on. */
-  public static final int REDIRECTS = 10;
+  public static final int MAX_REDIRECTS = 10;
 
   /** Octets of a mail's fields that are looked at; those behind are not there for a script. */
-  public static final int HEADER = 512 * 1024;
+  public static final int MAX_HEADER_SIZE = 512 * 1024;
 
   /** Octets of a mail's body that are looked at. */
-  public static final int BODY = 1024 * 1024;
+  public static final int MAX_BODY_SIZE = 1024 * 1024;
 
   /** Octets that a run looks at, each as often as it does: some tenths of a second. */
-  static final int EFFORT = 50_000_000;
+  static final int MAX_SCANNED_OCTETS = 50_000_000;
 
   private SieveLimits() {}
 }

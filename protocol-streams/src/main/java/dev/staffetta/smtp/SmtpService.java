@@ -2,10 +2,10 @@ package dev.staffetta.smtp;
 
 import dev.staffetta.config.SmtpSettings;
 import dev.staffetta.ports.Accounts;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.Examiner;
-import dev.staffetta.ports.Signatures;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.Spool;
 import java.util.Optional;
 
@@ -22,8 +22,8 @@ public record SmtpService(
     String hostName,
     SmtpSettings settings,
     Accounts accounts,
-    Deliveries deliveries,
+    DeliveryService deliveries,
     Spool spool,
     Directory directory,
-    Signatures signatures,
-    Optional<Examiner> examiner) {}
+    DkimSigningService signatures,
+    Optional<InboundChecker> examiner) {}

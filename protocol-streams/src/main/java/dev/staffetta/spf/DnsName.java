@@ -6,11 +6,12 @@ final class DnsName {
 
   /** Whether a name, without a dot at its end, can exist. */
   static boolean isValid(String name) {
-    if (name.length() > SpfLimits.NAME || name.chars().anyMatch(c -> c < ' ' || c > '~')) {
+    if (name.length() > SpfLimits.MAX_NAME_LENGTH
+        || name.chars().anyMatch(c -> c < ' ' || c > '~')) {
       return false;
     }
     for (String label : name.split("\\.", -1)) {
-      if (label.isEmpty() || label.length() > SpfLimits.LABEL) {
+      if (label.isEmpty() || label.length() > SpfLimits.MAX_LABEL_LENGTH) {
         return false;
       }
     }
@@ -18,11 +19,11 @@ final class DnsName {
   }
 
   /** The name that macros expanded to: too long, it loses labels on the left (RFC 7208 7.3). */
-  static String fitting(String expanded) {
+  static String truncateLeft(String expanded) {
     String name = expanded.endsWith(".") ? expanded.substring(0, expanded.length() - 1) : expanded;
-    while (name.length() > SpfLimits.NAME && name.indexOf('.') >= 0) {
+    while (name.length() > SpfLimits.MAX_NAME_LENGTH && name.indexOf('.') >= 0) {
       // Begins behind the first dot that leaves no more than fits, however many labels go.
-      int dot = name.indexOf('.', Math.max(0, name.length() - SpfLimits.NAME - 1));
+      int dot = name.indexOf('.', Math.max(0, name.length() - SpfLimits.MAX_NAME_LENGTH - 1));
       name = dot < 0 ? "" : name.substring(dot + 1);
     }
     return name;

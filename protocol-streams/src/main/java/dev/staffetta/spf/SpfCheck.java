@@ -1,7 +1,7 @@
 package dev.staffetta.spf;
 
-import dev.staffetta.ports.Names;
-import dev.staffetta.ports.Names.Answer;
+import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.DnsResolver.Answer;
 import dev.staffetta.spf.SpfRecord.Directive;
 import java.time.Instant;
 import java.util.List;
@@ -15,12 +15,12 @@ import java.util.concurrent.CompletionStage;
  * and thereby the depth of includes. It has no clock: the caller sets the timeout.
  */
 public final class SpfCheck {
-  private static final int LONGEST_REASON = 300;
+  private static final int MAX_REASON_LENGTH = 300;
 
-  private final SpfClaim claim;
-  private final Lookups lookups;
+  private final SpfRequest claim;
+  private final SpfDnsLookups lookups;
 
-  private SpfCheck(SpfClaim claim, Lookups lookups) {
+  private SpfCheck(SpfRequest claim, SpfDnsLookups lookups) {
     this.claim = claim;
     this.lookups = lookups;
   }
@@ -31,82 +31,86 @@ public final class SpfCheck {
    * @param receiver the name of the server that asks, which explanations may tell
    */
   public static CompletionStage<SpfVerdict> of(
-      SpfClaim claim, String receiver, Instant now, Names names) {
-    SpfCheck check = new SpfCheck(claim, new Lookups(claim, receiver, now, names));
-    return Stages.done(claim.domain())
+      SpfRequest claim, String receiver, Instant now, DnsResolver names) {
+    SpfCheck check = new SpfCheck(claim, new SpfDnsLookups(claim, receiver, now, names));
+    return ParallelLookups.done(claim.domain())
         .thenCompose(check::checkHost)
         .thenCompose(check::explained)
         .exceptionally(
-            e -> check.verdict(Outcome.of(SpfResult.TEMPERROR, "DNS cannot be asked"), ""));
+            e -> check.verdict(SpfDomainResult.of(SpfResult.TEMPERROR, "DNS cannot be asked"), ""));
   }
 
-  private SpfVerdict verdict(Outcome outcome, String explanation) {
+  private SpfVerdict verdict(SpfDomainResult outcome, String explanation) {
     String reason = outcome.reason();
     return new SpfVerdict(
         outcome.result(),
         claim.identity(),
         claim.domain(),
-        reason.length() <= LONGEST_REASON ? reason : reason.substring(0, LONGEST_REASON) + "...",
+        reason.length() <= MAX_REASON_LENGTH
+            ? reason
+            : reason.substring(0, MAX_REASON_LENGTH) + "...",
         Optional.of(explanation).filter(text -> !text.isEmpty()));
   }
 
   /** RFC 7208 6.2: whatever is wrong with an explanation, it is only left out. */
-  private CompletionStage<SpfVerdict> explained(Outcome outcome) {
+  private CompletionStage<SpfVerdict> explained(SpfDomainResult outcome) {
     if (outcome.result() != SpfResult.FAIL || outcome.explanation().isEmpty()) {
-      return Stages.done(verdict(outcome, ""));
+      return ParallelLookups.done(verdict(outcome, ""));
     }
-    MacroString name = outcome.explanation().get().name();
+    SpfMacroString name = outcome.explanation().get().name();
     String domain = outcome.explanation().get().domain();
     return lookups
         .name(Optional.of(name), domain)
-        .thenCompose(lookups::texts)
+        .thenCompose(lookups::txtRecords)
         .thenCompose(texts -> explanation(texts.orNone(), domain))
         .thenApply(text -> verdict(outcome, text));
   }
 
   private CompletionStage<String> explanation(List<String> texts, String domain) {
-    if (texts.size() != 1 || texts.get(0).length() > SpfLimits.RECORD) {
-      return Stages.done("");
+    if (texts.size() != 1 || texts.get(0).length() > SpfLimits.MAX_RECORD_LENGTH) {
+      return ParallelLookups.done("");
     }
     try {
       return lookups
-          .expand(MacroString.explanation(texts.get(0)), domain, SpfLimits.EXPLANATION)
+          .expand(
+              SpfMacroString.explanation(texts.get(0)), domain, SpfLimits.MAX_EXPLANATION_LENGTH)
           .thenApply(text -> isShown(text) ? text : "");
     } catch (SpfSyntaxException e) {
-      return Stages.done("");
+      return ParallelLookups.done("");
     }
   }
 
   /** It goes into a reply; a macro may have brought in what no record can. */
   private static boolean isShown(String text) {
-    return text.length() <= SpfLimits.EXPLANATION
+    return text.length() <= SpfLimits.MAX_EXPLANATION_LENGTH
         && text.chars().allMatch(c -> c >= ' ' && c <= '~');
   }
 
   /** RFC 7208 4.3 and 4.4. */
-  private CompletionStage<Outcome> checkHost(String domain) {
+  private CompletionStage<SpfDomainResult> checkHost(String domain) {
     return DnsName.isValid(domain) && domain.indexOf('.') > 0
-        ? lookups.texts(domain).thenCompose(texts -> choose(texts, domain))
-        : Stages.done(Outcome.of(SpfResult.NONE, "there is no domain to ask"));
+        ? lookups.txtRecords(domain).thenCompose(texts -> choose(texts, domain))
+        : ParallelLookups.done(SpfDomainResult.of(SpfResult.NONE, "there is no domain to ask"));
   }
 
   /** RFC 7208 4.5. */
-  private CompletionStage<Outcome> choose(Answer<String> texts, String domain) {
+  private CompletionStage<SpfDomainResult> choose(Answer<String> texts, String domain) {
     if (texts instanceof Answer.Failed) {
-      return Stages.done(Outcome.of(SpfResult.TEMPERROR, "DNS does not answer for " + domain));
+      return ParallelLookups.done(
+          SpfDomainResult.of(SpfResult.TEMPERROR, "DNS does not answer for " + domain));
     }
-    List<String> records = texts.orNone().stream().filter(SpfGrammar::isRecord).toList();
+    List<String> records = texts.orNone().stream().filter(SpfRecordParser::isRecord).toList();
     if (records.size() != 1) {
-      return Stages.done(
+      return ParallelLookups.done(
           records.isEmpty()
-              ? Outcome.of(SpfResult.NONE, domain + " has no SPF record")
-              : Outcome.of(SpfResult.PERMERROR, domain + " has more than one SPF record"));
+              ? SpfDomainResult.of(SpfResult.NONE, domain + " has no SPF record")
+              : SpfDomainResult.of(SpfResult.PERMERROR, domain + " has more than one SPF record"));
     }
     try {
-      return evaluate(SpfGrammar.parse(records.get(0)), domain, 0);
+      return evaluate(SpfRecordParser.parse(records.get(0)), domain, 0);
     } catch (SpfSyntaxException e) {
       String reason = "the SPF record of " + domain + " cannot be read: " + e.getMessage();
-      return Stages.done(Outcome.of(SpfResult.PERMERROR, reason));
+      return ParallelLookups.done(SpfDomainResult.of(SpfResult.PERMERROR, reason));
     }
   }
 
@@ -114,24 +118,24 @@ public final class SpfCheck {
    * Takes the directives from {@code first} on. A loop over those that need no DNS; each of the
    * others, which are few, goes on here once it is answered.
    */
-  private CompletionStage<Outcome> evaluate(SpfRecord record, String domain, int first) {
+  private CompletionStage<SpfDomainResult> evaluate(SpfRecord record, String domain, int first) {
     for (int i = first; i < record.directives().size(); i++) {
       Directive directive = record.directives().get(i);
-      Mechanism mechanism = directive.mechanism();
-      if (mechanism instanceof Mechanism.All
-          || (mechanism instanceof Mechanism.Literal literal
+      SpfMechanism mechanism = directive.mechanism();
+      if (mechanism instanceof SpfMechanism.All
+          || (mechanism instanceof SpfMechanism.IpRange literal
               && literal.network().contains(claim.client()))) {
-        return Stages.done(matched(directive, domain, record));
-      } else if (!(mechanism instanceof Mechanism.Literal) && canMatch(mechanism)) {
+        return ParallelLookups.done(matched(directive, domain, record));
+      } else if (!(mechanism instanceof SpfMechanism.IpRange) && canMatch(mechanism)) {
         int next = i + 1;
         return ask(mechanism, domain)
             .thenCompose(
                 match -> {
-                  if (match instanceof Match.Broken broken) {
-                    return Stages.done(broken.outcome());
+                  if (match instanceof MechanismMatch.Failed broken) {
+                    return ParallelLookups.done(broken.outcome());
                   }
-                  return match.equals(Match.of(true))
-                      ? Stages.done(matched(directive, domain, record))
+                  return match.equals(MechanismMatch.of(true))
+                      ? ParallelLookups.done(matched(directive, domain, record))
                       : evaluate(record, domain, next);
                 });
       }
@@ -141,28 +145,28 @@ public final class SpfCheck {
         .map(target -> redirect(target, domain))
         .orElseGet(
             () ->
-                Stages.done(
-                    Outcome.of(
+                ParallelLookups.done(
+                    SpfDomainResult.of(
                         SpfResult.NEUTRAL, "nothing in the SPF record of " + domain + " matches")));
   }
 
   /** No name in DNS is meant by a local part that is not ASCII (RFC 8616 4). */
-  private boolean canMatch(Mechanism mechanism) {
+  private boolean canMatch(SpfMechanism mechanism) {
     return claim.localPart().chars().allMatch(c -> c < 0x80)
         || mechanism.domain().filter(name -> name.has('l') || name.has('s')).isEmpty();
   }
 
-  private static Outcome matched(Directive directive, String domain, SpfRecord record) {
-    return new Outcome(
+  private static SpfDomainResult matched(Directive directive, String domain, SpfRecord record) {
+    return new SpfDomainResult(
         directive.qualifier().result(),
         "'" + directive.text() + "' in the SPF record of " + domain + " matches",
-        record.explanation().map(name -> new Outcome.Explanation(name, domain)));
+        record.explanation().map(name -> new SpfDomainResult.Explanation(name, domain)));
   }
 
-  private CompletionStage<Match> ask(Mechanism mechanism, String domain) {
+  private CompletionStage<MechanismMatch> ask(SpfMechanism mechanism, String domain) {
     return lookups
         .beginTerm()
-        .map(tooMany -> Stages.<Match>done(new Match.Broken(tooMany)))
+        .map(tooMany -> ParallelLookups.<MechanismMatch>done(new MechanismMatch.Failed(tooMany)))
         .orElseGet(
             () ->
                 lookups
@@ -170,34 +174,35 @@ public final class SpfCheck {
                     .thenCompose(name -> askOf(mechanism, name)));
   }
 
-  private CompletionStage<Match> askOf(Mechanism mechanism, String name) {
-    if (mechanism instanceof Mechanism.Include) {
+  private CompletionStage<MechanismMatch> askOf(SpfMechanism mechanism, String name) {
+    if (mechanism instanceof SpfMechanism.Include) {
       return checkHost(name).thenApply(SpfCheck::included);
-    } else if (mechanism instanceof Mechanism.Address host) {
-      return lookups.isHost(name, host.prefixes());
-    } else if (mechanism instanceof Mechanism.MailHost host) {
-      return lookups.isMailHost(name, host.prefixes());
-    } else if (mechanism instanceof Mechanism.HostName) {
-      return lookups.isNamedIn(name);
+    } else if (mechanism instanceof SpfMechanism.Address host) {
+      return lookups.matchA(name, host.prefixes());
+    } else if (mechanism instanceof SpfMechanism.Mx host) {
+      return lookups.matchMx(name, host.prefixes());
+    } else if (mechanism instanceof SpfMechanism.Ptr) {
+      return lookups.matchPtr(name);
     }
-    return lookups.exists(name);
+    return lookups.matchExists(name);
   }
 
   /** RFC 7208 5.2. */
-  private static Match included(Outcome outcome) {
+  private static MechanismMatch included(SpfDomainResult outcome) {
     return switch (outcome.result()) {
-      case PASS -> Match.of(true);
-      case FAIL, SOFTFAIL, NEUTRAL -> Match.of(false);
-      case TEMPERROR, PERMERROR -> new Match.Broken(outcome);
-      case NONE -> Match.broken(SpfResult.PERMERROR, "an included domain: " + outcome.reason());
+      case PASS -> MechanismMatch.of(true);
+      case FAIL, SOFTFAIL, NEUTRAL -> MechanismMatch.of(false);
+      case TEMPERROR, PERMERROR -> new MechanismMatch.Failed(outcome);
+      case NONE ->
+          MechanismMatch.failed(SpfResult.PERMERROR, "an included domain: " + outcome.reason());
     };
   }
 
   /** RFC 7208 6.1. */
-  private CompletionStage<Outcome> redirect(MacroString target, String domain) {
+  private CompletionStage<SpfDomainResult> redirect(SpfMacroString target, String domain) {
     return lookups
         .beginTerm()
-        .map(Stages::done)
+        .map(ParallelLookups::done)
         .orElseGet(
             () ->
                 lookups
@@ -206,7 +211,7 @@ public final class SpfCheck {
                     .thenApply(
                         outcome ->
                             outcome.result() == SpfResult.NONE
-                                ? Outcome.of(SpfResult.PERMERROR, outcome.reason())
+                                ? SpfDomainResult.of(SpfResult.PERMERROR, outcome.reason())
                                 : outcome));
   }
 }

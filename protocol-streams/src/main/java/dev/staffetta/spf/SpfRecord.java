@@ -11,13 +11,15 @@ import java.util.Optional;
  * @param explanation where the words for who fails are (RFC 7208 6.2)
  */
 record SpfRecord(
-    List<Directive> directives, Optional<MacroString> redirect, Optional<MacroString> explanation) {
+    List<Directive> directives,
+    Optional<SpfMacroString> redirect,
+    Optional<SpfMacroString> explanation) {
   /**
    * What is said of whom.
    *
    * @param text as published, for reasons
    */
-  record Directive(Qualifier qualifier, Mechanism mechanism, String text) {}
+  record Directive(SpfQualifier qualifier, SpfMechanism mechanism, String text) {}
 
   SpfRecord {
     directives = List.copyOf(directives);

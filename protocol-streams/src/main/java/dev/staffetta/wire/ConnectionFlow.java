@@ -1,6 +1,6 @@
 package dev.staffetta.wire;
 
-import dev.staffetta.wire.socket.Socket;
+import dev.staffetta.wire.socket.TcpConnection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -43,8 +43,8 @@ public record ConnectionFlow(
 
   /** A session of a protocol. The flow is for one connection, as is the protocol. */
   public <S, F, I, R, E> Flow<ByteString, ByteString, RunningSession> session(
-      Connection connection, Protocol<S, F, I, R, E> protocol) {
-    BidiFlow<Outgoing, ByteString, ByteString, F, TlsStage.NetworkEnd> network =
+      ConnectionInfo connection, SessionProtocol<S, F, I, R, E> protocol) {
+    BidiFlow<SessionOutput, ByteString, ByteString, F, TlsStage.NetworkEnd> network =
         BidiFlow.fromGraph(new FramingStage<>(connection, protocol.framer()))
             .atop(networkEnd(connection), Keep.right());
     return network
@@ -63,11 +63,11 @@ public record ConnectionFlow(
    * @param stream from what the client sends to what it is sent; gives what ends it in order
    */
   public Flow<ByteString, ByteString, RunningSession> bytes(
-      Connection connection, Flow<ByteString, ByteString, Runnable> stream) {
+      ConnectionInfo connection, Flow<ByteString, ByteString, Runnable> stream) {
     return networkEnd(connection)
         .reversed()
         .join(
-            stream.map(bytes -> (Outgoing) new Outgoing.Bytes(bytes)),
+            stream.map(bytes -> (SessionOutput) new SessionOutput.Bytes(bytes)),
             (network, shutdown) ->
                 running(
                     network,
@@ -77,8 +77,8 @@ public record ConnectionFlow(
 
   /** Says one thing and closes, for a client that gets no session. */
   public Flow<ByteString, ByteString, RunningSession> refusal(
-      Connection connection, ByteString line) {
-    Source<Outgoing, ?> farewell = Source.single(new Outgoing.Bytes(line));
+      ConnectionInfo connection, ByteString line) {
+    Source<SessionOutput, ?> farewell = Source.single(new SessionOutput.Bytes(line));
     return networkEnd(connection)
         .reversed()
         .join(
@@ -88,12 +88,12 @@ public record ConnectionFlow(
 
   /** Runs a connection's flow on its socket. */
   public static <M> M serve(
-      Socket socket, Flow<ByteString, ByteString, M> connection, Materializer materializer) {
+      TcpConnection socket, Flow<ByteString, ByteString, M> connection, Materializer materializer) {
     return socket.flow().joinMat(connection, Keep.right()).run(materializer);
   }
 
-  private BidiFlow<Outgoing, ByteString, ByteString, ByteString, TlsStage.NetworkEnd> networkEnd(
-      Connection connection) {
+  private BidiFlow<SessionOutput, ByteString, ByteString, ByteString, TlsStage.NetworkEnd>
+      networkEnd(ConnectionInfo connection) {
     return BidiFlow.fromGraph(new TlsStage(connection, this));
   }
 

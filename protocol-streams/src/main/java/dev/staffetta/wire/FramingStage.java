@@ -23,27 +23,28 @@ import org.slf4j.LoggerFactory;
  * applied as it passes through; the session demands a frame only after all its output has been
  * consumed, so no frame is produced in a stale mode.
  */
-final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, ByteString, F>> {
+final class FramingStage<F>
+    extends GraphStage<BidiShape<SessionOutput, SessionOutput, ByteString, F>> {
   private static final Logger LOG = LoggerFactory.getLogger(FramingStage.class);
 
-  private static final int MOST_GROUPED = 4 * 1024;
+  private static final int MAX_GROUPED = 4 * 1024;
 
-  private final Connection connection;
+  private final ConnectionInfo connection;
   private final Framer<F> framer;
 
-  private final Inlet<Outgoing> sessionIn = Inlet.create("FramingStage.sessionIn");
-  private final Outlet<Outgoing> networkOut = Outlet.create("FramingStage.networkOut");
+  private final Inlet<SessionOutput> sessionIn = Inlet.create("FramingStage.sessionIn");
+  private final Outlet<SessionOutput> networkOut = Outlet.create("FramingStage.networkOut");
   private final Inlet<ByteString> networkIn = Inlet.create("FramingStage.networkIn");
   private final Outlet<F> framesOut = Outlet.create("FramingStage.framesOut");
 
   /** For one connection, whose framer this stage owns from now on. */
-  FramingStage(Connection connection, Framer<F> framer) {
+  FramingStage(ConnectionInfo connection, Framer<F> framer) {
     this.connection = connection;
     this.framer = framer;
   }
 
   @Override
-  public BidiShape<Outgoing, Outgoing, ByteString, F> shape() {
+  public BidiShape<SessionOutput, SessionOutput, ByteString, F> shape() {
     return new BidiShape<>(sessionIn, networkOut, networkIn, framesOut);
   }
 
@@ -54,7 +55,7 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
 
   private final class Logic extends GraphStageLogic {
     /** Present from where the session compresses. */
-    private Optional<Compression> compression = Optional.empty();
+    private Optional<DeflateCodec> compression = Optional.empty();
 
     /** Whether the end of what was compressed may be followed by the rest of its mark. */
     private boolean isMarkDue;
@@ -63,7 +64,7 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
     private ByteString grouped = ByteString.emptyByteString();
 
     /** What the session said when the network did not ask for more. */
-    private Optional<Outgoing> next = Optional.empty();
+    private Optional<SessionOutput> next = Optional.empty();
 
     Logic() {
       super(shape());
@@ -101,7 +102,7 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
           new AbstractInHandler() {
             @Override
             public void onPush() {
-              Outgoing outgoing = grab(sessionIn);
+              SessionOutput outgoing = grab(sessionIn);
               guarded(() -> pass(outgoing));
             }
 
@@ -130,29 +131,29 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
 
     @Override
     public void postStop() {
-      compression.ifPresent(Compression::close);
+      compression.ifPresent(DeflateCodec::close);
     }
 
     private void take(ByteString bytes) {
       if (compression.isPresent()) {
         compression.get().offer(bytes);
       } else {
-        ByteString text = isMarkDue ? Compression.withoutMark(bytes) : bytes;
+        ByteString text = isMarkDue ? DeflateCodec.withoutMark(bytes) : bytes;
         isMarkDue &= text.isEmpty();
         framer.offer(text);
       }
     }
 
-    private void pass(Outgoing outgoing) {
-      if (outgoing instanceof Outgoing.SetMode set) {
+    private void pass(SessionOutput outgoing) {
+      if (outgoing instanceof SessionOutput.SetMode set) {
         framer.mode(set.mode());
         pull(sessionIn);
         return;
       }
-      if (outgoing instanceof Outgoing.Compress compress) {
+      if (outgoing instanceof SessionOutput.Compress compress) {
         if (compress.isOn()) {
           framer.reset();
-          compression = Optional.of(new Compression());
+          compression = Optional.of(new DeflateCodec());
         } else if (compression.isPresent()) {
           ByteString plain = compression.get().end();
           compression = Optional.empty();
@@ -162,10 +163,10 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
         pull(sessionIn);
         return;
       }
-      if (outgoing instanceof Outgoing.StartTls) {
+      if (outgoing instanceof SessionOutput.StartTls) {
         framer.reset();
       }
-      if (outgoing instanceof Outgoing.Bytes bytes) {
+      if (outgoing instanceof SessionOutput.Bytes bytes) {
         say(bytes.bytes());
       } else {
         sendGrouped();
@@ -175,11 +176,11 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
 
     private void say(ByteString bytes) {
       if (compression.isPresent()) {
-        send(new Outgoing.Bytes(Compression.compress(bytes)));
+        send(new SessionOutput.Bytes(DeflateCodec.compress(bytes)));
         return;
       }
       grouped = grouped.concat(bytes);
-      if (grouped.size() < MOST_GROUPED && isAvailable(networkOut) && framer.isReplyGrouped()) {
+      if (grouped.size() < MAX_GROUPED && isAvailable(networkOut) && framer.isReplyGrouped()) {
         pull(sessionIn);
       } else {
         sendGrouped();
@@ -188,13 +189,13 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
 
     private void sendGrouped() {
       if (grouped.nonEmpty()) {
-        Outgoing bytes = new Outgoing.Bytes(grouped);
+        SessionOutput bytes = new SessionOutput.Bytes(grouped);
         grouped = ByteString.emptyByteString();
         send(bytes);
       }
     }
 
-    private void send(Outgoing outgoing) {
+    private void send(SessionOutput outgoing) {
       if (isAvailable(networkOut)) {
         push(networkOut, outgoing);
       } else {
@@ -209,7 +210,7 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
         answer();
       } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError bug) {
         LOG.error("{}: a bug in the framing of {}", connection.id(), framer.getClass(), bug);
-        failStage(new ConnectionAborted("a bug in the framing"));
+        failStage(new ConnectionAbortedException("a bug in the framing"));
       }
     }
 
@@ -222,7 +223,7 @@ final class FramingStage<F> extends GraphStage<BidiShape<Outgoing, Outgoing, Byt
         frame = poll();
       } catch (DataFormatException e) {
         LOG.info("{}: disconnected: it cannot be decompressed: {}", connection.id(), e.toString());
-        failStage(new ConnectionAborted("not compressed as agreed"));
+        failStage(new ConnectionAbortedException("not compressed as agreed"));
         return;
       }
       if (frame.isPresent()) {

@@ -17,10 +17,10 @@ import org.apache.pekko.util.ByteString;
  */
 public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
   /** The longest line of version 1, with its CRLF. */
-  private static final int LONGEST_LINE = 107;
+  private static final int MAX_LINE_LENGTH = 107;
 
   /** Of version 2, with whatever a balancer adds, such as a client's certificate. */
-  private static final int LONGEST = 16 * 1024;
+  private static final int MAX_V2_LENGTH = 16 * 1024;
 
   private static final ByteString SIGNATURE =
       ByteString.fromArray(
@@ -52,10 +52,10 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
   }
 
   private static Optional<ProxyHeader> line(ByteString begin) {
-    ByteString first = begin.take(LONGEST_LINE);
+    ByteString first = begin.take(MAX_LINE_LENGTH);
     int end = first.indexOf((byte) '\n');
     if (end < 0) {
-      if (first.size() == LONGEST_LINE) {
+      if (first.size() == MAX_LINE_LENGTH) {
         throw new IllegalArgumentException("its PROXY line does not end");
       }
       return Optional.empty();
@@ -93,8 +93,9 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
     if (command != 0x20 && command != 0x21) {
       throw new IllegalArgumentException("its PROXY header is of an unknown version or command");
     }
-    if (length > LONGEST) {
-      throw new IllegalArgumentException("its PROXY header is longer than " + LONGEST + " octets");
+    if (length > MAX_V2_LENGTH) {
+      throw new IllegalArgumentException(
+          "its PROXY header is longer than " + MAX_V2_LENGTH + " octets");
     }
     if (begin.size() < length) {
       return Optional.empty();

@@ -6,8 +6,8 @@ import org.apache.pekko.Done;
 /** A handle for controlling an active connection from outside. Thread-safe. */
 public interface RunningSession {
   /**
-   * Says farewell by the protocol's {@link Protocol#shutdown} and closes, as soon as no effect is
-   * under way: a message that is being placed gets its answer first. Once is enough.
+   * Says farewell by the protocol's {@link SessionProtocol#shutdown} and closes, as soon as no
+   * effect is under way: a message that is being placed gets its answer first. Once is enough.
    */
   void shutdown();
 

@@ -11,6 +11,6 @@ import java.util.concurrent.CompletionStage;
  */
 @FunctionalInterface
 public interface SessionEffect<P, A> {
-  /** Carries it out; a {@link dev.staffetta.ports.Refusal} is the answer no. */
+  /** Carries it out; a {@link dev.staffetta.model.Refusal} is the answer no. */
   CompletionStage<A> run(P surroundings);
 }

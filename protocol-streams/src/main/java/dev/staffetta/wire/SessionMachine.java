@@ -13,8 +13,8 @@ import java.time.Instant;
  */
 public interface SessionMachine<S, I, R, E> {
   /** The session of a new connection: its state, greeting, and first effects. */
-  Step<S, R, E> start(Connection connection, Instant now);
+  SessionStep<S, R, E> start(ConnectionInfo connection, Instant now);
 
   /** What the session does on an input. */
-  Step<S, R, E> on(S state, I input, Instant now);
+  SessionStep<S, R, E> on(S state, I input, Instant now);
 }

@@ -17,12 +17,13 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
  * <p>One rule keeps all buffers bounded: the machine gets its next input, of any kind, only after
  * the client's side has consumed all output of the previous one. Pending output is therefore at
  * most that of one input. Pending input is one frame, the results of running effects, and at most
- * {@link WaitingInputs#MAX_EVENTS} events, fewer if the protocol can merge them ({@link
- * Protocol#coalesce}); a client that lets more accumulate is disconnected. Only {@link
- * Protocol#shutdown} does not wait for the client.
+ * {@link SessionInputQueue#MAX_EVENTS} events, fewer if the protocol can merge them ({@link
+ * SessionProtocol#coalesce}); a client that lets more accumulate is disconnected. Only {@link
+ * SessionProtocol#shutdown} does not wait for the client.
  */
 final class SessionStage<S, F, I, R, E>
-    extends AbstractGraphStageWithMaterializedValue<FlowShape<F, Outgoing>, SessionStage.Control> {
+    extends AbstractGraphStageWithMaterializedValue<
+        FlowShape<F, SessionOutput>, SessionStage.Control> {
   /**
    * The session from outside; for any thread.
    *
@@ -32,26 +33,26 @@ final class SessionStage<S, F, I, R, E>
    */
   record Control(Runnable shutdown, CompletionStage<Done> mustEnd, CompletionStage<Done> ended) {}
 
-  private final Connection connection;
-  private final Protocol<S, F, I, R, E> protocol;
+  private final ConnectionInfo connection;
+  private final SessionProtocol<S, F, I, R, E> protocol;
   private final Inlet<F> frames = Inlet.create("SessionStage.frames");
-  private final Outlet<Outgoing> outgoing = Outlet.create("SessionStage.outgoing");
+  private final Outlet<SessionOutput> outgoing = Outlet.create("SessionStage.outgoing");
 
   /** For one connection. */
-  SessionStage(Connection connection, Protocol<S, F, I, R, E> protocol) {
+  SessionStage(ConnectionInfo connection, SessionProtocol<S, F, I, R, E> protocol) {
     this.connection = connection;
     this.protocol = protocol;
   }
 
   @Override
-  public FlowShape<F, Outgoing> shape() {
+  public FlowShape<F, SessionOutput> shape() {
     return FlowShape.of(frames, outgoing);
   }
 
   @Override
   public Pair<GraphStageLogic, Control> createLogicAndMaterializedValuePair(Attributes attributes) {
-    SessionLogic<S, F, I, R, E> logic =
-        new SessionLogic<>(FlowShape.of(frames, outgoing), connection, protocol);
+    SessionStageLogic<S, F, I, R, E> logic =
+        new SessionStageLogic<>(FlowShape.of(frames, outgoing), connection, protocol);
     return Pair.create(logic, logic.control());
   }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TlsEngine {
   /** At most this much plain text is put into records, or taken out of them, in one call. */
-  static final int STRETCH_IN_BYTES = 32 * 1024;
+  static final int CHUNK_IN_BYTES = 32 * 1024;
 
   /** Larger than two of the largest records that an engine may ask room for (33 KiB). */
   private static final int SCRATCH_IN_BYTES = 80 * 1024;
@@ -68,7 +68,7 @@ final class TlsEngine {
   }
 
   /** Whether {@link #unwrap} can do nothing without more ciphertext. */
-  boolean isStarved() {
+  boolean needsInput() {
     return isStarved;
   }
 
@@ -122,7 +122,7 @@ final class TlsEngine {
           result.getStatus() == SSLEngineResult.Status.OK
               && result.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING
               && result.bytesConsumed() > 0
-              && to.position() < STRETCH_IN_BYTES;
+              && to.position() < CHUNK_IN_BYTES;
       if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW && to.position() == 0) {
         throw new SSLException("a record too large");
       }
@@ -140,7 +140,7 @@ final class TlsEngine {
 
   /** Makes records of the engine's own messages and, once established, of the plain text. */
   Wrapped wrap(ByteString plain) throws SSLException {
-    ByteBuffer from = plain.take(STRETCH_IN_BYTES).asByteBuffer();
+    ByteBuffer from = plain.take(CHUNK_IN_BYTES).asByteBuffer();
     ByteBuffer to = SCRATCH.get().to.clear();
     int room = engine.getSession().getPacketBufferSize();
     boolean wantsMore = true;

@@ -13,54 +13,54 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * The network-facing stage of a connection. It uses TLS from the first byte, or starts in plain
- * text and switches where {@link Outgoing.StartTls} appears in the session's output.
+ * text and switches where {@link SessionOutput.StartTls} appears in the session's output.
  *
  * <p>It also closes the connection: the last output is handed to the operating system in full, then
  * close_notify, then the end of the stream; the client then has a moment to close its side. A
  * client that does not read its output is disconnected.
  *
- * <p>Buffers are bounded: it takes no more from the session while {@link TlsLogic#PENDING_IN_BYTES}
- * are waiting for the network, and reads only what the session demands or a handshake needs. Output
- * produced at once, or during a write, is sent together.
+ * <p>Buffers are bounded: it takes no more from the session while {@link
+ * TlsStageLogic#PENDING_IN_BYTES} are waiting for the network, and reads only what the session
+ * demands or a handshake needs. Output produced at once, or during a write, is sent together.
  *
  * <p>Supports TLS 1.2 and 1.3, as the engine is configured. A failed handshake, a timeout or a
  * corrupt record ends the connection with an alert and a DEBUG log line.
  */
 final class TlsStage
     extends AbstractGraphStageWithMaterializedValue<
-        BidiShape<Outgoing, ByteString, ByteString, ByteString>, TlsStage.NetworkEnd> {
+        BidiShape<SessionOutput, ByteString, ByteString, ByteString>, TlsStage.NetworkEnd> {
   /**
    * The connection's end that faces the network, from outside; for any thread.
    *
    * @param ended completes when the connection is gone, never fails
    * @param abort resets it now
-   * @param abortSoon resets it unless it is gone within {@link TlsLogic#LAST_WORDS}
+   * @param abortSoon resets it unless it is gone within {@link TlsStageLogic#FINAL_WRITE_TIMEOUT}
    */
   record NetworkEnd(CompletionStage<Done> ended, Runnable abort, Runnable abortSoon) {}
 
-  private final Connection connection;
+  private final ConnectionInfo connection;
   private final ConnectionFlow terms;
 
-  private final Inlet<Outgoing> sessionIn = Inlet.create("TlsStage.sessionIn");
+  private final Inlet<SessionOutput> sessionIn = Inlet.create("TlsStage.sessionIn");
   private final Outlet<ByteString> networkOut = Outlet.create("TlsStage.networkOut");
   private final Inlet<ByteString> networkIn = Inlet.create("TlsStage.networkIn");
   private final Outlet<ByteString> sessionOut = Outlet.create("TlsStage.sessionOut");
 
   /** For one connection; an engine is asked for once, when TLS starts. */
-  TlsStage(Connection connection, ConnectionFlow terms) {
+  TlsStage(ConnectionInfo connection, ConnectionFlow terms) {
     this.connection = connection;
     this.terms = terms;
   }
 
   @Override
-  public BidiShape<Outgoing, ByteString, ByteString, ByteString> shape() {
+  public BidiShape<SessionOutput, ByteString, ByteString, ByteString> shape() {
     return new BidiShape<>(sessionIn, networkOut, networkIn, sessionOut);
   }
 
   @Override
   public Pair<GraphStageLogic, NetworkEnd> createLogicAndMaterializedValuePair(
       Attributes attributes) {
-    TlsLogic logic = new TlsLogic(shape(), connection, terms);
+    TlsStageLogic logic = new TlsStageLogic(shape(), connection, terms);
     return Pair.create(logic, logic.networkEnd());
   }
 }

@@ -3,8 +3,8 @@
  * listener's flow, and the interfaces that a protocol implements.
  *
  * <p>A protocol consists of a {@link dev.staffetta.wire.Framer}, a grammar and a session. The
- * session handles each input with a {@link dev.staffetta.wire.SessionTurn}, which collects replies,
- * and requests to the ports with their continuations ({@link dev.staffetta.wire.Asked}). A {@link
- * dev.staffetta.wire.TurnProtocol} binds the session to a connection.
+ * session handles each input with a {@link dev.staffetta.wire.StepBuilder}, which collects replies,
+ * and requests to the ports with their continuations ({@link dev.staffetta.wire.PendingEffect}). A
+ * {@link dev.staffetta.wire.StepProtocol} binds the session to a connection.
  */
 package dev.staffetta.wire;

@@ -3,13 +3,13 @@ package dev.staffetta.dialogue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.wire.Backchannel;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.Framer;
-import dev.staffetta.wire.Outgoing;
-import dev.staffetta.wire.Protocol;
+import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionMachine;
-import dev.staffetta.wire.Step;
+import dev.staffetta.wire.SessionOutput;
+import dev.staffetta.wire.SessionProtocol;
+import dev.staffetta.wire.SessionStep;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,7 +105,7 @@ class DialogueTest {
 
   @Test
   void anEffectThatIsUnderWayHoldsTheNextFrame() {
-    PureConnection<Integer, String, String, String, String> connection = open();
+    InMemoryConnection<Integer, String, String, String, String> connection = open();
     connection.send(ByteString.fromString("WAIT\r\none\r\n"));
     assertThat(connection.unread().utf8String()).doesNotContain("echo");
     echo.answer.complete("answer");
@@ -124,41 +124,41 @@ class DialogueTest {
     return Dialogue.run(DialogueScript.of(script), number -> open());
   }
 
-  private PureConnection<Integer, String, String, String, String> open() {
-    return PureConnection.open(echo, PureConnection.fromLoopback());
+  private InMemoryConnection<Integer, String, String, String, String> open() {
+    return InMemoryConnection.open(echo, InMemoryConnection.fromLoopback());
   }
 
   /** Says every line again. */
   private static final class Echo
-      implements Protocol<Integer, String, String, String, String>,
+      implements SessionProtocol<Integer, String, String, String, String>,
           SessionMachine<Integer, String, String, String> {
     final CompletableFuture<String> answer = new CompletableFuture<>();
     int closed;
 
     @Override
-    public Step<Integer, String, String> start(Connection connection, Instant now) {
-      return Step.reply(0, "hello " + connection.remote().getAddress().getHostAddress());
+    public SessionStep<Integer, String, String> start(ConnectionInfo connection, Instant now) {
+      return SessionStep.reply(0, "hello " + connection.remote().getAddress().getHostAddress());
     }
 
     @Override
-    public Step<Integer, String, String> on(Integer state, String input, Instant now) {
+    public SessionStep<Integer, String, String> on(Integer state, String input, Instant now) {
       return switch (input) {
-        case "QUIT" -> Step.reply(state, "bye", "CLOSE");
-        case "TLS" -> Step.reply(state, "go", "START-TLS");
-        case "WAIT" -> Step.run(state, "wait");
-        default -> Step.reply(state, input.equals("STREAM") ? input : "echo " + input);
+        case "QUIT" -> SessionStep.reply(state, "bye", "CLOSE");
+        case "TLS" -> SessionStep.reply(state, "go", "START-TLS");
+        case "WAIT" -> SessionStep.run(state, "wait");
+        default -> SessionStep.reply(state, input.equals("STREAM") ? input : "echo " + input);
       };
     }
 
     @Override
-    public Outgoing render(String reply) {
+    public SessionOutput render(String reply) {
       return switch (reply) {
-        case "CLOSE" -> new Outgoing.Close();
-        case "START-TLS" -> new Outgoing.StartTls();
+        case "CLOSE" -> new SessionOutput.Close();
+        case "START-TLS" -> new SessionOutput.StartTls();
         case "STREAM" ->
-            new Outgoing.Streamed(
+            new SessionOutput.Streamed(
                 Source.from(List.of("echo a\r", "\necho b\r\n")).map(ByteString::fromString));
-        default -> new Outgoing.Bytes(ByteString.fromString(reply + "\r\n"));
+        default -> new SessionOutput.Bytes(ByteString.fromString(reply + "\r\n"));
       };
     }
 
@@ -203,7 +203,7 @@ class DialogueTest {
     }
 
     @Override
-    public Function<String, CompletionStage<String>> effects(Backchannel<String> session) {
+    public Function<String, CompletionStage<String>> effects(SessionBackchannel<String> session) {
       return effect -> answer;
     }
 

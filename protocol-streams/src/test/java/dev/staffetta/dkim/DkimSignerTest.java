@@ -64,9 +64,11 @@ class DkimSignerTest {
   @Test
   void headersAndBodiesHaveTheRelaxedFormOfTheRfc() {
     // RFC 6376 3.4.5.
-    List<HeaderField> fields = fields("A: X\r\nB : Y\t\r\n\tZ  \r\n\r\n");
-    assertThat(fields).extracting(HeaderField::relaxed).containsExactly("a:X", "b:Y Z");
-    assertThat(fields).extracting(HeaderField::octets).containsExactly("A: X", "B : Y\t\r\n\tZ  ");
+    List<DkimHeaderField> fields = fields("A: X\r\nB : Y\t\r\n\tZ  \r\n\r\n");
+    assertThat(fields).extracting(DkimHeaderField::relaxed).containsExactly("a:X", "b:Y Z");
+    assertThat(fields)
+        .extracting(DkimHeaderField::octets)
+        .containsExactly("A: X", "B : Y\t\r\n\tZ  ");
     assertThat(bodyHash(" C \r\nD \t E\r\n\r\n\r\n")).isEqualTo(sha256(" C\r\nD E\r\n"));
     // RFC 6376 3.4.4 has this one written out; not every verifier has it right.
     assertThat(bodyHash(""))
@@ -96,14 +98,14 @@ class DkimSignerTest {
     String body = MESSAGE.substring(MESSAGE.indexOf("\r\n\r\n") + 4);
     assertThat(bodyHash(body))
         .isEqualTo("da3512387f4d86d54609058dafd06b2003eb78a4233ba4a7ed72247c954eceff");
-    HeaderField signature = new HeaderField("dkim-signature", unsigned);
+    DkimHeaderField signature = new DkimHeaderField("dkim-signature", unsigned);
     byte[] octets =
-        new SignedHeader(fields(MESSAGE))
+        new DkimSignedHeader(fields(MESSAGE))
             .octets(
                 List.of("from", "to", "subject", "date", "message-id", "from", "subject", "date"),
                 signature,
                 signature,
-                HeaderField::relaxed);
+                DkimHeaderField::relaxed);
     assertThat(Base64.getEncoder().encodeToString(DkimAlgorithm.ED25519_SHA256.sign(key, octets)))
         .isEqualTo(
             "/gCrinpcQOoIfuHNQIbq4pgh9kyIK3AQUdt9OdqQehSwhEIug4D11BusFa3bT3FY5OsU7ZbnKELq"
@@ -122,8 +124,8 @@ class DkimSignerTest {
   /** Whatever is changed within: who has such a signature can verify it. */
   @Test
   void theSameMessageHasTheSameSignatureForEver() throws Exception {
-    SigningKey key =
-        new SigningKey("example.com", "sel", DkimAlgorithm.ED25519_SHA256, exampleKey());
+    DkimSigningKey key =
+        new DkimSigningKey("example.com", "sel", DkimAlgorithm.ED25519_SHA256, exampleKey());
     assertThat(
             Stream.of(
                     "From: a@example.com|To : b@example.net,|\t c@example.net  |SUBJECT:|  A   b"
@@ -178,7 +180,7 @@ class DkimSignerTest {
 
   @Test
   void linesOfTheSignatureAreShortAndAllKeysSign() {
-    List<SigningKey> keys = new ArrayList<>();
+    List<DkimSigningKey> keys = new ArrayList<>();
     for (DkimAlgorithm algorithm : DkimAlgorithm.values()) {
       keys.add(key(algorithm, algorithm.generate()));
     }
@@ -191,7 +193,7 @@ class DkimSignerTest {
 
   @Test
   void aMessageWithoutFromIsNotSigned() {
-    SigningKey key = key(DkimAlgorithm.ED25519_SHA256, DkimAlgorithm.ED25519_SHA256.generate());
+    DkimSigningKey key = key(DkimAlgorithm.ED25519_SHA256, DkimAlgorithm.ED25519_SHA256.generate());
     assertThat(sign("Subject: x\r\n\r\nFrom: a\r\n", List.of(key))).isEmpty();
     assertThat(sign("\r\nFrom: a\r\n", List.of(key))).isEmpty();
   }
@@ -199,35 +201,36 @@ class DkimSignerTest {
   @Test
   void manyFieldsTakeNoLongerThanTheyAre() {
     String fields = "To: a\r\n".repeat(200_000) + "X: b\r\n".repeat(200_000);
-    HeaderField signature = new HeaderField("b", "b:");
+    DkimHeaderField signature = new DkimHeaderField("b", "b:");
     byte[] signed =
         assertTimeoutPreemptively(
             Duration.ofSeconds(10),
             () ->
-                new SignedHeader(fields(fields))
+                new DkimSignedHeader(fields(fields))
                     .octets(
                         Collections.nCopies(200_001, "to"),
                         signature,
                         signature,
-                        HeaderField::relaxed));
+                        DkimHeaderField::relaxed));
     assertThat(signed).hasSize(200_000 * "to:a\r\n".length() + "b:".length());
   }
 
-  private static SigningKey key(DkimAlgorithm algorithm, KeyPair pair) {
-    return new SigningKey("football.example.com", "sel", algorithm, pair.getPrivate());
+  private static DkimSigningKey key(DkimAlgorithm algorithm, KeyPair pair) {
+    return new DkimSigningKey("football.example.com", "sel", algorithm, pair.getPrivate());
   }
 
   private static DKIMVerifier verifier(KeyPair pair) {
     return new DKIMVerifier(
-        (methods, selector, token) -> List.of(DkimAlgorithm.RSA_SHA256.record(pair.getPublic())));
+        (methods, selector, token) ->
+            List.of(DkimAlgorithm.RSA_SHA256.dnsRecord(pair.getPublic())));
   }
 
-  private static String sign(String message, SigningKey key) {
+  private static String sign(String message, DkimSigningKey key) {
     return sign(message, List.of(key)).orElseThrow();
   }
 
   /** In chunks of three octets, so that every boundary falls between two. */
-  private static Optional<String> sign(String message, List<SigningKey> keys) {
+  private static Optional<String> sign(String message, List<DkimSigningKey> keys) {
     ByteString octets = ByteString.fromString(message, StandardCharsets.UTF_8);
     List<ByteString> chunks = new ArrayList<>();
     for (int from = 0; from < octets.size(); from += 3) {
@@ -244,10 +247,10 @@ class DkimSignerTest {
     return new ByteArrayInputStream(message.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static List<HeaderField> fields(String message) {
-    List<HeaderField> fields = new ArrayList<>();
-    MessageReader reader =
-        new MessageReader(
+  private static List<DkimHeaderField> fields(String message) {
+    List<DkimHeaderField> fields = new ArrayList<>();
+    HeaderBodySplitter reader =
+        new HeaderBodySplitter(
             Integer.MAX_VALUE - 1,
             Integer.MAX_VALUE,
             header -> {
@@ -260,14 +263,14 @@ class DkimSignerTest {
   }
 
   private static String bodyHash(String text) {
-    return hash(new RelaxedBody(), text);
+    return hash(new RelaxedBodyHasher(), text);
   }
 
   private static String simpleHash(String text) {
-    return hash(new SimpleBody(), text);
+    return hash(new SimpleBodyHasher(), text);
   }
 
-  private static String hash(CanonicalBody body, String text) {
+  private static String hash(BodyHasher body, String text) {
     byte[] octets = text.getBytes(StandardCharsets.UTF_8);
     body.offer(octets, 0, octets.length);
     return HexFormat.of().formatHex(body.finish());

@@ -9,7 +9,7 @@ import static dev.staffetta.dkim.DkimVerdict.TEMPERROR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dkim.SampleMessages.Signing;
-import dev.staffetta.ports.memory.MemoryNames;
+import dev.staffetta.ports.memory.MemoryDnsResolver;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -62,7 +62,7 @@ class DkimVerifierTest {
 
   private static ActorSystem system;
 
-  private final MemoryNames names = new MemoryNames();
+  private final MemoryDnsResolver names = new MemoryDnsResolver();
 
   @BeforeAll
   static void start() {

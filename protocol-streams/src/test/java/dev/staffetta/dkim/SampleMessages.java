@@ -1,7 +1,7 @@
 package dev.staffetta.dkim;
 
-import dev.staffetta.ports.Names;
-import dev.staffetta.ports.memory.MemoryNames;
+import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.memory.MemoryDnsResolver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -51,15 +51,15 @@ final class SampleMessages {
     }
   }
 
-  static void publishKeys(MemoryNames names) {
+  static void publishKeys(MemoryDnsResolver names) {
     read("keys.txt")
         .lines()
         .map(line -> line.split(" ", 2))
         .forEach(key -> names.add(key[0], "TXT", key[1]));
   }
 
-  static DkimVerifier verifier(Names names) {
-    return new DkimVerifier(name -> names.texts(name).thenApply(Names.Answer::known));
+  static DkimVerifier verifier(DnsResolver names) {
+    return new DkimVerifier(name -> names.txtRecords(name).thenApply(DnsResolver.Answer::known));
   }
 
   static List<DkimResult> verify(DkimVerifier verifier, Instant now, String message) {
@@ -67,7 +67,7 @@ final class SampleMessages {
   }
 
   static List<DkimResult> verify(DkimVerifier verifier, Instant now, List<ByteString> message) {
-    IncomingSignatures signatures = verifier.start(now);
+    DkimMessageVerifier signatures = verifier.start(now);
     message.forEach(signatures::offer);
     return signatures.finish().toCompletableFuture().join();
   }
@@ -83,10 +83,10 @@ final class SampleMessages {
     }
 
     String record() {
-      return algorithm.record(pair.getPublic());
+      return algorithm.dnsRecord(pair.getPublic());
     }
 
-    Signing publish(MemoryNames names) {
+    Signing publish(MemoryDnsResolver names) {
       names.add(keyName(), "TXT", record());
       return this;
     }
@@ -97,7 +97,8 @@ final class SampleMessages {
 
     /** As every message that leaves this cluster is signed. */
     String signWell(String message, Instant now, Materializer materializer) {
-      SigningKey key = new SigningKey("example.com", selector, algorithm, pair.getPrivate());
+      DkimSigningKey key =
+          new DkimSigningKey("example.com", selector, algorithm, pair.getPrivate());
       return DkimSigner.sign(
               List.of(key),
               now,
@@ -118,7 +119,7 @@ final class SampleMessages {
 
     String signAs(String message, String domain, String as, String tags) {
       int bodyStart = message.indexOf("\r\n\r\n") + 4;
-      SimpleBody body = new SimpleBody();
+      SimpleBodyHasher body = new SimpleBodyHasher();
       byte[] octets = message.substring(bodyStart).getBytes(StandardCharsets.UTF_8);
       body.offer(octets, 0, octets.length);
       String written =
@@ -131,14 +132,14 @@ final class SampleMessages {
                   Base64.getEncoder().encodeToString(body.finish()));
       // A character an octet, as the reader has it.
       String unsigned = latin1(written);
-      HeaderField field = new HeaderField("dkim-signature", unsigned);
+      DkimHeaderField field = new DkimHeaderField("dkim-signature", unsigned);
       List<String> signed =
           Arrays.stream(tags.replaceAll("^h=|;.*", "").split(":"))
               .map(name -> name.toLowerCase(Locale.ROOT))
               .toList();
       byte[] data =
-          new SignedHeader(fields(latin1(message)))
-              .octets(signed, field, field, HeaderField::relaxed);
+          new DkimSignedHeader(fields(latin1(message)))
+              .octets(signed, field, field, DkimHeaderField::relaxed);
       return written
           + Base64.getEncoder().encodeToString(algorithm.sign(pair.getPrivate(), data))
           + "\r\n";
@@ -149,11 +150,11 @@ final class SampleMessages {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
-  private static List<HeaderField> fields(String message) {
+  private static List<DkimHeaderField> fields(String message) {
     return Arrays.stream(message.substring(0, message.indexOf("\r\n\r\n")).split("\r\n(?![ \t])"))
         .map(
             field ->
-                new HeaderField(
+                new DkimHeaderField(
                     field.substring(0, field.indexOf(":")).strip().toLowerCase(Locale.ROOT), field))
         .toList();
   }

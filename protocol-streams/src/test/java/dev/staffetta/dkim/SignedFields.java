@@ -11,14 +11,14 @@ public final class SignedFields {
   /** The relaxed forms of all fields of this name. */
   public static List<String> of(String name, List<ByteString> message) {
     List<String> found = new ArrayList<>();
-    MessageReader reader =
-        new MessageReader(
+    HeaderBodySplitter reader =
+        new HeaderBodySplitter(
             1 << 20,
             1 << 20,
             header -> {
               header.orElseThrow().stream()
                   .filter(field -> field.name().equals(name))
-                  .map(HeaderField::relaxed)
+                  .map(DkimHeaderField::relaxed)
                   .forEach(found::add);
               return List.of();
             });

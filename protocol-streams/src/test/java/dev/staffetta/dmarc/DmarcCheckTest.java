@@ -5,7 +5,7 @@ import static dev.staffetta.dmarc.DmarcPolicy.QUARANTINE;
 import static dev.staffetta.dmarc.DmarcPolicy.REJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.memory.MemoryNames;
+import dev.staffetta.ports.memory.MemoryDnsResolver;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DmarcCheckTest {
-  private final MemoryNames names = new MemoryNames();
+  private final MemoryDnsResolver names = new MemoryDnsResolver();
 
   private DmarcCheckTest publish(String domain, String record) {
     names.add("_dmarc." + domain, "TXT", record);
@@ -31,7 +31,7 @@ class DmarcCheckTest {
    * @param spf empty: it did not pass
    */
   private DmarcResult check(String from, String spf, String... dkim) {
-    AuthorReader reader = new AuthorReader();
+    AuthorDomainExtractor reader = new AuthorDomainExtractor();
     ByteString message = ByteString.fromString("From: " + from + "\r\n\r\nFrom: x@body.example");
     IntStream.range(0, message.size()).forEach(i -> reader.offer(message.slice(i, i + 1)));
     return new DmarcCheck(names)
@@ -65,7 +65,7 @@ class DmarcCheckTest {
     publish("example.com", "v=DMARC1; p=reject");
     assertThat(check("a@" + author, voucher).verdict()).isEqualTo(relaxed);
     assertThat(check("a@" + author, "", voucher).verdict()).isEqualTo(relaxed);
-    MemoryNames exact = new MemoryNames();
+    MemoryDnsResolver exact = new MemoryDnsResolver();
     exact.add("_dmarc.example.com", "TXT", "v=DMARC1; p=reject; adkim=s; aspf=s");
     AuthorDomains authors = AuthorDomains.of(List.of("a@" + author));
     DmarcCheck check = new DmarcCheck(exact);
@@ -111,7 +111,7 @@ class DmarcCheckTest {
     assertThat(check("a@" + author, "example.com").isSpfAligned()).isTrue();
     assertThat(check("a@" + author, "", "signing.example.com").isDkimAligned()).isTrue();
     for (int labels = 1; labels < 100; labels++) {
-      List<String> targets = TreeWalk.targets("x" + ".y".repeat(labels - 1));
+      List<String> targets = DnsTreeWalk.targets("x" + ".y".repeat(labels - 1));
       assertThat(targets)
           .hasSize(Math.min(labels, 8))
           .doesNotHaveDuplicates()

@@ -2,7 +2,7 @@ package dev.staffetta.imap;
 
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.dialogue.SocketConnection;
 import dev.staffetta.wire.LocalServer;
 import java.util.List;
@@ -20,7 +20,7 @@ class ImapDialoguesTest {
   void overThePureSession(DialogueScript script) {
     ImapFixture fixture = new ImapFixture();
     ImapExamples.fill(fixture);
-    Dialogue.run(script, number -> fixture.connect(PureConnection.fromLoopback()));
+    Dialogue.run(script, number -> fixture.connect(InMemoryConnection.fromLoopback()));
   }
 
   @ParameterizedTest

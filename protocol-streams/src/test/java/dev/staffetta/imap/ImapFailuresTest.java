@@ -3,9 +3,9 @@ package dev.staffetta.imap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.imap.ImapFixture.Client;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.memory.Faults;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.memory.PortFaultInjector;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -185,7 +185,7 @@ class ImapFailuresTest {
 
   @Test
   void aConnectionThatEndsWhileAMessageIsPlacedLeavesNothing() {
-    Faults.Held held = fixture.mail.faults().holdNext(PortCall.APPEND);
+    PortFaultInjector.Held held = fixture.mail.faults().holdNext(PortCall.APPEND);
     client.connection.send(ImapFixture.bytes("x APPEND INBOX {5+}\r\nhello\r\n"));
     client.connection.close();
     held.release();
@@ -196,7 +196,7 @@ class ImapFailuresTest {
   @Test
   void aConnectionThatEndsWhileAMailboxIsOpenedLeavesNoSubscription() {
     client.ok("UNSELECT");
-    Faults.Held held = fixture.mail.faults().holdNext(PortCall.OPEN);
+    PortFaultInjector.Held held = fixture.mail.faults().holdNext(PortCall.OPEN);
     client.connection.send(ImapFixture.bytes("x SELECT INBOX\r\n"));
     client.connection.close();
     held.release();
@@ -220,7 +220,7 @@ class ImapFailuresTest {
     client.ok("SELECT work");
     Client other = fixture.client();
     other.ok("LOGIN alice@example.com secret");
-    Faults.Held held = fixture.mail.faults().holdNext(PortCall.EXPUNGE);
+    PortFaultInjector.Held held = fixture.mail.faults().holdNext(PortCall.EXPUNGE);
     client.connection.send(ImapFixture.bytes("x EXPUNGE\r\n"));
     other.ok("DELETE work");
     held.release();

@@ -5,16 +5,16 @@ import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.ImapSettings;
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.session.ImapState;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
-import dev.staffetta.ports.MailboxId;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Notes;
-import dev.staffetta.ports.memory.MemoryMail;
-import dev.staffetta.ports.memory.MemoryNotes;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.wire.ConnectionInfo;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,21 +35,21 @@ public final class ImapFixture {
           ConfigFactory.parseString("pekko.daemonic = on, pekko.loglevel = WARNING")
               .withFallback(ConfigFactory.load()));
 
-  public final MemoryMail mail;
+  public final MemoryMailSystem mail;
   public final AccountId alice;
   public final AccountId mrc;
-  private final Notes notes = new MemoryNotes();
+  private final AccountNoteStore notes = new MemoryAccountNoteStore();
   private final ImapSettings settings;
 
   public ImapFixture() {
-    this(new MemoryMail(), settings(""));
+    this(new MemoryMailSystem(), settings(""));
   }
 
   public ImapFixture(String settings) {
-    this(new MemoryMail(), settings(settings));
+    this(new MemoryMailSystem(), settings(settings));
   }
 
-  public ImapFixture(MemoryMail mail, ImapSettings settings) {
+  public ImapFixture(MemoryMailSystem mail, ImapSettings settings) {
     this.mail = mail;
     this.settings = settings;
     alice = mail.addAccount("alice@example.com", "secret");
@@ -89,12 +89,12 @@ public final class ImapFixture {
   }
 
   /** A connection from this machine. */
-  public PureConnection<ImapState, ?, ?, ?, ?> connect() {
-    return connect(PureConnection.fromLoopback());
+  public InMemoryConnection<ImapState, ?, ?, ?, ?> connect() {
+    return connect(InMemoryConnection.fromLoopback());
   }
 
-  public PureConnection<ImapState, ?, ?, ?, ?> connect(Connection connection) {
-    return PureConnection.open(protocol(), connection).patient();
+  public InMemoryConnection<ImapState, ?, ?, ?, ?> connect(ConnectionInfo connection) {
+    return InMemoryConnection.open(protocol(), connection).patient();
   }
 
   /** A client that has said its words to a session without a socket. */
@@ -121,10 +121,10 @@ public final class ImapFixture {
 
   /** A small client for tests that look at replies by program. */
   public static final class Client {
-    public final PureConnection<ImapState, ?, ?, ?, ?> connection;
+    public final InMemoryConnection<ImapState, ?, ?, ?, ?> connection;
     private int tags;
 
-    Client(PureConnection<ImapState, ?, ?, ?, ?> connection) {
+    Client(InMemoryConnection<ImapState, ?, ?, ?, ?> connection) {
       this.connection = connection;
       lines();
     }
@@ -176,7 +176,7 @@ public final class ImapFixture {
     }
 
     @Override
-    public CompletionStage<Admission> authenticate(
+    public CompletionStage<AuthenticatedSession> authenticate(
         String user, String password, InetAddress client, Runnable end) {
       return accounts.authenticate(
           user.indexOf('@') < 0 ? user + "@example.com" : user, password, client, end);

@@ -6,15 +6,15 @@ import static org.awaitility.Awaitility.await;
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
 import dev.staffetta.dialogue.SocketConnection;
-import dev.staffetta.imap.session.Input;
+import dev.staffetta.imap.session.SelectedMailboxEvent;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.TextIndex;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.ports.memory.MemoryNotes;
+import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.wire.LocalServer;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +109,7 @@ class ImapHostileInputTest {
                             fixture.mail.accounts(),
                             fixture.mail.folders(),
                             fixture.mail.directory(),
-                            new MemoryNotes(),
+                            new MemoryAccountNoteStore(),
                             fixture.mail.mailboxes(),
                             fixture.mail.mails(ImapFixture.materializer()),
                             contents,
@@ -144,20 +144,23 @@ class ImapHostileInputTest {
     ImapFixture fixture = new ImapFixture();
     ImapProtocol protocol = fixture.protocol();
     MailboxView view = fixture.mail.view(fixture.inbox());
-    Input first = new Input.Stands(1, view, UidSet.EMPTY);
-    Input second = new Input.Stands(1, view, UidSet.EMPTY);
+    SelectedMailboxEvent first = new SelectedMailboxEvent.ViewUpdated(1, view, UidSet.EMPTY);
+    SelectedMailboxEvent second = new SelectedMailboxEvent.ViewUpdated(1, view, UidSet.EMPTY);
     assertThat(protocol.coalesce(first, second).orElseThrow()).isSameAs(second);
-    assertThat(protocol.coalesce(first, new Input.Gone(1))).contains(new Input.Gone(1));
-    assertThat(protocol.coalesce(first, new Input.Stands(2, view, UidSet.EMPTY))).isEmpty();
-    assertThat(protocol.coalesce(new Input.Gone(1), first)).isEmpty();
+    assertThat(protocol.coalesce(first, new SelectedMailboxEvent.MailboxGone(1)))
+        .contains(new SelectedMailboxEvent.MailboxGone(1));
+    assertThat(
+            protocol.coalesce(first, new SelectedMailboxEvent.ViewUpdated(2, view, UidSet.EMPTY)))
+        .isEmpty();
+    assertThat(protocol.coalesce(new SelectedMailboxEvent.MailboxGone(1), first)).isEmpty();
   }
 
-  private static final class CountedContents implements Contents {
-    private final Contents contents;
+  private static final class CountedContents implements ContentStore {
+    private final ContentStore contents;
     final AtomicLong read = new AtomicLong();
     private long lastSeen;
 
-    CountedContents(Contents contents) {
+    CountedContents(ContentStore contents) {
       this.contents = contents;
     }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.Manual;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.dialogue.ProtocolManualPage;
 import dev.staffetta.imap.ImapFixture.Client;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ class ImapLimitsTest {
 
   private static String run(ImapFixture fixture, boolean tls, String script) {
     return Dialogue.run(
-        DialogueScript.of(script), number -> fixture.connect(PureConnection.fromAfar(tls)));
+        DialogueScript.of(script), number -> fixture.connect(InMemoryConnection.fromAfar(tls)));
   }
 
   @Test
@@ -75,14 +75,14 @@ class ImapLimitsTest {
   @Test
   void whatIsOfferedIsInTheManual() {
     ImapFixture.Client stranger =
-        new ImapFixture.Client(fixture.connect(PureConnection.fromAfar(false)));
+        new ImapFixture.Client(fixture.connect(InMemoryConnection.fromAfar(false)));
     ImapFixture.Client client = fixture.client();
     List<String> offers = new ArrayList<>();
     offers.add(stranger.command("CAPABILITY").get(0));
     offers.add(client.command("CAPABILITY").get(0));
     client.ok("LOGIN alice@example.com secret");
     offers.add(client.command("CAPABILITY").get(0));
-    Manual.names(
+    ProtocolManualPage.names(
         offers.stream()
             .flatMap(offer -> Stream.of(offer.split(" ")).skip(2))
             .filter(name -> !name.startsWith("IMAP4"))

@@ -2,7 +2,7 @@ package dev.staffetta.imap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.session.ImapState;
 import java.util.Collections;
 import java.util.List;
@@ -61,7 +61,7 @@ class ImapSegmentationTest {
   private static String replies(List<Integer> cuts) {
     ImapFixture fixture = new ImapFixture();
     ImapExamples.fill(fixture);
-    PureConnection<ImapState, ?, ?, ?, ?> connection = fixture.connect();
+    InMemoryConnection<ImapState, ?, ?, ?, ?> connection = fixture.connect();
     ByteString rest = ImapFixture.bytes(SAID);
     for (int i = 0; rest.nonEmpty(); i++) {
       int size = i < cuts.size() ? cuts.get(i) : rest.size();

@@ -2,27 +2,27 @@ package dev.staffetta.imap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.framing.ImapFrame;
-import dev.staffetta.imap.reply.Reply;
+import dev.staffetta.imap.reply.ImapReply;
+import dev.staffetta.imap.session.ImapEnvironment;
 import dev.staffetta.imap.session.ImapSession;
 import dev.staffetta.imap.session.ImapState;
-import dev.staffetta.imap.session.Input;
-import dev.staffetta.imap.session.Surroundings;
-import dev.staffetta.imap.session.Turn;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
+import dev.staffetta.imap.session.ImapStepBuilder;
+import dev.staffetta.imap.session.SelectedMailboxEvent;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.wire.Asked;
-import dev.staffetta.wire.Login;
+import dev.staffetta.wire.ConnectionLogin;
+import dev.staffetta.wire.PendingEffect;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.Step;
+import dev.staffetta.wire.SessionStep;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +38,9 @@ class LargeMailboxTest {
 
   private final ImapFixture fixture = new ImapFixture();
   private final ImapSession session = new ImapSession(ImapFixture.settings(""));
-  private final List<Reply> replies = new ArrayList<>();
-  private final List<Asked<Turn, Surroundings, ?>> effects = new ArrayList<>();
+  private final List<ImapReply> replies = new ArrayList<>();
+  private final List<PendingEffect<ImapStepBuilder, ImapEnvironment, ?>> effects =
+      new ArrayList<>();
   private ImapState state;
   private MailboxView view;
 
@@ -52,9 +53,9 @@ class LargeMailboxTest {
                 .mapToObj(uid -> new Message(uid, 1, 1, 9, NOW, new ContentId(uid, uid)))
                 .toList());
     view = new MailboxView(inbox, 1, MESSAGES + 1, 1, List.of(), messages);
-    follow(session.start(PureConnection.fromLoopback(), NOW));
+    follow(session.start(InMemoryConnection.fromLoopback(), NOW));
     say("a LOGIN alice@example.com secret");
-    answer(new Login(fixture.alice, () -> {}, true));
+    answer(new ConnectionLogin(fixture.alice, () -> {}, true));
     say("a SELECT INBOX");
     answer(fixture.mail.folders().tree(fixture.alice).toCompletableFuture().join());
     answer(
@@ -81,7 +82,7 @@ class LargeMailboxTest {
   void aFetchOfAllNamesRangesAndNotMessages() {
     say("a FETCH 1:* (FLAGS)");
     answer(view.highestModseq());
-    Reply.Fetched fetched = (Reply.Fetched) replies.get(0);
+    ImapReply.FetchResponses fetched = (ImapReply.FetchResponses) replies.get(0);
     assertThat(fetched.request().sequenceNumbers()).hasSize(MESSAGES);
     assertThat(fetched.request().sequenceNumbers().get(99_998)).isEqualTo(99_999);
     assertThat(fetched.request().table()).isSameAs(view.messages());
@@ -91,7 +92,7 @@ class LargeMailboxTest {
   void manyUpdatesAreLinesToBeMade() {
     say("a IDLE");
     stands(view.messages().without(new UidSet(List.of(new UidSet.Range(1, MESSAGES - 1)))));
-    Reply.Lines lines = (Reply.Lines) replies.get(0);
+    ImapReply.Lines lines = (ImapReply.Lines) replies.get(0);
     int count = 0;
     for (ByteString line : lines.lines()) {
       assertThat(line.utf8String()).isEqualTo("* 1 EXPUNGE\r\n");
@@ -145,16 +146,16 @@ class LargeMailboxTest {
     view =
         new MailboxView(
             view.id(), 1, view.uidNext(), view.highestModseq() + 1, view.keywords(), messages);
-    on(new Input.Stands(state.lastNumber(), view, UidSet.EMPTY));
+    on(new SelectedMailboxEvent.ViewUpdated(state.lastNumber(), view, UidSet.EMPTY));
   }
 
-  private static String text(Reply reply) {
-    if (reply instanceof Reply.Lines lines) {
+  private static String text(ImapReply reply) {
+    if (reply instanceof ImapReply.Lines lines) {
       StringBuilder all = new StringBuilder();
       lines.lines().forEach(line -> all.append(line.utf8String()));
       return all.toString();
     }
-    return ((Reply.Text) reply).bytes().utf8String();
+    return ((ImapReply.Text) reply).bytes().utf8String();
   }
 
   private void say(String line) {
@@ -164,14 +165,17 @@ class LargeMailboxTest {
   /** Answers the last effect, whose answers are of that type. */
   @SuppressWarnings("unchecked")
   private <A> void answer(A value) {
-    on(((Asked<Turn, Surroundings, A>) effects.get(effects.size() - 1)).answered(value));
+    on(
+        ((PendingEffect<ImapStepBuilder, ImapEnvironment, A>) effects.get(effects.size() - 1))
+            .answered(value));
   }
 
-  private void on(SessionInput<Turn> input) {
+  private void on(SessionInput<ImapStepBuilder> input) {
     follow(session.on(state, input, NOW));
   }
 
-  private void follow(Step<ImapState, Reply, Asked<Turn, Surroundings, ?>> step) {
+  private void follow(
+      SessionStep<ImapState, ImapReply, PendingEffect<ImapStepBuilder, ImapEnvironment, ?>> step) {
     state = step.state();
     replies.clear();
     replies.addAll(step.replies());

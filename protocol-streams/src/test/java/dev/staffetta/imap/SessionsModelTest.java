@@ -2,11 +2,11 @@ package dev.staffetta.imap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.session.ImapState;
-import dev.staffetta.ports.Flags;
-import dev.staffetta.ports.MailboxView;
-import dev.staffetta.ports.Message;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.SystemFlags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +46,7 @@ class SessionsModelTest {
     private final boolean isLate;
     private final boolean loses;
     private final ImapFixture fixture = new ImapFixture("view-timeout = 100ms");
-    private final LateEvents late = new LateEvents(fixture.mail.mailboxes());
+    private final DelayedEventMailboxes late = new DelayedEventMailboxes(fixture.mail.mailboxes());
     private final List<Session> sessions = new ArrayList<>();
 
     Run(long seed, boolean isLate, boolean loses) {
@@ -81,15 +81,15 @@ class SessionsModelTest {
 
     /** One client. */
     private final class Session {
-      private final PureConnection<ImapState, ?, ?, ?, ?> connection;
-      private final ClientModel model;
+      private final InMemoryConnection<ImapState, ?, ?, ?, ?> connection;
+      private final ImapClientModel model;
       private final List<String> said = new ArrayList<>();
       private int tags;
       private boolean idles;
 
       Session(ImapProtocol protocol, boolean isRev2) {
-        model = new ClientModel(isRev2);
-        connection = PureConnection.open(protocol, PureConnection.fromLoopback()).patient();
+        model = new ImapClientModel(isRev2);
+        connection = InMemoryConnection.open(protocol, InMemoryConnection.fromLoopback()).patient();
         lines();
         command("LOGIN alice@example.com secret", true);
         if (isRev2) {
@@ -142,11 +142,11 @@ class SessionsModelTest {
 
       /** The client takes its own change for done; what it was told of meanwhile comes on top. */
       private void storeSilently(String set, String sign, String flag) {
-        List<ClientModel.Entry> named =
+        List<ImapClientModel.Entry> named =
             SequenceSet.parse(set).orElseThrow().resolve(model.entries.size()).stream()
                 .mapToObj(n -> model.entries.get((int) n - 1))
                 .toList();
-        for (ClientModel.Entry entry : named) {
+        for (ImapClientModel.Entry entry : named) {
           entry.flags =
               entry.flags.map(
                   flags -> {
@@ -189,7 +189,7 @@ class SessionsModelTest {
         MailboxView truth = fixture.mail.view(fixture.inbox());
         assertThat(model.entries.size()).as("%s", said).isEqualTo(truth.messages().size());
         for (int i = 0; i < model.entries.size(); i++) {
-          ClientModel.Entry entry = model.entries.get(i);
+          ImapClientModel.Entry entry = model.entries.get(i);
           Message message = truth.messages().get(i + 1);
           entry.uid.ifPresent(uid -> assertThat(uid).as("%s", said).isEqualTo(message.uid()));
           entry.flags.ifPresent(
@@ -248,9 +248,9 @@ class SessionsModelTest {
 
     private static Set<String> names(Message message) {
       Set<String> names = new TreeSet<>(message.keywords().names());
-      for (int i = 0; i < Flags.SYSTEM_FLAGS; i++) {
+      for (int i = 0; i < SystemFlags.SYSTEM_FLAGS; i++) {
         if ((message.flags() & 1L << i) != 0) {
-          names.add(Flags.SYSTEM_NAMES.get(i));
+          names.add(SystemFlags.SYSTEM_NAMES.get(i));
         }
       }
       return names;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -27,32 +27,33 @@ final class JmapProcessorTest {
       new JmapPorts(null, null, null, null, null, null, null, null, null, null, null, null, null);
 
   /** Answers what a test wants. */
-  private record Fixed(String name, Function<ObjectNode, JsonNode> answer) implements Method {
+  private record Fixed(String name, Function<ObjectNode, JsonNode> answer) implements JmapMethod {
     @Override
-    public Capability capability() {
+    public JmapCapability capability() {
       return CoreCapability.CORE;
     }
 
     @Override
-    public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-      return Answer.now((ObjectNode) answer.apply(arguments.json()));
+    public CompletionStage<JmapMethodResult> invoke(
+        MethodArguments arguments, JmapCallContext context) {
+      return JmapMethodResult.completed((ObjectNode) answer.apply(arguments.json()));
     }
   }
 
   private static JsonNode json(String text) {
-    return Json.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    return JmapJson.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
   }
 
-  private static JsonNode answer(String calls, Method... more) {
+  private static JsonNode answer(String calls, JmapMethod... more) {
     JmapProcessor processor =
         new JmapProcessor(
             NO_PORTS,
             SETTINGS,
-            new Uploads(SETTINGS, NO_PORTS),
+            new UploadHandler(SETTINGS, NO_PORTS),
             Stream.concat(Stream.of(new CoreEcho()), Stream.of(more))
-                .collect(Collectors.toMap(Method::name, Function.identity())));
+                .collect(Collectors.toMap(JmapMethod::name, Function.identity())));
     return processor
-        .answer(
+        .process(
             JmapRequest.read(
                 json("{'using':['urn:ietf:params:jmap:core'],'methodCalls':" + calls + "}")),
             new AccountId("alice@example.com"),
@@ -78,7 +79,7 @@ final class JmapProcessorTest {
   /** RFC 8620 3.6.2: who is told that the server is only unavailable tries again for ever. */
   @Test
   void aFaultOfTheServerIsNoMatterOfTheMoment() {
-    Method broken =
+    JmapMethod broken =
         new Fixed(
             "Foo/get",
             given -> {
@@ -91,8 +92,8 @@ final class JmapProcessorTest {
   /** The examples of RFC 8620 3.7. */
   @Test
   void argumentsAreTakenFromEarlierResponses() {
-    Method changes = new Fixed("Foo/changes", given -> json("{'created':['f1','f4'],'x':[]}"));
-    Method get =
+    JmapMethod changes = new Fixed("Foo/changes", given -> json("{'created':['f1','f4'],'x':[]}"));
+    JmapMethod get =
         new Fixed(
             "Email/get",
             given ->
@@ -143,14 +144,14 @@ final class JmapProcessorTest {
   /** Each call says what the last one did, twice. */
   @Test
   void whatRefersToItselfAgainAndAgainDoesNotGrow() {
-    ArrayNode calls = Json.array();
+    ArrayNode calls = JmapJson.array();
     calls.add(json("['Core/echo',{'a':'0123456789','b':''},'0']"));
     for (int i = 1; i < 40; i++) {
       String last = "{'resultOf':'" + (i - 1) + "','name':'Core/echo','path':''}";
       calls.add(json("['Core/echo',{'#a':" + last + ",'#b':" + last + "},'" + i + "']"));
     }
     JsonNode responses = answer(calls.toString());
-    assertThat(Json.write(responses).length).isLessThan(SETTINGS.maxResponseSizeInBytes());
+    assertThat(JmapJson.write(responses).length).isLessThan(SETTINGS.maxResponseSizeInBytes());
     assertThat(responses.findValuesAsText("type")).contains("requestTooLarge");
   }
 
@@ -173,8 +174,9 @@ final class JmapProcessorTest {
 
   @Test
   void aResponseHasALimitButWhatWasChangedIsTold() {
-    Method much = new Fixed("Foo/get", given -> Json.object().put("a", "x".repeat(90_000)));
-    Method change = new Fixed("Foo/set", given -> Json.object().put("a", "x".repeat(90_000)));
+    JmapMethod much = new Fixed("Foo/get", given -> JmapJson.object().put("a", "x".repeat(90_000)));
+    JmapMethod change =
+        new Fixed("Foo/set", given -> JmapJson.object().put("a", "x".repeat(90_000)));
     JsonNode responses =
         answer(
             "[['Foo/get',{},'0'],['Foo/get',{},'1'],['Foo/get',{},'2'],['Foo/set',{},'3']]",
@@ -199,7 +201,7 @@ final class JmapProcessorTest {
     assertThatThrownBy(
             () -> answer("[" + "['Core/echo',{},'c'],".repeat(40) + "['Core/echo',{},'c']]"))
         .isInstanceOfSatisfying(
-            RequestError.class,
+            JmapRequestException.class,
             error ->
                 assertThat(error.json().path("limit").asText()).isEqualTo("maxCallsInRequest"));
   }
@@ -208,10 +210,10 @@ final class JmapProcessorTest {
   @Test
   void aRequestIsInUtf8() {
     String request = "{\"using\":[\"\u00e9\"],\"methodCalls\":[]}";
-    assertThat(Json.read(request.getBytes(StandardCharsets.UTF_8)).at("/using/0").asText())
+    assertThat(JmapJson.read(request.getBytes(StandardCharsets.UTF_8)).at("/using/0").asText())
         .isEqualTo("\u00e9");
-    refused("notJSON", () -> Json.read(request.getBytes(StandardCharsets.ISO_8859_1)));
-    refused("notJSON", () -> Json.read(request.getBytes(StandardCharsets.UTF_16LE)));
+    refused("notJSON", () -> JmapJson.read(request.getBytes(StandardCharsets.ISO_8859_1)));
+    refused("notJSON", () -> JmapJson.read(request.getBytes(StandardCharsets.UTF_16LE)));
   }
 
   private static void refused(String type, String request) {
@@ -221,7 +223,7 @@ final class JmapProcessorTest {
   private static void refused(String type, ThrowingCallable read) {
     assertThatThrownBy(read)
         .isInstanceOfSatisfying(
-            RequestError.class,
+            JmapRequestException.class,
             error ->
                 assertThat(error.json().path("type").asText())
                     .isEqualTo("urn:ietf:params:jmap:error:" + type));

@@ -2,9 +2,9 @@ package dev.staffetta.managesieve;
 
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.dialogue.SocketConnection;
-import dev.staffetta.sieve.Script;
+import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.wire.LocalServer;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ManageSieveDialoguesTest {
   static List<DialogueScript> scripts() {
     return DialogueScript.all("dialogues/managesieve").stream()
-        .map(script -> script.with("extensions", String.join(" ", Script.EXTENSIONS)))
+        .map(script -> script.with("extensions", String.join(" ", CompiledSieveScript.EXTENSIONS)))
         .toList();
   }
 
@@ -25,7 +25,7 @@ class ManageSieveDialoguesTest {
   @MethodSource("scripts")
   void withoutASocket(DialogueScript script) {
     ManageSieveFixture fixture = new ManageSieveFixture();
-    Dialogue.run(script, number -> fixture.open(PureConnection.fromLoopback()));
+    Dialogue.run(script, number -> fixture.open(InMemoryConnection.fromLoopback()));
   }
 
   @ParameterizedTest

@@ -1,11 +1,11 @@
 package dev.staffetta.managesieve;
 
 import dev.staffetta.config.ImapSettings;
-import dev.staffetta.dialogue.PureConnection;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.memory.MemoryMail;
-import dev.staffetta.ports.memory.MemoryScripts;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySieveScriptStore;
+import dev.staffetta.wire.ConnectionInfo;
 import java.time.Duration;
 
 /**
@@ -28,8 +28,8 @@ final class ManageSieveFixture {
           Duration.ofSeconds(10),
           true);
 
-  final MemoryMail mail = new MemoryMail();
-  final MemoryScripts scripts = new MemoryScripts();
+  final MemoryMailSystem mail = new MemoryMailSystem();
+  final MemorySieveScriptStore scripts = new MemorySieveScriptStore();
   final AccountId alice = mail.addAccount("alice@example.com", "secret");
   final AccountId bob = mail.addAccount("bob@example.com", "secret");
 
@@ -37,7 +37,7 @@ final class ManageSieveFixture {
     return new ManageSieveProtocol(SETTINGS, mail.accounts(), scripts);
   }
 
-  PureConnection<SessionState, ?, ?, ?, ?> open(Connection connection) {
-    return PureConnection.open(protocol(), connection);
+  InMemoryConnection<ManageSieveState, ?, ?, ?, ?> open(ConnectionInfo connection) {
+    return InMemoryConnection.open(protocol(), connection);
   }
 }

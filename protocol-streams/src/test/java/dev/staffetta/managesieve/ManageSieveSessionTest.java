@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.PureConnection;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.SieveScripts;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.SieveScripts;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -39,7 +39,7 @@ class ManageSieveSessionTest {
             C: AUTHENTICATE "PLAIN" "AGFsaWNlQGV4YW1wbGUuY29tAHNlY3JldA=="
             S: NO (ENCRYPT-NEEDED)…
             """),
-        number -> fixture.open(PureConnection.fromAfar(false)));
+        number -> fixture.open(InMemoryConnection.fromAfar(false)));
   }
 
   @Test
@@ -59,7 +59,7 @@ class ManageSieveSessionTest {
               .add(fixture.alice, "" + opens.size(), opens)
               .toCompletableFuture()
               .join();
-      var connection = fixture.open(PureConnection.fromLoopback());
+      var connection = fixture.open(InMemoryConnection.fromLoopback());
       String plain =
           Base64.getEncoder()
               .encodeToString(
@@ -80,24 +80,24 @@ class ManageSieveSessionTest {
 
   @Test
   void whoDoesNotLogInIsSentAway() {
-    var connection = fixture.open(PureConnection.fromLoopback());
+    var connection = fixture.open(InMemoryConnection.fromLoopback());
     connection.timeOut();
     assertThat(connection.unread().utf8String()).contains("BYE ");
-    assertThat(connection.state().reading()).isSameAs(Reading.OVER);
+    assertThat(connection.state().reading()).isSameAs(ManageSieveInputHandler.OVER);
   }
 
   @Test
   void aServerThatStopsSaysSo() {
-    var connection = fixture.open(PureConnection.fromLoopback());
+    var connection = fixture.open(InMemoryConnection.fromLoopback());
     connection.shutDown();
     assertThat(connection.unread().utf8String()).endsWith("BYE \"the server stops\"\r\n");
   }
 
   @Test
   void theLargestScriptComesAndGoesAndALargerOneDoesNot() {
-    var connection = fixture.open(PureConnection.fromLoopback());
+    var connection = fixture.open(InMemoryConnection.fromLoopback());
     connection.send(ByteString.fromString(LOGIN));
-    String largest = "#".repeat(SieveScripts.MOST_OCTETS);
+    String largest = "#".repeat(SieveScripts.MAX_OCTETS);
     for (String script : new String[] {largest, largest + "#", largest + largest}) {
       connection.send(
           ByteString.fromString(
@@ -117,7 +117,7 @@ class ManageSieveSessionTest {
   /** Whatever comes: the session answers or ends. */
   @Property(tries = 500)
   void noInputBreaksASession(@ForAll("inputs") ByteString input) {
-    var connection = new ManageSieveFixture().open(PureConnection.fromLoopback());
+    var connection = new ManageSieveFixture().open(InMemoryConnection.fromLoopback());
     connection.send(input);
     connection.send(ByteString.fromString("\r\nNOOP\r\n"));
     String replies = connection.unread().utf8String();

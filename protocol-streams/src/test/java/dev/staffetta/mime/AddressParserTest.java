@@ -77,9 +77,9 @@ class AddressParserTest {
           @Chars({'<', '>', '@', ',', ';', ':', '"', '(', ')', '\\', '[', ']', '.', ' ', '=', '?'})
           @CharRange(from = 'a', to = 'c')
           String value) {
-    List<Address> found = AddressParser.parse(value, 1000);
+    List<HeaderAddress> found = AddressParser.parse(value, 1000);
     int depth = 0;
-    for (Address address : found) {
+    for (HeaderAddress address : found) {
       if (address.isGroupMark()) {
         depth += address.mailbox().isPresent() ? 1 : -1;
       } else {
@@ -90,7 +90,7 @@ class AddressParserTest {
     assertThat(depth).isZero();
   }
 
-  private static String shown(List<Address> addresses) {
+  private static String shown(List<HeaderAddress> addresses) {
     return addresses.stream()
         .map(
             a ->

@@ -2,7 +2,7 @@ package dev.staffetta.mime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.mime.generated.MessageShape;
+import dev.staffetta.mime.generated.GeneratedMessage;
 import jakarta.mail.Session;
 import jakarta.mail.internet.ContentType;
 import jakarta.mail.internet.MimeBodyPart;
@@ -21,8 +21,8 @@ class AngusComparisonTest {
   @Test
   void agreesOnTypesAndBytesOfTheParts() throws Exception {
     int compared = 0;
-    for (long seed = 0; seed < MessageShape.COUNT; seed++) {
-      ByteString bytes = MessageShape.of(seed).bytes();
+    for (long seed = 0; seed < GeneratedMessage.COUNT; seed++) {
+      ByteString bytes = GeneratedMessage.of(seed).bytes();
       MimeMessage theirs =
           new MimeMessage(
               Session.getInstance(new Properties()), new ByteArrayInputStream(bytes.toArray()));

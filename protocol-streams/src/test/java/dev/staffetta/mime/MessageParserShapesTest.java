@@ -3,7 +3,7 @@ package dev.staffetta.mime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mime.generated.ExpectedPart;
-import dev.staffetta.mime.generated.MessageShape;
+import dev.staffetta.mime.generated.GeneratedMessage;
 import java.util.Random;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class MessageParserShapesTest {
   @Test
   void thePartsOfAThousandShapesLieWhereTheyWerePut() {
-    for (long seed = 0; seed < MessageShape.COUNT; seed++) {
-      MessageShape shape = MessageShape.of(seed);
+    for (long seed = 0; seed < GeneratedMessage.COUNT; seed++) {
+      GeneratedMessage shape = GeneratedMessage.of(seed);
       ByteString bytes = shape.bytes();
       MessageSummary summary = MessageParser.parse(bytes);
       assertThat(summary.size()).isEqualTo(bytes.size());
@@ -26,7 +26,7 @@ class MessageParserShapesTest {
   }
 
   private static void check(
-      MessageShape shape, ExpectedPart expected, BodyPart part, ByteString bytes) {
+      GeneratedMessage shape, ExpectedPart expected, BodyPart part, ByteString bytes) {
     String where = shape + ", " + expected.type() + " at " + expected.headerOffset() + ": ";
     assertThat(part.type().type() + "/" + part.type().subtype())
         .as(where + "type")
@@ -57,16 +57,16 @@ class MessageParserShapesTest {
 
   @Property(tries = 300)
   void anyChunkingGivesTheSameSummary(@ForAll("shapes") long seed, @ForAll long cuts) {
-    ByteString bytes = MessageShape.of(seed).bytes();
+    ByteString bytes = GeneratedMessage.of(seed).bytes();
     assertThat(parseInPieces(bytes.toArray(), new Random(cuts)))
-        .as(MessageShape.of(seed) + " cut by " + cuts)
+        .as(GeneratedMessage.of(seed) + " cut by " + cuts)
         .isEqualTo(MessageParser.parse(bytes));
   }
 
   @Test
   void byteByByteGivesTheSameSummary() {
-    for (long seed = 0; seed < MessageShape.COUNT; seed += 10) {
-      byte[] bytes = MessageShape.of(seed).bytes().toArray();
+    for (long seed = 0; seed < GeneratedMessage.COUNT; seed += 10) {
+      byte[] bytes = GeneratedMessage.of(seed).bytes().toArray();
       MessageParser parser = new MessageParser();
       for (int i = 0; i < bytes.length; i++) {
         parser.offer(bytes, i, i + 1);
@@ -106,8 +106,8 @@ class MessageParserShapesTest {
 
   @Test
   void aSummaryOfEveryShapeSurvivesItsStoredForm() {
-    for (long seed = 0; seed < MessageShape.COUNT; seed++) {
-      MessageSummary summary = MessageParser.parse(MessageShape.of(seed).bytes());
+    for (long seed = 0; seed < GeneratedMessage.COUNT; seed++) {
+      MessageSummary summary = MessageParser.parse(GeneratedMessage.of(seed).bytes());
       assertThat(MessageSummary.fromBytes(summary.toBytes())).isEqualTo(summary);
     }
   }

@@ -49,7 +49,7 @@ class MessageParserTest {
     assertThat(summary.body().type())
         .isEqualTo(
             new ContentType(
-                "multipart", "mixed", List.of(new Parameter("boundary", "simple boundary"))));
+                "multipart", "mixed", List.of(new MimeParameter("boundary", "simple boundary"))));
     List<BodyPart> parts = summary.body().parts();
     assertThat(parts).hasSize(2);
     assertThat(body(message, parts.get(0)))
@@ -65,7 +65,7 @@ class MessageParserTest {
     assertThat(summary.envelope().subject()).contains("Sample message");
     assertThat(summary.envelope().date()).contains("Sun, 21 Mar 1993 23:56:48 -0800 (PST)");
     assertThat(summary.envelope().from())
-        .containsExactly(Address.of("Nathaniel Borenstein", "", "nsb", "bellcore.com"));
+        .containsExactly(HeaderAddress.of("Nathaniel Borenstein", "", "nsb", "bellcore.com"));
   }
 
   @Test
@@ -113,7 +113,7 @@ class MessageParserTest {
     MessageSummary summary = parse("Subject: x\r\nTo: a@b");
     assertThat(summary.headerSize()).isEqualTo(19);
     assertThat(summary.body().bodySize()).isZero();
-    assertThat(summary.envelope().to()).containsExactly(Address.of("", "", "a", "b"));
+    assertThat(summary.envelope().to()).containsExactly(HeaderAddress.of("", "", "a", "b"));
   }
 
   @Test
@@ -351,7 +351,9 @@ class MessageParserTest {
             new ContentType(
                 "text",
                 "x-foo",
-                List.of(new Parameter("charset", "utf\"-8"), new Parameter("format", "flowed"))));
+                List.of(
+                    new MimeParameter("charset", "utf\"-8"),
+                    new MimeParameter("format", "flowed"))));
     assertThat(part.encoding()).contains("quoted-printable");
     assertThat(part.id()).contains("<id@x>");
     assertThat(part.description()).contains("some text");
@@ -361,8 +363,8 @@ class MessageParserTest {
             new ContentDisposition(
                 "attachment",
                 List.of(
-                    new Parameter("filename*0*", "us-ascii'en'a%20"),
-                    new Parameter("filename*1", "b"))));
+                    new MimeParameter("filename*0*", "us-ascii'en'a%20"),
+                    new MimeParameter("filename*1", "b"))));
     assertThat(part.languages()).containsExactly("en", "de-CH");
     assertThat(part.location()).contains("http://example.com/x");
   }

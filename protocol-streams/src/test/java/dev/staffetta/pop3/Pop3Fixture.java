@@ -1,11 +1,11 @@
 package dev.staffetta.pop3;
 
 import dev.staffetta.config.Pop3Settings;
-import dev.staffetta.dialogue.PureConnection;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.memory.MemoryMail;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.wire.ConnectionInfo;
 import java.time.Duration;
 
 /**
@@ -27,7 +27,7 @@ public final class Pop3Fixture {
   public static final String SECOND =
       "From: carol@example.com\r\nSubject: two\r\n\r\n" + "y".repeat(200 - 41 - 2) + "\r\n";
 
-  final MemoryMail mail = new MemoryMail();
+  final MemoryMailSystem mail = new MemoryMailSystem();
   final AccountId alice = mail.addAccount("alice@example.com", "secret");
   final MailboxId inbox = MailboxId.inboxOf(alice);
 
@@ -42,11 +42,11 @@ public final class Pop3Fixture {
     return new Pop3Protocol(SETTINGS, mail.accounts(), mail.mailboxes(), mail.contents());
   }
 
-  PureConnection<Pop3State, ?, ?, ?, ?> open() {
-    return open(PureConnection.fromLoopback());
+  InMemoryConnection<Pop3State, ?, ?, ?, ?> open() {
+    return open(InMemoryConnection.fromLoopback());
   }
 
-  PureConnection<Pop3State, ?, ?, ?, ?> open(Connection connection) {
-    return PureConnection.open(protocol(), connection);
+  InMemoryConnection<Pop3State, ?, ?, ?, ?> open(ConnectionInfo connection) {
+    return InMemoryConnection.open(protocol(), connection);
   }
 }

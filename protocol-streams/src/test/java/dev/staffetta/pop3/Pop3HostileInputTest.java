@@ -7,9 +7,9 @@ import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
 import dev.staffetta.dialogue.SocketConnection;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Contents;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.TextIndex;
 import dev.staffetta.wire.LocalServer;
 import java.time.Duration;
@@ -76,7 +76,8 @@ class Pop3HostileInputTest {
   @Test
   void aClientThatDoesNotReadHoldsTheMessageBack() throws Exception {
     Pop3Fixture fixture = new Pop3Fixture();
-    fixture.mail.put(fixture.alice, "Subject: large\r\n\r\n" + "x".repeat(Contents.SMALL));
+    fixture.mail.put(
+        fixture.alice, "Subject: large\r\n\r\n" + "x".repeat(ContentStore.MAX_SMALL_BYTES));
     EndlessContents contents = new EndlessContents();
     try (LocalServer server =
             LocalServer.start(
@@ -101,7 +102,7 @@ class Pop3HostileInputTest {
     await().until(() -> !fixture.mail.isMaildropLocked(fixture.alice));
   }
 
-  private static final class EndlessContents implements Contents {
+  private static final class EndlessContents implements ContentStore {
     private static final ByteString CHUNK =
         ByteString.fromString(("x".repeat(1022) + "\r\n").repeat(64));
 

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.Manual;
-import dev.staffetta.dialogue.PureConnection;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.dialogue.ProtocolManualPage;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes.Expunge;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.UidSet;
-import dev.staffetta.ports.memory.Faults;
 import dev.staffetta.ports.memory.PortCall;
-import dev.staffetta.wire.Backchannel;
+import dev.staffetta.ports.memory.PortFaultInjector;
+import dev.staffetta.wire.SessionBackchannel;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +53,7 @@ class Pop3SessionTest {
   }
 
   /** A way for a connection to end without QUIT. */
-  private record Ending(String name, Consumer<PureConnection<?, ?, ?, ?, ?>> how) {
+  private record Ending(String name, Consumer<InMemoryConnection<?, ?, ?, ?, ?>> how) {
     @Override
     public String toString() {
       return name;
@@ -62,10 +62,10 @@ class Pop3SessionTest {
 
   static List<Ending> endings() {
     return List.of(
-        new Ending("the client vanishes", PureConnection::close),
-        new Ending("the client closes its side", PureConnection::endInput),
-        new Ending("the client is silent", PureConnection::timeOut),
-        new Ending("the server stops", PureConnection::shutDown));
+        new Ending("the client vanishes", InMemoryConnection::close),
+        new Ending("the client closes its side", InMemoryConnection::endInput),
+        new Ending("the client is silent", InMemoryConnection::timeOut),
+        new Ending("the server stops", InMemoryConnection::shutDown));
   }
 
   @Test
@@ -101,7 +101,7 @@ class Pop3SessionTest {
 
   @Test
   void quitSaysOkOnlyWhenTheMessagesAreGone() {
-    Faults.Held expunge = fixture.mail.faults().holdNext(PortCall.EXPUNGE);
+    PortFaultInjector.Held expunge = fixture.mail.faults().holdNext(PortCall.EXPUNGE);
     var connection = fixture.open();
     run(connection, LOGIN + "C: DELE 1\nS: +OK…\nC: QUIT\n");
     assertThat(connection.unread().isEmpty()).isTrue();
@@ -112,8 +112,8 @@ class Pop3SessionTest {
   /** A client that has its answer may come again before the server has seen the connection end. */
   @Test
   void theLockIsGoneBeforeQuitIsAnswered() {
-    Pop3Surroundings surroundings =
-        fixture.protocol().surroundings(new Backchannel<>(event -> {}, () -> {}));
+    Pop3Environment surroundings =
+        fixture.protocol().environment(new SessionBackchannel<>(event -> {}, () -> {}));
     Maildrop maildrop =
         new Pop3Effect.LogIn("alice@example.com", "secret", InetAddress.getLoopbackAddress())
             .run(surroundings)
@@ -220,7 +220,7 @@ class Pop3SessionTest {
   @Test
   void littleIsReadAhead() {
     for (int i = 0; i < 6; i++) {
-      fixture.mail.put(fixture.alice, "x".repeat(ReadAhead.MOST_BYTES / 3) + "\r\n");
+      fixture.mail.put(fixture.alice, "x".repeat(Pop3ReadAheadCache.MAX_BYTES / 3) + "\r\n");
     }
     var connection = fixture.open();
     run(connection, LOGIN + "C: RETR 1\nS: +OK…\nS*: …\nS: .\n");
@@ -246,7 +246,8 @@ class Pop3SessionTest {
   /** The client must not take a part for the whole. */
   @Test
   void aMessageThatBreaksOffEndsTheConnection() {
-    fixture.mail.put(fixture.alice, "Subject: large\r\n\r\n" + "x".repeat(Contents.SMALL));
+    fixture.mail.put(
+        fixture.alice, "Subject: large\r\n\r\n" + "x".repeat(ContentStore.MAX_SMALL_BYTES));
     var connection = fixture.open();
     run(connection, LOGIN);
     fixture.mail.faults().breakOffNextRead(20);
@@ -259,7 +260,7 @@ class Pop3SessionTest {
 
   @Test
   void aLockThatComesAfterTheConnectionIsGoneIsReleased() {
-    Faults.Held lock = fixture.mail.faults().holdNext(PortCall.LOCK_MAILDROP);
+    PortFaultInjector.Held lock = fixture.mail.faults().holdNext(PortCall.LOCK_MAILDROP);
     var connection = fixture.open();
     connection.send(ByteString.fromString("USER alice@example.com\r\nPASS secret\r\n"));
     connection.close();
@@ -305,7 +306,7 @@ class Pop3SessionTest {
   /** RFC 2595 2.3: no password in plain text over a network, and none offered. */
   @Test
   void fromAfarPasswordsNeedTls() {
-    var connection = fixture.open(PureConnection.fromAfar(false));
+    var connection = fixture.open(InMemoryConnection.fromAfar(false));
     run(
         connection,
         """
@@ -340,7 +341,7 @@ class Pop3SessionTest {
   @Test
   void withTlsFromTheFirstByteThereIsNoStls() {
     run(
-        fixture.open(PureConnection.fromAfar(true)),
+        fixture.open(InMemoryConnection.fromAfar(true)),
         """
         S: +OK…
         C: CAPA
@@ -365,7 +366,7 @@ class Pop3SessionTest {
   void whatIsOfferedIsInTheManual() {
     var connection = fixture.open();
     connection.send(ByteString.fromString("CAPA\r\n"));
-    Manual.names(
+    ProtocolManualPage.names(
         connection
             .unread()
             .utf8String()
@@ -408,7 +409,7 @@ class Pop3SessionTest {
         LOGIN + "C: LIST 3\nS: +OK 3 12\nC: RETR 3\nS: +OK…\nS: A: b\nS: \nS: ..end\nS: .\n");
   }
 
-  private static void run(PureConnection<?, ?, ?, ?, ?> connection, String script) {
+  private static void run(InMemoryConnection<?, ?, ?, ?, ?> connection, String script) {
     Dialogue.step(DialogueScript.of(script), connection);
   }
 }

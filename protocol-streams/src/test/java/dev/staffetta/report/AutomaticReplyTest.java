@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.MessageParser;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.MailAddress;
 import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 class AutomaticReplyTest {
-  private static AutomaticReply reply(String subject, AutomaticReply.Words words, String id) {
+  private static AutomaticReply reply(String subject, AutomaticReply.Body words, String id) {
     return new AutomaticReply(
         "7",
         new MailAddress("alice", "example.com"),
@@ -20,10 +20,10 @@ class AutomaticReplyTest {
         Instant.EPOCH,
         Optional.of(subject),
         words,
-        new AutomaticReply.Answered(Optional.empty(), Optional.of(id), Optional.empty()));
+        new AutomaticReply.OriginalMessage(Optional.empty(), Optional.of(id), Optional.empty()));
   }
 
-  private static String text(AutomaticReply.Words words) {
+  private static String text(AutomaticReply.Body words) {
     return reply("Away", words, "<1@far.example>").compose().utf8String();
   }
 
@@ -32,7 +32,7 @@ class AutomaticReplyTest {
     ByteString message =
         reply(
                 "x",
-                new AutomaticReply.Plain(Optional.empty(), Optional.of("<p>Gr\u00fc\u00dfe")),
+                new AutomaticReply.TextBody(Optional.empty(), Optional.of("<p>Gr\u00fc\u00dfe")),
                 "")
             .compose();
     BodyPart body = MessageParser.parse(message).body();
@@ -45,7 +45,7 @@ class AutomaticReplyTest {
 
   @Test
   void whoSaysNothingSaysTheLeast() {
-    assertThat(text(new AutomaticReply.Plain(Optional.of(" "), Optional.empty())))
+    assertThat(text(new AutomaticReply.TextBody(Optional.of(" "), Optional.empty())))
         .endsWith("\r\n\r\nI am away, and will read your mail when I am back.\r\n");
   }
 
@@ -53,7 +53,7 @@ class AutomaticReplyTest {
   void ofAPartOnlyWhatTellsItsContentIsTaken() {
     assertThat(
             text(
-                new AutomaticReply.Part(
+                new AutomaticReply.MimeBody(
                     "Content-Type: text/html;\n charset=utf-8\nBcc: eve@far.example\n"
                         + "\tmallory@far.example\n\n<p>\u00fc")))
         .endsWith(
@@ -66,7 +66,7 @@ class AutomaticReplyTest {
             <p>\u00fc
             """
                 .replace("\n", "\r\n"));
-    assertThat(text(new AutomaticReply.Part("no header"))).endsWith("\r\n\r\nno header\r\n");
+    assertThat(text(new AutomaticReply.MimeBody("no header"))).endsWith("\r\n\r\nno header\r\n");
   }
 
   /** What the mail says of itself, and what the reader writes, begins no field of its own. */
@@ -75,7 +75,7 @@ class AutomaticReplyTest {
     String message =
         reply(
                 "Away\r\nBcc: eve@far.example",
-                new AutomaticReply.Plain(Optional.of("x"), Optional.empty()),
+                new AutomaticReply.TextBody(Optional.of("x"), Optional.empty()),
                 "<1@far.example>\r\nBcc: <eve@far.example>")
             .compose()
             .utf8String();

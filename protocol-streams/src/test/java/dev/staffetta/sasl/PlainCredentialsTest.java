@@ -15,16 +15,18 @@ class PlainCredentialsTest {
     PlainCredentials read = PlainCredentials.parse(base64("\0tim\0tanstaaftanstaaf")).orElseThrow();
     assertThat(read.user()).isEqualTo("tim");
     assertThat(read.password()).isEqualTo("tanstaaftanstaaf");
-    assertThat(read.isForAnother()).isFalse();
+    assertThat(read.isImpersonation()).isFalse();
     assertThat(read.toString()).doesNotContain("tanstaaf");
   }
 
   @Test
   void knowsWhoWantsToBeSomebodyElse() {
     assertThat(
-            PlainCredentials.parse(base64("Ursel\0Kurt\0xipj3plmq")).orElseThrow().isForAnother())
+            PlainCredentials.parse(base64("Ursel\0Kurt\0xipj3plmq"))
+                .orElseThrow()
+                .isImpersonation())
         .isTrue();
-    assertThat(PlainCredentials.parse(base64("Kurt\0kurt\0x")).orElseThrow().isForAnother())
+    assertThat(PlainCredentials.parse(base64("Kurt\0kurt\0x")).orElseThrow().isImpersonation())
         .isFalse();
   }
 
@@ -67,7 +69,7 @@ class PlainCredentialsTest {
   @Test
   void whoeverIsWrittenOtherwiseIsTheSame() {
     String message = "Jo\u0308rg@M\u00fcller.example\0j\u00f6rg@xn--mller-kva.example\0x";
-    assertThat(PlainCredentials.parse(base64(message)).orElseThrow().isForAnother()).isFalse();
+    assertThat(PlainCredentials.parse(base64(message)).orElseThrow().isImpersonation()).isFalse();
   }
 
   @Property

@@ -1,12 +1,12 @@
 package dev.staffetta.sieve;
 
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Flags;
-import dev.staffetta.sieve.Action.FileInto;
-import dev.staffetta.sieve.Action.Keep;
-import dev.staffetta.sieve.Action.Redirect;
-import dev.staffetta.sieve.Action.Reject;
-import dev.staffetta.sieve.Action.Vacation;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.sieve.SieveAction.FileInto;
+import dev.staffetta.sieve.SieveAction.Keep;
+import dev.staffetta.sieve.SieveAction.Redirect;
+import dev.staffetta.sieve.SieveAction.Reject;
+import dev.staffetta.sieve.SieveAction.Vacation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -81,7 +81,7 @@ final class ExampleScripts {
   }
 
   /** What is done with a mail, in a line. */
-  static String shown(Outcome outcome) {
+  static String shown(SieveResult outcome) {
     String actions =
         outcome.actions().isEmpty()
             ? "discard"
@@ -91,7 +91,7 @@ final class ExampleScripts {
     return outcome.fault().map(fault -> "fault: " + fault).orElse(actions);
   }
 
-  private static String shown(Action action) {
+  private static String shown(SieveAction action) {
     if (action instanceof Keep keep) {
       return "keep" + flags(keep.flags());
     } else if (action instanceof FileInto place) {
@@ -122,9 +122,9 @@ final class ExampleScripts {
 
   private static String flags(FlagSet flags) {
     List<String> names = new ArrayList<>();
-    for (int i = 0; i < Flags.SYSTEM_FLAGS; i++) {
+    for (int i = 0; i < SystemFlags.SYSTEM_FLAGS; i++) {
       if ((flags.system() >> i & 1) == 1) {
-        names.add(Flags.SYSTEM_NAMES.get(i));
+        names.add(SystemFlags.SYSTEM_NAMES.get(i));
       }
     }
     names.addAll(flags.keywords().names());

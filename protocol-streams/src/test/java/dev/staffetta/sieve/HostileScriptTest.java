@@ -19,21 +19,21 @@ import org.junit.jupiter.api.Timeout;
 /** What somebody writes as a script costs no more than the limits say, and never a mail. */
 class HostileScriptTest {
   private static final String OCTET = ":comparator \"i;octet\"";
-  private static final ReceivedMail MAIL =
-      ReceivedMail.of("From: bob@example.org\nSubject: " + "a".repeat(20_000) + "\n\nbody");
+  private static final FakeSieveMessage MAIL =
+      FakeSieveMessage.of("From: bob@example.org\nSubject: " + "a".repeat(20_000) + "\n\nbody");
 
   @Property(tries = 2000)
   void whateverItIsItRunsOrSaysWhatIsWrong(@ForAll("scripts") String text) {
-    Outcome outcome;
+    SieveResult outcome;
     try {
-      outcome = Script.read(text).run(MAIL);
-    } catch (ScriptError e) {
+      outcome = CompiledSieveScript.compile(text).run(MAIL);
+    } catch (InvalidScriptException e) {
       assertThat(e.getMessage()).isNotBlank();
       assertThat(e.line()).isBetween(1, (int) text.lines().count() + 1);
       assertThat(e.column()).isPositive();
       return;
     }
-    assertThat(outcome.actions()).hasSizeLessThanOrEqualTo(SieveLimits.ACTIONS + 1);
+    assertThat(outcome.actions()).hasSizeLessThanOrEqualTo(SieveLimits.MAX_ACTIONS + 1);
   }
 
   /** Pieces of scripts in any order, and any characters between them. */
@@ -94,7 +94,7 @@ class HostileScriptTest {
     Arbitrary<String> noise = Arbitraries.strings().ofMaxLength(5);
     String everything =
         "require ["
-            + Script.EXTENSIONS.stream()
+            + CompiledSieveScript.EXTENSIONS.stream()
                 .map(extension -> "\"" + extension + "\"")
                 .collect(Collectors.joining(","))
             + "];";
@@ -105,40 +105,45 @@ class HostileScriptTest {
   }
 
   @Test
-  void blocksAndTestsNestAsDeepAsIsSaidAndNoDeeper() throws ScriptError {
+  void blocksAndTestsNestAsDeepAsIsSaidAndNoDeeper() throws InvalidScriptException {
     // RFC 5228 2.10.7 asks for 15 of each.
     String tests = "if " + "not ".repeat(15) + "true {}";
-    assertThat(Script.read("if true {".repeat(15) + tests + "}".repeat(15))).isNotNull();
+    assertThat(CompiledSieveScript.compile("if true {".repeat(15) + tests + "}".repeat(15)))
+        .isNotNull();
     for (String open : List.of("if true {", "not ", "anyof (")) {
       assertThatThrownBy(
-              () -> Script.read((open.startsWith("if") ? "" : "if ") + open.repeat(20_000)))
-          .isInstanceOf(ScriptError.class)
+              () ->
+                  CompiledSieveScript.compile(
+                      (open.startsWith("if") ? "" : "if ") + open.repeat(20_000)))
+          .isInstanceOf(InvalidScriptException.class)
           .hasMessageContaining("deep within others");
     }
   }
 
   @Test
   void aScriptThatIsTooLongIsRefused() {
-    assertThatThrownBy(() -> Script.read("#" + "ä".repeat(SieveLimits.SCRIPT / 2)))
-        .isInstanceOf(ScriptError.class)
+    assertThatThrownBy(
+            () -> CompiledSieveScript.compile("#" + "ä".repeat(SieveLimits.MAX_SCRIPT_SIZE / 2)))
+        .isInstanceOf(InvalidScriptException.class)
         .hasMessageContaining("longer than");
   }
 
   /** Twenty thousand letters against patterns that make simple matchers try for ever. */
   @Test
-  void patternsThatTakeForeverAreGivenUp() throws ScriptError {
+  void patternsThatTakeForeverAreGivenUp() throws InvalidScriptException {
     String pattern = "*" + "a".repeat(5_000) + "b*";
-    Script script =
-        Script.read(
+    CompiledSieveScript script =
+        CompiledSieveScript.compile(
             "if header :matches \"subject\" [\""
                 + String.join("\", \"", pattern, pattern, pattern)
                 + "\"] { discard; }");
-    Outcome outcome = script.run(MAIL);
+    SieveResult outcome = script.run(MAIL);
     assertThat(outcome.fault()).contains("the script compares more than a mail may cost");
-    assertThat(ExampleScripts.shown(new Outcome(outcome.actions(), Optional.empty())))
+    assertThat(ExampleScripts.shown(new SieveResult(outcome.actions(), Optional.empty())))
         .isEqualTo("keep");
     assertThat(
-            Script.read("if header :matches \"subject\" \"" + "*a".repeat(1000) + "*b\" {discard;}")
+            CompiledSieveScript.compile(
+                    "if header :matches \"subject\" \"" + "*a".repeat(1000) + "*b\" {discard;}")
                 .run(MAIL)
                 .fault())
         .isEmpty();
@@ -146,43 +151,43 @@ class HostileScriptTest {
 
   /** What tries again and again in other programs is matched in one go, or given up. */
   @Test
-  void expressionsThatTakeForeverElsewhereDoNotHere() throws ScriptError {
+  void expressionsThatTakeForeverElsewhereDoNotHere() throws InvalidScriptException {
     assertThat(
-            Script.read(
+            CompiledSieveScript.compile(
                     "require \"regex\";"
                         + "if header :regex \"subject\" \"^((a+)+)+b$\" { discard; }")
                 .run(MAIL)
                 .fault())
         .isEmpty();
-    Script large =
-        Script.read(
+    CompiledSieveScript large =
+        CompiledSieveScript.compile(
             "require \"regex\"; if header :regex \"subject\" [\"(a?){900}b\", \"(a?){900}c\"] {"
                 + " discard; }");
     assertThat(large.run(MAIL).fault()).isPresent();
     assertThatThrownBy(
             () ->
-                Script.read(
+                CompiledSieveScript.compile(
                     "require \"regex\";"
                         + "if header :regex \"subject\" \"a{900}\" { discard; }".repeat(100)))
-        .isInstanceOf(ScriptError.class)
+        .isInstanceOf(InvalidScriptException.class)
         .hasMessageContaining("too many regular expressions");
   }
 
   @Test
-  void variablesThatDoubleStaySmall() throws ScriptError {
+  void variablesThatDoubleStaySmall() throws InvalidScriptException {
     String doubling = "set \"a\" \"${a}${a}${a}${a}\";".repeat(40);
-    Script script =
-        Script.read(
+    CompiledSieveScript script =
+        CompiledSieveScript.compile(
             "require [\"variables\", \"relational\", \"comparator-i;ascii-numeric\"];"
                 + "set \"a\" \"ä\";"
                 + doubling
                 + "set :length \"b\" \"${a}\";"
                 + "if string :comparator \"i;ascii-numeric\" \"${b}\" \""
-                + SieveLimits.VARIABLE / 2
+                + SieveLimits.MAX_VARIABLE_OCTETS / 2
                 + "\" { discard; }");
     assertThat(ExampleScripts.shown(script.run(MAIL))).isEqualTo("discard");
-    Script tooLong =
-        Script.read(
+    CompiledSieveScript tooLong =
+        CompiledSieveScript.compile(
             "require [\"variables\",\"reject\"]; set \"a\" \"ä\";"
                 + doubling
                 + "reject \""
@@ -192,34 +197,38 @@ class HostileScriptTest {
   }
 
   @Test
-  void variablesAndActionsHaveANumber() throws ScriptError {
+  void variablesAndActionsHaveANumber() throws InvalidScriptException {
     String sets =
-        IntStream.rangeClosed(0, SieveLimits.VARIABLES)
+        IntStream.rangeClosed(0, SieveLimits.MAX_VARIABLES)
             .mapToObj(i -> "set \"v" + i + "\" \"\";")
             .collect(Collectors.joining());
-    assertThatThrownBy(() -> Script.read("require \"variables\";" + sets))
-        .isInstanceOf(ScriptError.class)
+    assertThatThrownBy(() -> CompiledSieveScript.compile("require \"variables\";" + sets))
+        .isInstanceOf(InvalidScriptException.class)
         .hasMessageContaining("variables");
     String files =
-        IntStream.rangeClosed(0, SieveLimits.ACTIONS)
+        IntStream.rangeClosed(0, SieveLimits.MAX_ACTIONS)
             .mapToObj(i -> "fileinto \"m" + i + "\";")
             .collect(Collectors.joining());
-    assertThat(Script.read("require \"fileinto\";" + files).run(MAIL).fault()).isPresent();
+    assertThat(CompiledSieveScript.compile("require \"fileinto\";" + files).run(MAIL).fault())
+        .isPresent();
   }
 
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void expressionsThatTheLibraryWouldFoldForeverAreRefused() throws ScriptError {
+  void expressionsThatTheLibraryWouldFoldForeverAreRefused() throws InvalidScriptException {
     for (String expression :
         List.of("\u1c80", "[a-\u4e2d]", "[]-\u4e2d]", "\\\\x{01c88}", "[\\\\x80-\\\\x{ffff}]")) {
-      assertThatThrownBy(() -> Script.read(regexTest("", expression)))
+      assertThatThrownBy(() -> CompiledSieveScript.compile(regexTest("", expression)))
           .hasMessageContaining("U+1C80");
-      assertThatThrownBy(() -> Script.read(regexTest(OCTET, "(?i)" + expression)))
+      assertThatThrownBy(() -> CompiledSieveScript.compile(regexTest(OCTET, "(?i)" + expression)))
           .hasMessageContaining("U+1C80");
-      assertThat(Script.read(regexTest(OCTET, expression)).run(MAIL).fault()).isEmpty();
+      assertThat(CompiledSieveScript.compile(regexTest(OCTET, expression)).run(MAIL).fault())
+          .isEmpty();
     }
     assertThat(
-            Script.read(regexTest("", "re-\u4e2d[\u4e00-\u9fa5\u0430-\u044f-]")).run(MAIL).fault())
+            CompiledSieveScript.compile(regexTest("", "re-\u4e2d[\u4e00-\u9fa5\u0430-\u044f-]"))
+                .run(MAIL)
+                .fault())
         .isEmpty();
   }
 

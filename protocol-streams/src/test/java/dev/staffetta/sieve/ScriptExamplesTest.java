@@ -32,10 +32,10 @@ class ScriptExamplesTest {
   void isDoneAsTheExampleSays(Example example) {
     String outcome;
     try {
-      Script script = Script.read(example.script());
-      outcome = ExampleScripts.shown(script.run(ReceivedMail.of(example.mail())));
-    } catch (ScriptError e) {
-      outcome = e.inPlace();
+      CompiledSieveScript script = CompiledSieveScript.compile(example.script());
+      outcome = ExampleScripts.shown(script.run(FakeSieveMessage.of(example.mail())));
+    } catch (InvalidScriptException e) {
+      outcome = e.messageWithPosition();
     }
     assertThat(outcome).isEqualTo(example.outcome());
   }

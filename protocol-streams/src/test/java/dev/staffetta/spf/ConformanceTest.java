@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.net.InetAddresses;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.memory.MemoryNames;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.memory.MemoryDnsResolver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,8 +67,8 @@ class ConformanceTest {
   private static void check(Case c) {
     String sender = (String) c.test().get("mailfrom");
     int at = sender.lastIndexOf('@');
-    SpfClaim claim =
-        new SpfClaim(
+    SpfRequest claim =
+        new SpfRequest(
             InetAddresses.forString((String) c.test().get("host")),
             (String) c.test().get("helo"),
             Optional.of(sender)
@@ -91,8 +91,8 @@ class ConformanceTest {
   }
 
   /** Texts of SPF count as TXT where a name has none; TIMEOUT is for all types not yet there. */
-  private static MemoryNames names(Map<?, ?> zone) {
-    MemoryNames names = new MemoryNames();
+  private static MemoryDnsResolver names(Map<?, ?> zone) {
+    MemoryDnsResolver names = new MemoryDnsResolver();
     zone.forEach(
         (owner, records) -> {
           String name = (String) owner;

@@ -3,9 +3,9 @@ package dev.staffetta.spf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Names;
-import dev.staffetta.ports.memory.MemoryNames;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.memory.MemoryDnsResolver;
 import java.lang.reflect.Proxy;
 import java.net.Inet6Address;
 import java.net.UnknownHostException;
@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpfCheckTest {
   private static final String CLIENT = "192.0.2.7";
 
-  private final MemoryNames names = new MemoryNames();
+  private final MemoryDnsResolver names = new MemoryDnsResolver();
 
   private SpfVerdict check(String client, String greeting, Optional<MailAddress> sender) {
-    SpfClaim claim = new SpfClaim(InetAddresses.forString(client), greeting, sender);
+    SpfRequest claim = new SpfRequest(InetAddresses.forString(client), greeting, sender);
     return SpfCheck.of(claim, "mx.example.org", Instant.ofEpochSecond(1_000), names)
         .toCompletableFuture()
         .join();
@@ -80,8 +80,8 @@ class SpfCheckTest {
   void takesAMappedAddressForIpv4() throws UnknownHostException {
     byte[] mapped = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, (byte) 192, 0, 2, 7};
     names.add("example.com", "TXT", "v=spf1 ip4:192.0.2.7 -all");
-    SpfClaim claim =
-        new SpfClaim(
+    SpfRequest claim =
+        new SpfRequest(
             Inet6Address.getByAddress(null, mapped, -1),
             "mail",
             Optional.of(new MailAddress("ann", "example.com")));
@@ -189,16 +189,16 @@ class SpfCheckTest {
 
   @Test
   void neverFailsWhateverThePortDoes() {
-    Names broken =
-        (Names)
+    DnsResolver broken =
+        (DnsResolver)
             Proxy.newProxyInstance(
-                Names.class.getClassLoader(),
-                new Class<?>[] {Names.class},
+                DnsResolver.class.getClassLoader(),
+                new Class<?>[] {DnsResolver.class},
                 (proxy, method, arguments) -> {
                   throw new IllegalStateException("broken");
                 });
-    SpfClaim claim =
-        new SpfClaim(InetAddresses.forString(CLIENT), "mail.example.net", Optional.empty());
+    SpfRequest claim =
+        new SpfRequest(InetAddresses.forString(CLIENT), "mail.example.net", Optional.empty());
     assertThat(SpfCheck.of(claim, "", Instant.EPOCH, broken).toCompletableFuture().join().result())
         .isEqualTo(SpfResult.TEMPERROR);
   }

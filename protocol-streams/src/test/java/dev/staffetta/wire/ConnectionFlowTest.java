@@ -188,7 +188,7 @@ final class ConnectionFlowTest {
   @Test
   void resetsOnABugAndLogsItOnce() throws IOException {
     for (String bug : List.of("CRASH", "CRASH-EFFECT")) {
-      try (LogWatch log = new LogWatch();
+      try (LogCapture log = new LogCapture();
           LineClient client = client()) {
         client.send(bug + "\r\n");
         assertThat(isReset(client)).isTrue();

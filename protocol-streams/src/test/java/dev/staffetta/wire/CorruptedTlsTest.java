@@ -41,7 +41,7 @@ final class CorruptedTlsTest {
 
   @Property(tries = 25, shrinking = ShrinkingMode.OFF)
   void costsOnlyTheConnection(@ForAll @IntRange(max = 1200) int position) throws IOException {
-    try (LogWatch log = new LogWatch();
+    try (LogCapture log = new LogCapture();
         ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread passing = new Thread(() -> pass(proxy, position));
       passing.setDaemon(true);

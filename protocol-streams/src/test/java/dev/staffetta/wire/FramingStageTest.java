@@ -29,8 +29,8 @@ final class FramingStageTest {
   private final ActorSystem system = ActorSystem.create("framing");
   private TestPublisher.Probe<ByteString> network;
   private TestSubscriber.Probe<Frame> frames;
-  private TestPublisher.Probe<Outgoing> session;
-  private TestSubscriber.Probe<Outgoing> outgoing;
+  private TestPublisher.Probe<SessionOutput> session;
+  private TestSubscriber.Probe<SessionOutput> outgoing;
 
   /** Counts what it is given. */
   private static final class Counting implements Framer<Frame> {
@@ -74,23 +74,26 @@ final class FramingStageTest {
 
   private void start(Framer<Frame> framer) {
     InetSocketAddress nowhere = InetSocketAddress.createUnresolved("localhost", 0);
-    Connection connection = new Connection("test", nowhere, nowhere, false, true);
-    Flow<Outgoing, Frame, Pair<TestSubscriber.Probe<Outgoing>, TestPublisher.Probe<ByteString>>>
+    ConnectionInfo connection = new ConnectionInfo("test", nowhere, nowhere, false, true);
+    Flow<
+            SessionOutput,
+            Frame,
+            Pair<TestSubscriber.Probe<SessionOutput>, TestPublisher.Probe<ByteString>>>
         stage =
             BidiFlow.fromGraph(new FramingStage<>(connection, framer))
                 .join(
                     Flow.fromSinkAndSourceMat(
-                        TestSink.<Outgoing>create(system),
+                        TestSink.<SessionOutput>create(system),
                         TestSource.<ByteString>create(system),
                         Keep.both()),
                     Keep.right());
     Pair<
             Pair<
-                TestPublisher.Probe<Outgoing>,
-                Pair<TestSubscriber.Probe<Outgoing>, TestPublisher.Probe<ByteString>>>,
+                TestPublisher.Probe<SessionOutput>,
+                Pair<TestSubscriber.Probe<SessionOutput>, TestPublisher.Probe<ByteString>>>,
             TestSubscriber.Probe<Frame>>
         probes =
-            TestSource.<Outgoing>create(system)
+            TestSource.<SessionOutput>create(system)
                 .viaMat(stage, Keep.both())
                 .toMat(TestSink.<Frame>create(system), Keep.both())
                 .run(system);
@@ -131,42 +134,42 @@ final class FramingStageTest {
   void sendsGroupedRepliesTogether() {
     framer.isReplyGrouped.set(true);
     outgoing.request(1);
-    session.sendNext(new Outgoing.Bytes(bytes("one")));
-    session.sendNext(new Outgoing.Bytes(bytes("two")));
+    session.sendNext(new SessionOutput.Bytes(bytes("one")));
+    session.sendNext(new SessionOutput.Bytes(bytes("two")));
     outgoing.expectNoMessage(MOMENT);
     framer.isReplyGrouped.set(false);
-    session.sendNext(new Outgoing.Bytes(bytes("three")));
-    outgoing.expectNext(new Outgoing.Bytes(bytes("onetwothree")));
+    session.sendNext(new SessionOutput.Bytes(bytes("three")));
+    outgoing.expectNext(new SessionOutput.Bytes(bytes("onetwothree")));
   }
 
   @Test
   void sendsGroupedRepliesWhenItIsTheClientsTurn() {
     framer.isReplyGrouped.set(true);
     outgoing.request(1);
-    session.sendNext(new Outgoing.Bytes(bytes("one")));
+    session.sendNext(new SessionOutput.Bytes(bytes("one")));
     outgoing.expectNoMessage(MOMENT);
     frames.request(1);
-    outgoing.expectNext(new Outgoing.Bytes(bytes("one")));
-    session.sendNext(new Outgoing.Bytes(bytes("two")));
+    outgoing.expectNext(new SessionOutput.Bytes(bytes("one")));
+    session.sendNext(new SessionOutput.Bytes(bytes("two")));
     outgoing.expectNoMessage(MOMENT);
-    outgoing.request(1).expectNext(new Outgoing.Bytes(bytes("two")));
+    outgoing.request(1).expectNext(new SessionOutput.Bytes(bytes("two")));
     outgoing.request(1);
-    session.sendNext(new Outgoing.Bytes(bytes("three")));
-    outgoing.expectNext(new Outgoing.Bytes(bytes("three")));
+    session.sendNext(new SessionOutput.Bytes(bytes("three")));
+    outgoing.expectNext(new SessionOutput.Bytes(bytes("three")));
   }
 
   @Test
   void sendsGroupedRepliesBeforeWhatElseTheSessionSays() {
     framer.isReplyGrouped.set(true);
     outgoing.request(1);
-    session.sendNext(new Outgoing.Bytes(bytes("one")));
-    session.sendNext(new Outgoing.StartTls());
-    outgoing.expectNext(new Outgoing.Bytes(bytes("one")));
-    outgoing.request(1).expectNext(new Outgoing.StartTls());
+    session.sendNext(new SessionOutput.Bytes(bytes("one")));
+    session.sendNext(new SessionOutput.StartTls());
+    outgoing.expectNext(new SessionOutput.Bytes(bytes("one")));
+    outgoing.request(1).expectNext(new SessionOutput.StartTls());
     outgoing.request(1);
-    session.sendNext(new Outgoing.Bytes(bytes("two")));
+    session.sendNext(new SessionOutput.Bytes(bytes("two")));
     session.sendComplete();
-    outgoing.expectNext(new Outgoing.Bytes(bytes("two"))).expectComplete();
+    outgoing.expectNext(new SessionOutput.Bytes(bytes("two"))).expectComplete();
   }
 
   @Test
@@ -175,7 +178,7 @@ final class FramingStageTest {
     network.sendNext(bytes("DATA\r\nab\r\ncd\r\nECHO\r\n"));
     frames.expectNext(new Frame.Line("DATA"));
     outgoing.request(1);
-    session.sendNext(new Outgoing.SetMode(new LineFramer.Counted(8)));
+    session.sendNext(new SessionOutput.SetMode(new LineFramer.Counted(8)));
     session.sendNext(LineProtocol.line("GO"));
     outgoing.expectNext(LineProtocol.line("GO"));
     frames.request(1).expectNext(new Frame.Chunk(bytes("ab\r\ncd\r\n"), true));
@@ -188,8 +191,8 @@ final class FramingStageTest {
     network.sendNext(bytes("STARTTLS\r\ninjected\r\n"));
     frames.expectNext(new Frame.Line("STARTTLS"));
     outgoing.request(1);
-    session.sendNext(new Outgoing.StartTls());
-    outgoing.expectNext(new Outgoing.StartTls());
+    session.sendNext(new SessionOutput.StartTls());
+    outgoing.expectNext(new SessionOutput.StartTls());
     frames.request(1).expectNoMessage(MOMENT);
     network.sendNext(bytes("mine\r\n"));
     frames.expectNext(new Frame.Line("mine"));
@@ -227,9 +230,9 @@ final class FramingStageTest {
           @Override
           public void reset() {}
         });
-    try (LogWatch log = new LogWatch()) {
+    try (LogCapture log = new LogCapture()) {
       frames.request(1);
-      assertThat(frames.expectError()).isInstanceOf(ConnectionAborted.class);
+      assertThat(frames.expectError()).isInstanceOf(ConnectionAbortedException.class);
       assertThat(log.warnings()).singleElement().asString().contains("a bug in the framing");
     }
   }

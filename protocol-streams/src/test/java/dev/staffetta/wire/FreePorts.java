@@ -19,13 +19,13 @@ import java.util.concurrent.ThreadLocalRandom;
  * it.
  */
 public final class FreePorts {
-  private static final int LEAST = 12_000;
+  private static final int MIN = 12_000;
 
   /** Linux takes ports for outgoing connections from here on (ip_local_port_range). */
   private static final int FIRST_OUTGOING = 32_768;
 
   private static final int BLOCK = 100;
-  private static final int BLOCKS = (FIRST_OUTGOING - LEAST) / BLOCK;
+  private static final int BLOCKS = (FIRST_OUTGOING - MIN) / BLOCK;
   private static final int TRIES = 100 * BLOCKS;
 
   /** A local cluster's nodes listen on the well-known ports, raised by so many for each of them. */
@@ -69,7 +69,7 @@ public final class FreePorts {
 
   private static void takeBlock() {
     for (int tried = 0; tried < TRIES; tried++) {
-      int first = LEAST + BLOCK * ThreadLocalRandom.current().nextInt(BLOCKS);
+      int first = MIN + BLOCK * ThreadLocalRandom.current().nextInt(BLOCKS);
       if (first % PORTS_PER_NODE < WELL_KNOWN) {
         continue;
       }

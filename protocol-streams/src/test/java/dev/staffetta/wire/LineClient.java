@@ -11,14 +11,14 @@ import javax.net.ssl.SSLSocket;
 
 /** A blocking client of a {@link LocalServer}, that gives up after a minute. */
 public final class LineClient implements AutoCloseable {
-  private static final int PATIENCE_IN_MILLIS = 60_000;
+  private static final int TIMEOUT_IN_MILLIS = 60_000;
 
   private final Socket socket;
   private final InputStream in;
 
   private LineClient(Socket socket) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout(PATIENCE_IN_MILLIS);
+    socket.setSoTimeout(TIMEOUT_IN_MILLIS);
     socket.setTcpNoDelay(true);
     in = new BufferedInputStream(socket.getInputStream());
   }

@@ -34,8 +34,8 @@ import org.apache.pekko.util.ByteString;
  * </ul>
  */
 public final class LineProtocol
-    implements Protocol<
-        LineProtocol.State, Frame, LineProtocol.Input, Outgoing, LineProtocol.Effect> {
+    implements SessionProtocol<
+        LineProtocol.State, Frame, LineProtocol.Input, SessionOutput, LineProtocol.Effect> {
   /** What it expects, has summed up, and whether it tells events. */
   public record State(int expected, long sum, boolean isListening) {
     static final State FIRST = new State(0, 0, false);
@@ -116,7 +116,7 @@ public final class LineProtocol
   }
 
   @Override
-  public SessionMachine<State, Input, Outgoing, Effect> machine() {
+  public SessionMachine<State, Input, SessionOutput, Effect> machine() {
     return new Machine();
   }
 
@@ -156,7 +156,7 @@ public final class LineProtocol
   }
 
   @Override
-  public Outgoing render(Outgoing reply) {
+  public SessionOutput render(SessionOutput reply) {
     return reply;
   }
 
@@ -166,11 +166,11 @@ public final class LineProtocol
   }
 
   @Override
-  public Function<Effect, CompletionStage<Input>> effects(Backchannel<Input> session) {
+  public Function<Effect, CompletionStage<Input>> effects(SessionBackchannel<Input> session) {
     return effect -> run(effect, session);
   }
 
-  private CompletionStage<Input> run(Effect effect, Backchannel<Input> session) {
+  private CompletionStage<Input> run(Effect effect, SessionBackchannel<Input> session) {
     if (effect instanceof Effect.Ask ask) {
       return world.ask(ask.question());
     }
@@ -193,8 +193,8 @@ public final class LineProtocol
     }
   }
 
-  static Outgoing line(String text) {
-    return new Outgoing.Bytes(ByteString.fromString(text + "\r\n"));
+  static SessionOutput line(String text) {
+    return new SessionOutput.Bytes(ByteString.fromString(text + "\r\n"));
   }
 
   private Source<ByteString, NotUsed> letters(int count) {
@@ -208,80 +208,80 @@ public final class LineProtocol
             });
   }
 
-  private final class Machine implements SessionMachine<State, Input, Outgoing, Effect> {
+  private final class Machine implements SessionMachine<State, Input, SessionOutput, Effect> {
     @Override
-    public Step<State, Outgoing, Effect> start(Connection connection, Instant now) {
-      return Step.reply(State.FIRST, line("HELLO"));
+    public SessionStep<State, SessionOutput, Effect> start(ConnectionInfo connection, Instant now) {
+      return SessionStep.reply(State.FIRST, line("HELLO"));
     }
 
     @Override
-    public Step<State, Outgoing, Effect> on(State state, Input input, Instant now) {
+    public SessionStep<State, SessionOutput, Effect> on(State state, Input input, Instant now) {
       if (input instanceof Input.Framed framed) {
         return onFrame(state, framed.frame());
       }
       if (input instanceof Input.Answered answered) {
-        return Step.reply(state, line(answered.text()));
+        return SessionStep.reply(state, line(answered.text()));
       }
       if (input instanceof Input.Event event) {
-        return Step.reply(state, line("* " + event.text()));
+        return SessionStep.reply(state, line("* " + event.text()));
       }
       if (input instanceof Input.Stored stored) {
         return stored.isLast()
-            ? Step.reply(State.FIRST, line("GOT " + state.expected() + " " + state.sum()))
-            : Step.run(state);
+            ? SessionStep.reply(State.FIRST, line("GOT " + state.expected() + " " + state.sum()))
+            : SessionStep.run(state);
       }
-      return Step.reply(
+      return SessionStep.reply(
           state,
           line(input.getClass().getSimpleName().toUpperCase(Locale.ROOT)),
-          new Outgoing.Close());
+          new SessionOutput.Close());
     }
 
-    private Step<State, Outgoing, Effect> onFrame(State state, Frame frame) {
+    private SessionStep<State, SessionOutput, Effect> onFrame(State state, Frame frame) {
       if (frame instanceof Frame.Chunk chunk) {
         long sum =
             IntStream.range(0, chunk.bytes().size()).mapToLong(i -> chunk.bytes().apply(i)).sum();
-        return Step.run(
+        return SessionStep.run(
             new State(state.expected(), state.sum() + sum, false),
             new Effect.Store(chunk.bytes(), chunk.isLast()));
       }
       if (frame instanceof Frame.Line line) {
         return onLine(state, line.text());
       }
-      return Step.reply(state, line("TOO LONG"));
+      return SessionStep.reply(state, line("TOO LONG"));
     }
 
-    private Step<State, Outgoing, Effect> onLine(State state, String line) {
+    private SessionStep<State, SessionOutput, Effect> onLine(State state, String line) {
       String[] words = line.split(" ", -1);
       return switch (words[0]) {
-        case "ECHO" -> Step.reply(state, line(line.substring(5)));
-        case "STARTTLS" -> Step.reply(state, line("GO"), new Outgoing.StartTls());
+        case "ECHO" -> SessionStep.reply(state, line(line.substring(5)));
+        case "STARTTLS" -> SessionStep.reply(state, line("GO"), new SessionOutput.StartTls());
         case "DATA" -> {
           int size = Integer.parseInt(words[1]);
-          yield Step.reply(
-              new State(size, 0, false), new Outgoing.SetMode(new LineFramer.Counted(size)));
+          yield SessionStep.reply(
+              new State(size, 0, false), new SessionOutput.SetMode(new LineFramer.Counted(size)));
         }
         case "STREAM" ->
-            Step.reply(
+            SessionStep.reply(
                 state,
                 line("STREAM"),
-                new Outgoing.Streamed(letters(Integer.parseInt(words[1]))),
+                new SessionOutput.Streamed(letters(Integer.parseInt(words[1]))),
                 line("END"));
         case "BREAK" ->
-            Step.reply(
+            SessionStep.reply(
                 state,
-                new Outgoing.Streamed(
+                new SessionOutput.Streamed(
                     letters(Integer.parseInt(words[1]))
                         .concat(Source.failed(new IllegalStateException("broken")))));
         case "ASK" ->
-            new Step<>(
+            new SessionStep<>(
                 state,
                 List.of(line("ASKING")),
                 List.of(words).stream().skip(1).<Effect>map(Effect.Ask::new).toList());
-        case "LISTEN" -> Step.run(new State(0, 0, true), new Effect.Listen());
+        case "LISTEN" -> SessionStep.run(new State(0, 0, true), new Effect.Listen());
         case "CRASH" -> throw new IllegalStateException("the machine crashes");
-        case "CRASH-EFFECT" -> Step.run(state, new Effect.Crash());
-        case "QUIT" -> Step.reply(state, line("BYE"), new Outgoing.Close());
-        default -> Step.reply(state, line("WHAT? " + line.length()));
+        case "CRASH-EFFECT" -> SessionStep.run(state, new Effect.Crash());
+        case "QUIT" -> SessionStep.reply(state, line("BYE"), new SessionOutput.Close());
+        default -> SessionStep.reply(state, line("WHAT? " + line.length()));
       };
     }
   }

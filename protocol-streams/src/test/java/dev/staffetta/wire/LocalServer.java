@@ -1,8 +1,8 @@
 package dev.staffetta.wire;
 
-import dev.staffetta.wire.socket.Binding;
-import dev.staffetta.wire.socket.Socket;
-import dev.staffetta.wire.socket.Sockets;
+import dev.staffetta.wire.socket.SocketBinding;
+import dev.staffetta.wire.socket.TcpConnection;
+import dev.staffetta.wire.socket.TcpSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -39,15 +39,15 @@ public final class LocalServer implements AutoCloseable {
   private static final int SEND_BUFFER_IN_BYTES = 256 * 1024;
 
   private final ActorSystem system;
-  private final Binding binding;
+  private final SocketBinding binding;
   private final Set<RunningSession> sessions = ConcurrentHashMap.newKeySet();
   private final AtomicLong served = new AtomicLong();
 
   private LocalServer(
-      Function<Connection, ? extends Protocol<?, ?, ?, ?, ?>> protocols,
+      Function<ConnectionInfo, ? extends SessionProtocol<?, ?, ?, ?, ?>> protocols,
       Tls tls,
       ConnectionLimits limits) {
-    system = ActorSystem.create("local-server", QuietSystem.CONFIG);
+    system = ActorSystem.create("local-server", TestActorSystemConfig.CONFIG);
     ConnectionFlow flow =
         new ConnectionFlow(
             TestCertificate::serverEngine,
@@ -56,7 +56,7 @@ public final class LocalServer implements AutoCloseable {
     Materializer materializer = SystemMaterializer.get(system).materializer();
     try {
       binding =
-          Sockets.of(system)
+          TcpSockets.of(system)
               .listen(
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                   1000,
@@ -69,7 +69,7 @@ public final class LocalServer implements AutoCloseable {
 
   /** Starts with {@code STARTTLS} to be had and ordinary limits. */
   public static LocalServer start(
-      Function<Connection, ? extends Protocol<?, ?, ?, ?, ?>> protocols) {
+      Function<ConnectionInfo, ? extends SessionProtocol<?, ?, ?, ?, ?>> protocols) {
     return start(protocols, Tls.STARTTLS, ConnectionLimits.DEFAULT);
   }
 
@@ -79,7 +79,7 @@ public final class LocalServer implements AutoCloseable {
    * @param protocols called for each connection that comes
    */
   public static LocalServer start(
-      Function<Connection, ? extends Protocol<?, ?, ?, ?, ?>> protocols,
+      Function<ConnectionInfo, ? extends SessionProtocol<?, ?, ?, ?, ?>> protocols,
       Tls tls,
       ConnectionLimits limits) {
     return new LocalServer(protocols, tls, limits);
@@ -107,13 +107,13 @@ public final class LocalServer implements AutoCloseable {
   }
 
   private void serve(
-      Socket incoming,
-      Function<Connection, ? extends Protocol<?, ?, ?, ?, ?>> protocols,
+      TcpConnection incoming,
+      Function<ConnectionInfo, ? extends SessionProtocol<?, ?, ?, ?, ?>> protocols,
       Tls tls,
       ConnectionFlow flow,
       Materializer materializer) {
-    Connection connection =
-        new Connection(
+    ConnectionInfo connection =
+        new ConnectionInfo(
             "test-" + served.incrementAndGet(),
             incoming.local(),
             incoming.remote(),

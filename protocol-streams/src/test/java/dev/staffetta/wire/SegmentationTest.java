@@ -82,7 +82,7 @@ final class SegmentationTest {
 
   private static String replies(List<ByteString> segments) {
     InetSocketAddress nowhere = InetSocketAddress.createUnresolved("localhost", 0);
-    Connection connection = new Connection("property", nowhere, nowhere, false, false);
+    ConnectionInfo connection = new ConnectionInfo("property", nowhere, nowhere, false, false);
     ConnectionFlow flow =
         new ConnectionFlow(TestCertificate::serverEngine, Runnable::run, ConnectionLimits.DEFAULT);
     return Source.from(segments)

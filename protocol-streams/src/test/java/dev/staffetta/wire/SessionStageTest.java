@@ -28,16 +28,16 @@ final class SessionStageTest {
   private final Materializer materializer = Materializer.createMaterializer(system);
   private final LineProtocol.World world = new LineProtocol.World();
   private TestPublisher.Probe<Frame> frames;
-  private TestSubscriber.Probe<Outgoing> outgoing;
+  private TestSubscriber.Probe<SessionOutput> outgoing;
 
   @BeforeEach
   void start() {
     InetSocketAddress nowhere = InetSocketAddress.createUnresolved("localhost", 0);
-    Connection connection = new Connection("test", nowhere, nowhere, false, false);
-    Pair<TestPublisher.Probe<Frame>, TestSubscriber.Probe<Outgoing>> probes =
+    ConnectionInfo connection = new ConnectionInfo("test", nowhere, nowhere, false, false);
+    Pair<TestPublisher.Probe<Frame>, TestSubscriber.Probe<SessionOutput>> probes =
         TestSource.<Frame>create(system)
             .via(Flow.fromGraph(new SessionStage<>(connection, new LineProtocol(world))))
-            .toMat(TestSink.<Outgoing>create(system), Keep.both())
+            .toMat(TestSink.<SessionOutput>create(system), Keep.both())
             .run(materializer);
     frames = probes.first();
     outgoing = probes.second();
@@ -90,7 +90,7 @@ final class SessionStageTest {
     outgoing.requestNext(LineProtocol.line("HELLO"));
     frames.sendNext(new Frame.Line("STREAM 5"));
     outgoing.requestNext(LineProtocol.line("STREAM"));
-    assertThat(outgoing.requestNext()).isInstanceOf(Outgoing.Bytes.class);
+    assertThat(outgoing.requestNext()).isInstanceOf(SessionOutput.Bytes.class);
     outgoing.requestNext(LineProtocol.line("END"));
   }
 
@@ -105,7 +105,7 @@ final class SessionStageTest {
 
   @Test
   void closesWhenTheInputFails() {
-    frames.sendError(new ConnectionAborted("lost"));
+    frames.sendError(new ConnectionAbortedException("lost"));
     awaitClosed();
   }
 

@@ -91,7 +91,7 @@ final class TlsStageTest {
 
   @Test
   void takesPlainTextAfterStarttlsForABrokenHandshake() throws IOException {
-    try (LogWatch log = new LogWatch();
+    try (LogCapture log = new LogCapture();
         LocalServer server = server(LocalServer.Tls.STARTTLS);
         LineClient plain = LineClient.connect(server.port())) {
       assertThat(plain.line()).isEqualTo("HELLO");
@@ -133,7 +133,7 @@ final class TlsStageTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void endsAConnectionThatSendsGarbageForAHandshake(long seed) throws IOException {
-    try (LogWatch log = new LogWatch();
+    try (LogCapture log = new LogCapture();
         LocalServer server = server(LocalServer.Tls.IMPLICIT);
         LineClient client = LineClient.connect(server.port())) {
       byte[] garbage = new byte[5000];
@@ -154,7 +154,7 @@ final class TlsStageTest {
 
   @Test
   void endsAConnectionWhoseRecordsAreBroken() throws IOException {
-    try (LogWatch log = new LogWatch();
+    try (LogCapture log = new LogCapture();
         LocalServer server = server(LocalServer.Tls.IMPLICIT);
         LineClient raw = LineClient.connect(server.port())) {
       LineClient client = raw.tls(TestCertificate.clientContext());

@@ -4,43 +4,43 @@ import dev.staffetta.sharding.StateChange;
 import java.util.List;
 
 /** A persisted event of an account's contacts. */
-sealed interface ContactsChange extends StateChange<Contacts> {
+sealed interface ContactsChange extends StateChange<ContactsState> {
   /** These are new, or one more time so. */
-  record Met(List<Long> addresses, List<Long> mails, List<String> forwarders)
+  record ContactsAdded(List<Long> addresses, List<Long> mails, List<String> forwarders)
       implements ContactsChange {
-    public Met {
+    public ContactsAdded {
       addresses = List.copyOf(addresses);
       mails = List.copyOf(mails);
       forwarders = List.copyOf(forwarders);
     }
 
     @Override
-    public Contacts applyTo(Contacts contacts) {
+    public ContactsState applyTo(ContactsState contacts) {
       return contacts.after(addresses, mails, forwarders);
     }
   }
 
   /** What these passed on was junk. */
-  record Parted(List<String> forwarders) implements ContactsChange {
-    public Parted {
+  record ForwardersDistrusted(List<String> forwarders) implements ContactsChange {
+    public ForwardersDistrusted {
       forwarders = List.copyOf(forwarders);
     }
 
     @Override
-    public Contacts applyTo(Contacts contacts) {
+    public ContactsState applyTo(ContactsState contacts) {
       return contacts.without(forwarders);
     }
   }
 
   /** All of it is forgotten. */
-  record Forgotten() implements ContactsChange {
+  record Cleared() implements ContactsChange {
     @Override
-    public Contacts applyTo(Contacts contacts) {
-      return Contacts.NONE;
+    public ContactsState applyTo(ContactsState contacts) {
+      return ContactsState.NONE;
     }
 
     @Override
-    public boolean makesRoom() {
+    public boolean freesSpace() {
       return true;
     }
   }

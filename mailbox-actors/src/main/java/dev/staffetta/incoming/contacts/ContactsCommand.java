@@ -1,13 +1,14 @@
 package dev.staffetta.incoming.contacts;
 
-import dev.staffetta.incoming.contacts.ContactsChange.Forgotten;
-import dev.staffetta.incoming.contacts.ContactsChange.Met;
-import dev.staffetta.incoming.contacts.ContactsChange.Parted;
-import dev.staffetta.sharding.Answer;
-import dev.staffetta.sharding.DecidedCommand;
-import dev.staffetta.sharding.Decision;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.incoming.contacts.ContactsChange.Cleared;
+import dev.staffetta.incoming.contacts.ContactsChange.ContactsAdded;
+import dev.staffetta.incoming.contacts.ContactsChange.ForwardersDistrusted;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityMessage;
-import dev.staffetta.sharding.StateQuestion;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import java.util.List;
 import java.util.OptionalLong;
@@ -18,85 +19,92 @@ import org.apache.pekko.actor.typed.ActorRef;
 sealed interface ContactsCommand extends EntityMessage {
   /** A command that may change them. */
   sealed interface Change
-      extends ContactsCommand, DecidedCommand<Contacts, ContactsChange, Done, Done> {}
+      extends ContactsCommand, EntityCommand<ContactsState, ContactsChange, Done, Done> {}
 
   /** The owner wrote to these, sent or answered these mails, and trusts these forwarders. */
-  record Meet(
+  @JsonTypeName("ContactsCommand.Meet")
+  record AddContacts(
       List<Long> addresses,
       List<Long> mails,
       List<String> forwarders,
-      ActorRef<Answer<Done>> replyTo)
+      ActorRef<EntityReply<Done>> replyTo)
       implements Change {
-    public Meet {
+    public AddContacts {
       addresses = List.copyOf(addresses);
       mails = List.copyOf(mails);
       forwarders = List.copyOf(forwarders);
     }
 
     @Override
-    public Decision<ContactsChange, Done> decide(Contacts contacts, Done nothingElse) {
-      Met met =
-          new Met(
+    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done nothingElse) {
+      ContactsAdded met =
+          new ContactsAdded(
               addresses.stream().filter(mark -> !contacts.addresses().contains(mark)).toList(),
               mails.stream().filter(mark -> !contacts.mails().contains(mark)).toList(),
               forwarders.stream()
                   .filter(
-                      domain -> contacts.forwarders().getOrDefault(domain, 0) < Contacts.MOST_KEPT)
+                      domain ->
+                          contacts.forwarders().getOrDefault(domain, 0)
+                              < ContactsState.MAX_TRUST_COUNT)
                   .toList());
       boolean isNothingNew =
           met.addresses().isEmpty() && met.mails().isEmpty() && met.forwarders().isEmpty();
-      return Decision.answer(Done.getInstance(), isNothingNew ? List.of() : List.of(met));
+      return CommandDecision.answer(Done.getInstance(), isNothingNew ? List.of() : List.of(met));
     }
   }
 
   /** What these passed on was junk. */
-  record Part(List<String> forwarders, ActorRef<Answer<Done>> replyTo) implements Change {
-    public Part {
+  @JsonTypeName("ContactsCommand.Part")
+  record DistrustForwarders(List<String> forwarders, ActorRef<EntityReply<Done>> replyTo)
+      implements Change {
+    public DistrustForwarders {
       forwarders = List.copyOf(forwarders);
     }
 
     @Override
-    public Decision<ContactsChange, Done> decide(Contacts contacts, Done nothingElse) {
+    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done nothingElse) {
       List<String> known = forwarders.stream().filter(contacts.forwarders()::containsKey).toList();
-      return Decision.answer(
-          Done.getInstance(), known.isEmpty() ? List.of() : List.of(new Parted(known)));
+      return CommandDecision.answer(
+          Done.getInstance(),
+          known.isEmpty() ? List.of() : List.of(new ForwardersDistrusted(known)));
     }
   }
 
   /** The account is another's from now on. */
-  record Forget(ActorRef<Answer<Done>> replyTo) implements Change {
+  record Forget(ActorRef<EntityReply<Done>> replyTo) implements Change {
     @Override
-    public Decision<ContactsChange, Done> decide(Contacts contacts, Done nothingElse) {
-      return Decision.answer(
-          Done.getInstance(), contacts.isEmpty() ? List.of() : List.of(new Forgotten()));
+    public CommandDecision<ContactsChange, Done> decide(ContactsState contacts, Done nothingElse) {
+      return CommandDecision.answer(
+          Done.getInstance(), contacts.isEmpty() ? List.of() : List.of(new Cleared()));
     }
   }
 
   /** Whether any of these is known. */
-  record Knows(
+  @JsonTypeName("ContactsCommand.Knows")
+  record ContainsAny(
       List<Long> addresses,
       List<Long> mails,
       List<String> forwarders,
-      ActorRef<Answer<Boolean>> replyTo)
-      implements ContactsCommand, StateQuestion<Contacts, Done, Boolean> {
-    public Knows {
+      ActorRef<EntityReply<Boolean>> replyTo)
+      implements ContactsCommand, StateQuery<ContactsState, Done, Boolean> {
+    public ContainsAny {
       addresses = List.copyOf(addresses);
       mails = List.copyOf(mails);
       forwarders = List.copyOf(forwarders);
     }
 
     @Override
-    public Boolean answer(Contacts contacts, Done nothingElse) {
+    public Boolean answer(ContactsState contacts, Done nothingElse) {
       return contacts.knows(addresses, mails, forwarders);
     }
   }
 
   /** What the store has of them. */
-  record StoreSaid(OptionalLong sequenceNumber)
-      implements ContactsCommand, StoredEntity.StoreWord {}
+  record StoreChecked(OptionalLong sequenceNumber)
+      implements ContactsCommand, StoredEntity.StoreCheckResult {}
 
   /** To itself. */
-  enum Signal implements ContactsCommand, ToItself {
+  enum Signal implements ContactsCommand, LocalOnly {
     /** Write what has been gathered. */
     FLUSH,
     /** Nobody has asked for a while. */

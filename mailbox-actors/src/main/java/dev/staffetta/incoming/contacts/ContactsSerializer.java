@@ -11,9 +11,9 @@ public final class ContactsSerializer extends VersionedSerializer {
   /** Made by Pekko. */
   public ContactsSerializer() {
     super(IDENTIFIER);
-    form(
+    registerCodec(
         "met.1",
-        ContactsChange.Met.class,
+        ContactsChange.ContactsAdded.class,
         change ->
             ContactsProto.Met.newBuilder()
                 .addAllAddress(change.addresses())
@@ -22,29 +22,29 @@ public final class ContactsSerializer extends VersionedSerializer {
                 .build(),
         ContactsProto.Met.parser(),
         change ->
-            new ContactsChange.Met(
+            new ContactsChange.ContactsAdded(
                 change.getAddressList(), change.getMailList(), change.getForwarderList()));
-    form(
+    registerCodec(
         "parted.1",
-        ContactsChange.Parted.class,
+        ContactsChange.ForwardersDistrusted.class,
         change -> ContactsProto.Parted.newBuilder().addAllForwarder(change.forwarders()).build(),
         ContactsProto.Parted.parser(),
-        change -> new ContactsChange.Parted(change.getForwarderList()));
-    form(
+        change -> new ContactsChange.ForwardersDistrusted(change.getForwarderList()));
+    registerCodec(
         "forgotten.1",
-        ContactsChange.Forgotten.class,
+        ContactsChange.Cleared.class,
         change -> ContactsProto.Forgotten.getDefaultInstance(),
         ContactsProto.Forgotten.parser(),
-        change -> new ContactsChange.Forgotten());
-    form(
+        change -> new ContactsChange.Cleared());
+    registerCodec(
         "contacts.1",
-        Contacts.class,
+        ContactsState.class,
         ContactsSerializer::contacts,
         ContactsProto.Contacts.parser(),
         ContactsSerializer::contacts);
   }
 
-  private static ContactsProto.Contacts contacts(Contacts contacts) {
+  private static ContactsProto.Contacts contacts(ContactsState contacts) {
     ContactsProto.Contacts.Builder stored =
         ContactsProto.Contacts.newBuilder()
             .addAllAddress(contacts.addresses())
@@ -58,12 +58,14 @@ public final class ContactsSerializer extends VersionedSerializer {
     return stored.build();
   }
 
-  private static Contacts contacts(ContactsProto.Contacts stored) {
+  private static ContactsState contacts(ContactsProto.Contacts stored) {
     OrderedPMap<String, Integer> forwarders = OrderedPMap.empty();
     for (ContactsProto.Forwarder forwarder : stored.getForwarderList()) {
       forwarders = forwarders.plus(forwarder.getDomain(), forwarder.getMails());
     }
-    return new Contacts(
-        Marks.of(stored.getAddressList()), Marks.of(stored.getMailList()), forwarders);
+    return new ContactsState(
+        ContactHashSet.of(stored.getAddressList()),
+        ContactHashSet.of(stored.getMailList()),
+        forwarders);
   }
 }

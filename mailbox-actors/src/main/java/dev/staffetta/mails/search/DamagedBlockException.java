@@ -1,6 +1,8 @@
 package dev.staffetta.mails.search;
 
-/** Thrown when a file is not a {@link MailBlock} or is corrupt. The block is then rebuilt. */
+/**
+ * Thrown when a file is not a {@link SearchIndexBlock} or is corrupt. The block is then rebuilt.
+ */
 final class DamagedBlockException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -27,7 +27,7 @@ final class TextColumn {
     ByteArrayDataOutput out = ByteStreams.newDataOutput();
     StringBuilder all = new StringBuilder();
     for (String text : texts) {
-      all.append(Octets.of(text));
+      all.append(Utf8Octets.of(text));
       out.writeInt(all.length());
     }
     out.write(all.toString().getBytes(StandardCharsets.ISO_8859_1));
@@ -61,6 +61,6 @@ final class TextColumn {
   }
 
   String get(int mail) {
-    return Octets.text(octets.substring(mail == 0 ? 0 : ends[mail - 1], ends[mail]));
+    return Utf8Octets.text(octets.substring(mail == 0 ? 0 : ends[mail - 1], ends[mail]));
   }
 }

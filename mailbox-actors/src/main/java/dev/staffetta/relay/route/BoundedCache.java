@@ -12,10 +12,10 @@ import java.util.Optional;
 final class BoundedCache<K, V> {
   private final int most;
   private final long mostBytes;
-  private final Map<K, Weighed<V>> kept = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<K, WeightedValue<V>> kept = new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
 
-  private record Weighed<V>(V value, int bytes) {}
+  private record WeightedValue<V>(V value, int bytes) {}
 
   BoundedCache(int most, long mostBytes) {
     this.most = most;
@@ -23,7 +23,7 @@ final class BoundedCache<K, V> {
   }
 
   synchronized Optional<V> find(K key) {
-    return Optional.ofNullable(kept.get(key)).map(Weighed::value);
+    return Optional.ofNullable(kept.get(key)).map(WeightedValue::value);
   }
 
   /**
@@ -31,19 +31,19 @@ final class BoundedCache<K, V> {
    *
    * @param weight about what it takes of the memory, with its key, in bytes
    */
-  synchronized void keep(K key, V value, int weight) {
-    forget(key);
-    kept.put(key, new Weighed<>(value, weight));
+  synchronized void put(K key, V value, int weight) {
+    remove(key);
+    kept.put(key, new WeightedValue<>(value, weight));
     bytes += weight;
-    Iterator<Weighed<V>> eldest = kept.values().iterator();
+    Iterator<WeightedValue<V>> eldest = kept.values().iterator();
     while (kept.size() > most || bytes > mostBytes) {
       bytes -= eldest.next().bytes();
       eldest.remove();
     }
   }
 
-  synchronized void forget(K key) {
-    Weighed<V> before = kept.remove(key);
+  synchronized void remove(K key) {
+    WeightedValue<V> before = kept.remove(key);
     bytes -= before == null ? 0 : before.bytes();
   }
 

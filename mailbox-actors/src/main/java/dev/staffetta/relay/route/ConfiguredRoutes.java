@@ -1,11 +1,11 @@
 package dev.staffetta.relay.route;
 
 import dev.staffetta.config.RelayRoutesSettings;
-import dev.staffetta.config.RelayRoutesSettings.Configured;
-import dev.staffetta.smtp.client.Hop;
+import dev.staffetta.config.RelayRoutesSettings.ConfiguredRoute;
 import dev.staffetta.smtp.client.HopSecurity;
 import dev.staffetta.smtp.client.HopSecurity.Check;
 import dev.staffetta.smtp.client.HopSecurity.Mode;
+import dev.staffetta.smtp.client.NextHop;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,13 +15,13 @@ import java.util.function.Function;
 
 /** The static routes that an operator has configured. */
 final class ConfiguredRoutes {
-  private final DomainTable<Configured> byDomain;
+  private final DomainTable<ConfiguredRoute> byDomain;
 
   ConfiguredRoutes(RelayRoutesSettings settings) {
     this.byDomain = new DomainTable<>(settings.byDomain());
   }
 
-  Optional<Configured> find(String domain) {
+  Optional<ConfiguredRoute> find(String domain) {
     return byDomain.find(domain);
   }
 
@@ -31,7 +31,7 @@ final class ConfiguredRoutes {
    * @param source the address to connect from, to an address, if none is configured for the route
    */
   static Route route(
-      Configured configured,
+      ConfiguredRoute configured,
       boolean requiresTls,
       List<InetAddress> addresses,
       Function<InetAddress, Optional<InetAddress>> source) {
@@ -46,12 +46,12 @@ final class ConfiguredRoutes {
         addresses.stream()
             .map(
                 address ->
-                    new Hop(
+                    new NextHop(
                         configured.host(),
                         new InetSocketAddress(address, configured.port()),
-                        configured.dialect() == RelayRoutesSettings.Dialect.LMTP
-                            ? Hop.Dialect.LMTP
-                            : Hop.Dialect.SMTP,
+                        configured.dialect() == RelayRoutesSettings.RouteProtocol.LMTP
+                            ? NextHop.TransferProtocol.LMTP
+                            : NextHop.TransferProtocol.SMTP,
                         security,
                         configured
                             .source()
@@ -59,11 +59,13 @@ final class ConfiguredRoutes {
                             .or(() -> source.apply(address)),
                         configured
                             .login()
-                            .map(login -> new Hop.Login(login.user(), login.password()))))
+                            .map(
+                                login ->
+                                    new NextHop.AuthCredentials(login.user(), login.password()))))
             .toList());
   }
 
-  private static HopSecurity security(Configured configured, boolean requiresTls) {
+  private static HopSecurity security(ConfiguredRoute configured, boolean requiresTls) {
     boolean verifies = configured.verify() || requiresTls;
     Check check = verifies ? Check.NAMES : Check.NONE;
     List<String> names = verifies ? List.of(configured.host()) : List.of();

@@ -7,7 +7,7 @@ import org.xbill.DNS.Record;
 /** The result of a DNS query for a name and a record type. */
 sealed interface DnsAnswer {
   /** What an answer takes besides its records. */
-  int BYTES_OF_OBJECTS = 200;
+  int OBJECT_OVERHEAD_BYTES = 200;
 
   /** Whether it was validated, by a server that is trusted or here (DNSSEC). */
   boolean isSecure();
@@ -28,9 +28,9 @@ sealed interface DnsAnswer {
 
     @Override
     public int bytes() {
-      return BYTES_OF_OBJECTS
+      return OBJECT_OVERHEAD_BYTES
           + canonical.length()
-          + records.stream().mapToInt(UsedRecords::bytes).sum();
+          + records.stream().mapToInt(DnsRecordLimiter::bytes).sum();
     }
 
     /** The records as what they are. */
@@ -44,24 +44,24 @@ sealed interface DnsAnswer {
    *
    * @param isNoSuchName of no type either (NXDOMAIN)
    */
-  record Nothing(boolean isNoSuchName, boolean isSecure) implements DnsAnswer {
+  record NoRecords(boolean isNoSuchName, boolean isSecure) implements DnsAnswer {
     @Override
     public int bytes() {
-      return BYTES_OF_OBJECTS;
+      return OBJECT_OVERHEAD_BYTES;
     }
   }
 
   /** Nobody can say now. */
   record Failed(String why) implements DnsAnswer {
-    private static final int MOST_WORDS = 400;
+    private static final int MAX_REASON_LENGTH = 400;
 
     public Failed {
-      why = why.length() > MOST_WORDS ? why.substring(0, MOST_WORDS) + "..." : why;
+      why = why.length() > MAX_REASON_LENGTH ? why.substring(0, MAX_REASON_LENGTH) + "..." : why;
     }
 
     @Override
     public int bytes() {
-      return BYTES_OF_OBJECTS + 2 * why.length();
+      return OBJECT_OVERHEAD_BYTES + 2 * why.length();
     }
 
     @Override

@@ -8,37 +8,37 @@ import org.xbill.DNS.Name;
 /** Caches DNS answers until they expire; the least recently used is evicted first. */
 final class DnsCache {
   /** Of one answer, so that no domain takes the room of many; a longer one is asked for again. */
-  static final int MOST_BYTES = 6 * 1024;
+  static final int MAX_ANSWER_BYTES = 6 * 1024;
 
   /** Of all answers, for each that there may be. */
   private static final int BYTES_EACH = 512;
 
-  private final BoundedCache<Question, Kept> kept;
+  private final BoundedCache<Question, CachedAnswer> kept;
   private final LongSupplier nanoTime;
 
   /** A name and a type. */
   record Question(Name name, int type) {}
 
-  private record Kept(DnsAnswer answer, long untilNanos) {}
+  private record CachedAnswer(DnsAnswer answer, long untilNanos) {}
 
   DnsCache(int size, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.kept = new BoundedCache<>(size, Math.max(MOST_BYTES, (long) size * BYTES_EACH));
+    this.kept = new BoundedCache<>(size, Math.max(MAX_ANSWER_BYTES, (long) size * BYTES_EACH));
   }
 
   Optional<DnsAnswer> find(Question question) {
-    Optional<Kept> answer = kept.find(question);
+    Optional<CachedAnswer> answer = kept.find(question);
     if (answer.isPresent() && answer.get().untilNanos() - nanoTime.getAsLong() <= 0) {
-      kept.forget(question);
+      kept.remove(question);
       return Optional.empty();
     }
-    return answer.map(Kept::answer);
+    return answer.map(CachedAnswer::answer);
   }
 
-  void keep(Question question, DnsAnswer answer, Duration time) {
+  void put(Question question, DnsAnswer answer, Duration time) {
     int bytes = question.name().length() + answer.bytes();
-    if (bytes <= MOST_BYTES) {
-      kept.keep(question, new Kept(answer, nanoTime.getAsLong() + time.toNanos()), bytes);
+    if (bytes <= MAX_ANSWER_BYTES) {
+      kept.put(question, new CachedAnswer(answer, nanoTime.getAsLong() + time.toNanos()), bytes);
     }
   }
 

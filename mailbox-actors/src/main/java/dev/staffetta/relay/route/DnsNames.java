@@ -13,7 +13,7 @@ final class DnsNames {
   /** The absolute name, of A-labels (RFC 5890 2.3.2.1); empty: it is none. */
   static Optional<Name> of(String domain) {
     try {
-      String ascii = DomainName.of(domain);
+      String ascii = DomainName.normalize(domain);
       Name name = Name.fromString(ascii, Name.root);
       boolean isHost = ascii.matches("[A-Za-z0-9_.-]+") && name.labels() > 1;
       return isHost ? Optional.of(name.canonicalize()) : Optional.empty();

@@ -1,6 +1,6 @@
 package dev.staffetta.relay.route;
 
-import dev.staffetta.config.RelayDnsSettings.Family;
+import dev.staffetta.config.RelayDnsSettings.AddressFamily;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +28,7 @@ import org.xbill.DNS.Type;
 record HostAddresses(
     Name canonical, List<InetAddress> addresses, boolean isSecure, Optional<String> failure) {
   /** Of each family: more than anybody tries. */
-  private static final int MOST = 16;
+  private static final int MAX_ADDRESSES_PER_FAMILY = 16;
 
   HostAddresses {
     addresses = List.copyOf(addresses);
@@ -36,11 +36,11 @@ record HostAddresses(
 
   /** Looks them up. */
   static CompletionStage<HostAddresses> of(
-      Dns dns, List<Family> families, Name host, Random random) {
+      CachingDnsClient dns, List<AddressFamily> families, Name host, Random random) {
     List<CompletableFuture<DnsAnswer>> asked =
         families.stream()
-            .map(family -> family == Family.IPV6 ? Type.AAAA : Type.A)
-            .map(type -> dns.ask(host, type).toCompletableFuture())
+            .map(family -> family == AddressFamily.IPV6 ? Type.AAAA : Type.A)
+            .map(type -> dns.query(host, type).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenApply(done -> of(host, asked.stream().map(CompletableFuture::join).toList(), random));
@@ -55,7 +55,11 @@ record HostAddresses(
       if (answer instanceof DnsAnswer.Found found) {
         canonical = found.canonical();
         byFamily.add(
-            shuffled(found.records().stream().limit(MOST).map(HostAddresses::address), random));
+            shuffled(
+                found.records().stream()
+                    .limit(MAX_ADDRESSES_PER_FAMILY)
+                    .map(HostAddresses::address),
+                random));
       } else if (answer instanceof DnsAnswer.Failed failed) {
         failure = Optional.of(failed.why());
         continue;

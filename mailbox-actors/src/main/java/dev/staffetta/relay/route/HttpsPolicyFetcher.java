@@ -12,14 +12,14 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.xbill.DNS.Name;
 
 /** Fetches policies over HTTPS (RFC 8461 3.3). */
-final class HttpsPolicyFetcher implements PolicyFetcher {
+final class HttpsPolicyFetcher implements MtaStsPolicyFetcher {
   /** What RFC 8461 3.2 suggests as a limit. */
   private static final long MAX_POLICY_IN_BYTES = 64 * 1024;
 
   private static final String PATH = "/.well-known/mta-sts.txt";
 
   private final ActorSystem<?> system;
-  private final WebHosts web;
+  private final RestrictedHttpsClient web;
   private final Duration timeout;
   private final int port;
 
@@ -28,9 +28,13 @@ final class HttpsPolicyFetcher implements PolicyFetcher {
    * @param port 443, but in tests
    */
   HttpsPolicyFetcher(
-      ActorSystem<?> system, RelaySettings settings, Dns dns, SSLContext authorities, int port) {
+      ActorSystem<?> system,
+      RelaySettings settings,
+      CachingDnsClient dns,
+      SSLContext authorities,
+      int port) {
     this.system = system;
-    this.web = new WebHosts(system, settings, dns, authorities);
+    this.web = new RestrictedHttpsClient(system, settings, dns, authorities);
     this.timeout = settings.tls().mtaSts().timeout();
     this.port = port;
   }
@@ -40,7 +44,7 @@ final class HttpsPolicyFetcher implements PolicyFetcher {
     Name host =
         DnsNames.below("mta-sts", domain)
             .orElseThrow(() -> new IllegalArgumentException("too long a name: " + domain));
-    return web.ask(
+    return web.send(
         host,
         port,
         HttpRequest.GET(PATH),

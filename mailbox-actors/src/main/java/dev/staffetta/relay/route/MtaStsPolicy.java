@@ -22,9 +22,9 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
    * Of one policy in the memory. The text may be 64 KB long (RFC 8461 3.2), but one that names so
    * many hosts is no policy of a domain that means it well.
    */
-  static final int MOST_BYTES = 8 * 1024;
+  static final int MAX_BYTES = 8 * 1024;
 
-  private static final int BYTES_OF_OBJECTS = 64;
+  private static final int OBJECT_OVERHEAD_BYTES = 64;
 
   /** How much it is meant. */
   public enum Mode {
@@ -66,13 +66,13 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
                     mode.get(),
                     patterns.stream().distinct().toList(),
                     Duration.ofSeconds(Math.min(MAX_AGE_IN_SECONDS, Long.parseLong(maxAge)))))
-            .filter(policy -> policy.bytes() <= MOST_BYTES)
+            .filter(policy -> policy.bytes() <= MAX_BYTES)
         : Optional.empty();
   }
 
   /** About what it takes of the memory. */
   int bytes() {
-    return patterns.stream().mapToInt(pattern -> BYTES_OF_OBJECTS + pattern.length()).sum();
+    return patterns.stream().mapToInt(pattern -> OBJECT_OVERHEAD_BYTES + pattern.length()).sum();
   }
 
   private static Optional<Mode> mode(String word) {
@@ -85,7 +85,7 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
   }
 
   /** As what sessions are counted under (RFC 8460 4.4). */
-  TlsPolicy counted(Name domain) {
+  TlsPolicy toTlsPolicy(Name domain) {
     List<String> lines = new ArrayList<>();
     lines.add("version: STSv1");
     lines.add("mode: " + mode.name().toLowerCase(Locale.ROOT));
@@ -95,7 +95,7 @@ public record MtaStsPolicy(Mode mode, List<String> patterns, Duration maxAge) {
   }
 
   /** Whether it names a host (RFC 8461 4.1). */
-  public boolean names(String host) {
+  public boolean matchesHost(String host) {
     int dot = host.indexOf('.');
     String above = dot < 0 ? "" : "*" + host.substring(dot);
     return patterns.contains(host) || patterns.contains(above);

@@ -35,16 +35,16 @@ record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
   record Mx(int preference, Name host) {}
 
   /** There are none, and why. */
-  static final class NoneException extends RuntimeException {
+  static final class NoUsableHostException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient RemoteReply reply;
 
-    NoneException(RemoteReply reply) {
+    NoUsableHostException(RemoteReply reply) {
       super(reply.toString(), null, false, false);
       this.reply = reply;
     }
 
-    NoneException(String status, String text) {
+    NoUsableHostException(String status, String text) {
       this(new RemoteReply(0, status, text));
     }
 
@@ -57,11 +57,11 @@ record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
   static MxHosts of(Name domain, DnsAnswer answer, Random random) {
     String name = DnsNames.text(domain);
     if (answer instanceof DnsAnswer.Failed failed) {
-      throw new NoneException("4.4.3", "the MX records of " + name + ": " + failed.why());
+      throw new NoUsableHostException("4.4.3", "the MX records of " + name + ": " + failed.why());
     }
-    if (answer instanceof DnsAnswer.Nothing nothing) {
+    if (answer instanceof DnsAnswer.NoRecords nothing) {
       if (nothing.isNoSuchName()) {
-        throw new NoneException("5.1.2", "the domain " + name + " does not exist");
+        throw new NoUsableHostException("5.1.2", "the domain " + name + " does not exist");
       }
       return new MxHosts(new Domain(domain, domain), List.of(new Mx(0, domain)), answer.isSecure());
     }
@@ -75,7 +75,7 @@ record MxHosts(Domain domain, List<Mx> hosts, boolean isSecure) {
       }
     }
     if (hosts.isEmpty()) {
-      throw new NoneException("5.1.10", "the domain " + name + " takes no mail (null MX)");
+      throw new NoUsableHostException("5.1.10", "the domain " + name + " takes no mail (null MX)");
     }
     // Sorting keeps the random order among equals.
     Collections.shuffle(hosts, random);

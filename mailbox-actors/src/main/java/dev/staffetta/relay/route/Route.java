@@ -1,6 +1,6 @@
 package dev.staffetta.relay.route;
 
-import dev.staffetta.smtp.client.Hop;
+import dev.staffetta.smtp.client.NextHop;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.util.List;
 
@@ -12,7 +12,7 @@ public sealed interface Route {
    * @param key the same for all domains that are served by the same hosts: what is limited together
    * @param hops at least one; preferences and order of addresses are applied
    */
-  record Hops(String key, List<Hop> hops) implements Route {
+  record Hops(String key, List<NextHop> hops) implements Route {
     public Hops {
       hops = List.copyOf(hops);
     }

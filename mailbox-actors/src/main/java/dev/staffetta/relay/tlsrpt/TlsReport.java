@@ -32,7 +32,7 @@ record TlsReport(
     String reporter,
     String domain,
     LocalDate day,
-    List<PolicyResults> results) {
+    List<TlsPolicyResults> results) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   TlsReport {
@@ -85,7 +85,7 @@ record TlsReport(
     }
   }
 
-  private static void add(PolicyResults result, ObjectNode node) {
+  private static void add(TlsPolicyResults result, ObjectNode node) {
     ObjectNode policy = node.putObject("policy");
     policy.put("policy-type", result.policy().type().text());
     if (!result.policy().lines().isEmpty()) {
@@ -104,7 +104,7 @@ record TlsReport(
     }
   }
 
-  private static void add(SessionFailure failure, long times, ObjectNode node) {
+  private static void add(TlsSessionFailure failure, long times, ObjectNode node) {
     node.put("result-type", failure.type().text());
     putIfAny(node, "sending-mta-ip", failure.sendingIp());
     putIfAny(node, "receiving-mx-hostname", failure.mxHost());

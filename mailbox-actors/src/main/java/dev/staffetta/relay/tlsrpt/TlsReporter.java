@@ -1,8 +1,8 @@
 package dev.staffetta.relay.tlsrpt;
 
 import dev.staffetta.config.RelayTlsSettings;
-import dev.staffetta.ports.Deliveries;
-import dev.staffetta.ports.Signatures;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.smtp.client.MailTransport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,20 +31,20 @@ import org.slf4j.LoggerFactory;
 public final class TlsReporter {
   private static final Logger LOG = LoggerFactory.getLogger(TlsReporter.class);
 
-  private static final Duration SAVED_EVERY = Duration.ofMinutes(1);
+  private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
 
   /** A node that is started often reports nevertheless. */
-  private static final Duration FIRST_SENT_AFTER = Duration.ofMinutes(5);
+  private static final Duration INITIAL_SEND_DELAY = Duration.ofMinutes(5);
 
   /** Also how soon a report is tried again. */
-  private static final Duration SENT_EVERY = Duration.ofHours(1);
+  private static final Duration SEND_INTERVAL = Duration.ofHours(1);
 
   /** RFC 8460 4.1. */
   private static final Duration MAX_DELAY = Duration.ofHours(4);
 
-  private final TlsResults results;
-  private final ResultsFile file;
-  private final DailyReports reports;
+  private final TlsResultCollector results;
+  private final TlsResultsFile file;
+  private final DailyTlsReportSender reports;
   private final Executor blocking;
 
   private sealed interface Command {}
@@ -60,35 +60,35 @@ public final class TlsReporter {
    *
    * @param file in the node's directory
    */
-  public record Means(
+  public record Dependencies(
       RelayTlsSettings.Report settings,
-      TlsResults results,
-      ReportWays ways,
-      Deliveries deliveries,
-      Signatures signatures,
+      TlsResultCollector results,
+      TlsReportNetwork ways,
+      DeliveryService deliveries,
+      DkimSigningService signatures,
       MailTransport transport,
       Path file,
       Clock clock) {}
 
-  private TlsReporter(ActorSystem<?> system, Means means) {
+  private TlsReporter(ActorSystem<?> system, Dependencies means) {
     this.results = means.results();
-    this.file = new ResultsFile(means.file());
+    this.file = new TlsResultsFile(means.file());
     this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     long delay = ThreadLocalRandom.current().nextLong(MAX_DELAY.toMillis());
     this.reports =
-        new DailyReports(
+        new DailyTlsReportSender(
             means.settings(),
             means.results(),
             means.ways(),
             means.deliveries(),
             means.signatures(),
-            new DirectMail(means.ways(), means.transport()),
+            new DirectReportMailer(means.ways(), means.transport()),
             means.clock(),
             Duration.ofMillis(delay));
   }
 
   /** Starts it on a node, with what the node counted before. */
-  public static void start(ActorSystem<?> system, Means means) {
+  public static void start(ActorSystem<?> system, Dependencies means) {
     TlsReporter reporter = new TlsReporter(system, means);
     try {
       reporter.file.readInto(means.results());
@@ -109,8 +109,8 @@ public final class TlsReporter {
   private Behavior<Command> behavior() {
     return Behaviors.withTimers(
         timers -> {
-          timers.startTimerWithFixedDelay(new Save(), SAVED_EVERY);
-          timers.startTimerWithFixedDelay(new Send(), FIRST_SENT_AFTER, SENT_EVERY);
+          timers.startTimerWithFixedDelay(new Save(), SAVE_INTERVAL);
+          timers.startTimerWithFixedDelay(new Send(), INITIAL_SEND_DELAY, SEND_INTERVAL);
           return waiting();
         });
   }

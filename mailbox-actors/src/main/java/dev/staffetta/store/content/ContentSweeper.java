@@ -2,14 +2,14 @@ package dev.staffetta.store.content;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.config.StoreSettings;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Keys;
-import dev.staffetta.store.keys.Reader;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.RequirementNotMetException;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -36,9 +36,9 @@ public final class ContentSweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ContentSweeper.class);
 
   /** Contents under way at once: what waits in the partition's queue stays small. */
-  private static final int AT_ONCE = 64;
+  private static final int MAX_CONCURRENT_SWEEPS = 64;
 
-  private static final long CLOSE_PATIENCE_SECONDS = 5;
+  private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
   private final Store store;
   private final Clock clock;
@@ -71,7 +71,7 @@ public final class ContentSweeper implements AutoCloseable {
   public void close() {
     thread.shutdownNow();
     try {
-      if (!thread.awaitTermination(CLOSE_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         log.warn("The sweep of contents does not end");
       }
     } catch (InterruptedException e) {
@@ -98,8 +98,8 @@ public final class ContentSweeper implements AutoCloseable {
 
   /** Sweeps all that is due, as long as this node leads. */
   private void sweep(int partition) {
-    Reader reader = store.reader(partition);
-    KeyRange due = Keys.sweepsDueBefore(clock.instant());
+    ReplicaReader reader = store.reader(partition);
+    KeyRange due = StoreKeys.sweepsDueBefore(clock.instant());
     List<byte[]> marks = firstKeys(reader, due);
     while (!marks.isEmpty() && store.leads(partition)) {
       List<CompletableFuture<Void>> swept = new ArrayList<>();
@@ -112,9 +112,9 @@ public final class ContentSweeper implements AutoCloseable {
     }
   }
 
-  private CompletionStage<Void> sweep(int partition, Reader reader, byte[] mark) {
-    ContentId content = Keys.sweptContent(mark);
-    byte[] newest = Keys.newestSweep(content);
+  private CompletionStage<Void> sweep(int partition, ReplicaReader reader, byte[] mark) {
+    ContentId content = StoreKeys.sweptContent(mark);
+    byte[] newest = StoreKeys.newestSweep(content);
     byte[] due = Arrays.copyOfRange(mark, 1, 1 + Long.BYTES);
     Optional<byte[]> newestDue = reader.get(newest);
     if (newestDue.isPresent() && !Arrays.equals(newestDue.get(), due)) {
@@ -125,17 +125,17 @@ public final class ContentSweeper implements AutoCloseable {
     if (newestDue.isPresent()) {
       batch.requireEquals(newest, due);
     }
-    keys(reader, Keys.holders(content)).forEach(batch::delete);
-    if (reader.firstKey(Keys.references(content)).isEmpty()) {
-      batch.requireNoneBeginningWith(Keys.references(content));
-      batch.delete(Keys.content(content)).delete(Keys.header(content));
+    keys(reader, StoreKeys.holders(content)).forEach(batch::delete);
+    if (reader.firstKey(StoreKeys.references(content)).isEmpty()) {
+      batch.requireNoneBeginningWith(StoreKeys.references(content));
+      batch.delete(StoreKeys.content(content)).delete(StoreKeys.header(content));
       chunks(reader, content).forEach(batch::delete);
     }
     return orLater(store.write(partition, batch.build()));
   }
 
   private static WriteBatch.Builder unmark(byte[] mark) {
-    return WriteBatch.builder().makesRoom().delete(mark);
+    return WriteBatch.builder().markFreesSpace().delete(mark);
   }
 
   /** A reference or a mark that came in between leaves the content for the next sweep. */
@@ -149,14 +149,14 @@ public final class ContentSweeper implements AutoCloseable {
         });
   }
 
-  private static List<byte[]> chunks(Reader reader, ContentId content) {
-    Optional<byte[]> head = reader.get(Keys.content(content));
+  private static List<byte[]> chunks(ReplicaReader reader, ContentId content) {
+    Optional<byte[]> head = reader.get(StoreKeys.content(content));
     if (head.isPresent()) {
       try {
         StoredContent stored = StoredContent.parseFrom(head.get());
         List<byte[]> chunks = new ArrayList<>();
         for (int i = 0; (long) i * stored.getChunkBytes() < stored.getSize(); i++) {
-          chunks.add(Keys.chunk(content, i));
+          chunks.add(StoreKeys.chunk(content, i));
         }
         return chunks;
       } catch (InvalidProtocolBufferException e) {
@@ -164,21 +164,21 @@ public final class ContentSweeper implements AutoCloseable {
       }
     }
     // An upload that did not come to its end: nothing says how many there are.
-    return keys(reader, Keys.chunks(content));
+    return keys(reader, StoreKeys.chunks(content));
   }
 
-  private static List<byte[]> keys(Reader reader, KeyRange range) {
+  private static List<byte[]> keys(ReplicaReader reader, KeyRange range) {
     List<byte[]> keys = new ArrayList<>();
-    try (Scan scan = reader.scan(range)) {
+    try (KeyValueScan scan = reader.scan(range)) {
       scan.forEachRemaining(pair -> keys.add(pair.key()));
     }
     return keys;
   }
 
-  private static List<byte[]> firstKeys(Reader reader, KeyRange range) {
+  private static List<byte[]> firstKeys(ReplicaReader reader, KeyRange range) {
     List<byte[]> keys = new ArrayList<>();
-    try (Scan scan = reader.scan(range)) {
-      while (keys.size() < AT_ONCE && scan.hasNext()) {
+    try (KeyValueScan scan = reader.scan(range)) {
+      while (keys.size() < MAX_CONCURRENT_SWEEPS && scan.hasNext()) {
         keys.add(scan.next().key());
       }
     }

@@ -1,10 +1,10 @@
 package dev.staffetta.store.content;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,10 +26,10 @@ final class ContentUpload {
   private static final int CHUNKS_PER_BATCH = 4;
 
   /** Batches on their way at once: the way to the leader is longer than the work at its end. */
-  private static final int BATCHES_AT_ONCE = 3;
+  private static final int MAX_BATCHES_IN_FLIGHT = 3;
 
   private final Store store;
-  private final ContentValues values;
+  private final ContentValueReader values;
   private final int partition;
   private final SpooledMessage message;
   private final Duration grace;
@@ -42,7 +42,7 @@ final class ContentUpload {
    */
   ContentUpload(
       Store store,
-      ContentValues values,
+      ContentValueReader values,
       int partition,
       SpooledMessage message,
       Duration grace,
@@ -57,33 +57,33 @@ final class ContentUpload {
 
   CompletionStage<Void> run(Materializer materializer) {
     ContentId content = message.content();
-    byte[] head = Keys.content(content);
+    byte[] head = StoreKeys.content(content);
     return values
-        .collect(partition, List.of(head), 1, new ContentValues.Collected())
+        .collect(partition, List.of(head), 1, new ContentValueReader.CollectedValues())
         .thenCompose(found -> found.get(head).isPresent() ? keep() : write(materializer));
   }
 
   /** It is a retry, or for another recipient: have it stay a while longer. */
   private CompletionStage<Void> keep() {
     WriteBatch.Builder batch = WriteBatch.builder();
-    batch.requirePresent(Keys.content(message.content()));
-    changes(batch).sweepLater(message.content());
+    batch.requirePresent(StoreKeys.content(message.content()));
+    changes(batch).scheduleSweep(message.content());
     return commit(batch);
   }
 
   private CompletionStage<Void> write(Materializer materializer) {
     WriteBatch.Builder first = WriteBatch.builder();
-    changes(first).sweepLater(message.content());
+    changes(first).scheduleSweep(message.content());
     return store
         .writeAtLeader(partition, first.build())
         .thenCompose(
             marked ->
                 message
                     .bytes()
-                    .via(new Rechunk(ContentChanges.CHUNK_BYTES))
+                    .via(new FixedSizeChunker(ContentBatchWriter.CHUNK_BYTES))
                     .zipWithIndex()
                     .grouped(CHUNKS_PER_BATCH)
-                    .mapAsync(BATCHES_AT_ONCE, this::writeChunks)
+                    .mapAsync(MAX_BATCHES_IN_FLIGHT, this::writeChunks)
                     .runWith(Sink.fold(0L, Long::sum), materializer))
         .thenCompose(this::finish)
         .whenComplete((written, failure) -> sweepIf(failure != null));
@@ -95,8 +95,8 @@ final class ContentUpload {
    */
   private void sweepIf(boolean hasFailed) {
     if (hasFailed) {
-      WriteBatch.Builder batch = WriteBatch.builder().makesRoom();
-      changes(batch).sweepLater(message.content());
+      WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+      changes(batch).scheduleSweep(message.content());
       var unused = store.writeAtLeader(partition, batch.build());
     }
   }
@@ -104,13 +104,13 @@ final class ContentUpload {
   /** Returns how many bytes they were. */
   private CompletionStage<Long> writeChunks(List<Pair<ByteString, Long>> chunks) {
     WriteBatch.Builder batch = WriteBatch.builder();
-    ContentChanges changes = changes(batch);
+    ContentBatchWriter changes = changes(batch);
     chunks.forEach(
         c ->
-            changes.chunk(
+            changes.writeChunk(
                 message.content(), Math.toIntExact(c.second()), c.first().toArrayUnsafe()));
     if (chunks.get(0).second() == 0) {
-      changes.header(message.content(), message.summary(), chunks.get(0).first());
+      changes.writeHeader(message.content(), message.summary(), chunks.get(0).first());
     }
     return store
         .writeAtLeader(partition, batch.build())
@@ -123,7 +123,7 @@ final class ContentUpload {
           "content " + message.content() + " has " + size + " bytes, not " + message.size());
     }
     WriteBatch.Builder batch = WriteBatch.builder();
-    batch.requirePresent(Keys.newestSweep(message.content()));
+    batch.requirePresent(StoreKeys.newestSweep(message.content()));
     changes(batch).finish(message.content(), size, message.summary().toBytes());
     return commit(batch);
   }
@@ -133,7 +133,7 @@ final class ContentUpload {
     return store.writeAtLeader(partition, batch.build());
   }
 
-  private ContentChanges changes(WriteBatch.Builder batch) {
-    return new ContentChanges(batch, Instant.now(), grace);
+  private ContentBatchWriter changes(WriteBatch.Builder batch) {
+    return new ContentBatchWriter(batch, Instant.now(), grace);
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.store.content;
 
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import org.apache.pekko.util.ByteString;
 
 /**

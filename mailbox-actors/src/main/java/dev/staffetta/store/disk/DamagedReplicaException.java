@@ -1,6 +1,6 @@
 package dev.staffetta.store.disk;
 
-import dev.staffetta.store.StoreException;
+import dev.staffetta.store.api.StoreException;
 import java.util.Locale;
 import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
@@ -22,7 +22,7 @@ public final class DamagedReplicaException extends StoreException {
   }
 
   /** Whether a replica that could not be opened for this reason is damaged. */
-  public static boolean isMeantBy(Throwable failure) {
+  public static boolean indicatesDamage(Throwable failure) {
     for (Throwable e = failure; e != null; e = e.getCause()) {
       if (e instanceof DamagedReplicaException
           || e instanceof CorruptedFileException
@@ -38,7 +38,7 @@ public final class DamagedReplicaException extends StoreException {
    * Whether this is how LevelDB says that a file is damaged or gone: its libraries have only words
    * for it. Too many open files, say, is nothing of the kind.
    */
-  public static boolean isHowLevelDbSaysIt(Throwable failure) {
+  public static boolean isLevelDbCorruption(Throwable failure) {
     for (Throwable e = failure; e != null; e = e.getCause()) {
       String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
       if (message.contains("corrupt")

@@ -41,7 +41,7 @@ public record ReplicaDirectory(Path root) {
   /** Brings what a crash left into order. No LevelDB may be open. */
   public void recover() throws IOException {
     delete(incoming());
-    takeOver();
+    installReceived();
   }
 
   /** Whether a replica came whole and waits for its place. */
@@ -50,14 +50,14 @@ public record ReplicaDirectory(Path root) {
   }
 
   /** The incoming is whole and synced: from now on it is the replica, also behind a crash. */
-  public void incomingIsWhole() throws IOException {
+  public void commitIncoming() throws IOException {
     delete(received());
     Files.move(incoming(), received(), StandardCopyOption.ATOMIC_MOVE);
     DurableFile.forceDirectory(root);
   }
 
   /** Puts what was received into its place, if something was. No LevelDB may be open. */
-  public void takeOver() throws IOException {
+  public void installReceived() throws IOException {
     if (hasReceived()) {
       if (Files.isDirectory(level())) {
         delete(old());
@@ -75,8 +75,8 @@ public record ReplicaDirectory(Path root) {
   }
 
   /** The first entry of Raft's log beside it; empty: there is none. */
-  public OptionalLong firstInLog() throws IOException {
-    return LogFile.in(current()).stream().mapToLong(LogFile::first).min();
+  public OptionalLong firstLogIndex() throws IOException {
+    return RaftLogSegment.in(current()).stream().mapToLong(RaftLogSegment::first).min();
   }
 
   /** Deletes a directory with all that is in it; nothing happens if it is not there. */

@@ -1,6 +1,6 @@
 package dev.staffetta.store.identity;
 
-import dev.staffetta.store.StoreException;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DurableFile;
 import java.io.IOException;
 import java.io.Reader;
@@ -16,7 +16,7 @@ import org.apache.ratis.protocol.RaftGroupId;
  * Whose data a directory holds. Written when the directory is created, and changed only by
  * single-node recovery.
  *
- * @param cluster names the cluster, and its {@link ClusterHistory}
+ * @param cluster names the cluster, and its {@link ClusterLineage}
  * @param node names this node in it
  * @param partitions how many the cluster has
  * @param directory names the directory itself, so that another one of the same node is known for
@@ -45,7 +45,7 @@ public record StoreIdentity(String cluster, String node, int partitions, String 
       return fresh;
     }
     StoreIdentity found = read(file);
-    if (!ClusterHistory.of(found.cluster).isMeantBy(cluster)) {
+    if (!ClusterLineage.of(found.cluster).matchesSetting(cluster)) {
       throw new StoreException(
           directory + " holds data of cluster " + found.cluster + ", not of " + cluster);
     }

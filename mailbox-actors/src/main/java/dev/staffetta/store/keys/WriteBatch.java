@@ -39,7 +39,7 @@ public final class WriteBatch {
   }
 
   /** Whether it is let through when the disk is nearly full. */
-  public boolean makesRoom() {
+  public boolean freesSpace() {
     return makesRoom;
   }
 
@@ -104,7 +104,7 @@ public final class WriteBatch {
      * Says that the batch leaves less on the disk than there was, sooner or later: it is let
      * through when the disk is nearly full.
      */
-    public Builder makesRoom() {
+    public Builder markFreesSpace() {
       makesRoom = true;
       return this;
     }

@@ -1,6 +1,6 @@
 package dev.staffetta.store.level;
 
-import dev.staffetta.store.StoreException;
+import dev.staffetta.store.api.StoreException;
 
 /** This node's replica is not open just now: it is being stopped, replaced or started. */
 public final class ClosedReplicaException extends StoreException {

@@ -68,8 +68,8 @@ final class LinkListener {
   private static final long REPEATED_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final RaftServer server;
-  private final IncomingPieces pieces;
-  private final PeerLinks links;
+  private final AppendEntriesGuard pieces;
+  private final PeerLinkPool links;
   private final Consumer<RaftPeerId> lost;
   private final InetSocketAddress wanted;
   private final Duration greetingPatience;
@@ -93,12 +93,12 @@ final class LinkListener {
    */
   LinkListener(
       RaftServer server,
-      PeerLinks links,
+      PeerLinkPool links,
       InetSocketAddress wanted,
       Duration greetingPatience,
       Consumer<RaftPeerId> lost) {
     this.server = server;
-    this.pieces = new IncomingPieces(server);
+    this.pieces = new AppendEntriesGuard(server);
     this.links = links;
     this.wanted = wanted;
     this.greetingPatience = greetingPatience;
@@ -138,10 +138,10 @@ final class LinkListener {
 
   private void prepare(SocketChannel accepted) {
     connections.add(accepted);
-    links.tls().ifPresent(tls -> accepted.pipeline().addLast(tls.asked(accepted.alloc())));
-    accepted.pipeline().addLast(new AskersGreeting());
+    links.tls().ifPresent(tls -> accepted.pipeline().addLast(tls.serverHandler(accepted.alloc())));
+    accepted.pipeline().addLast(new ServerHandshake());
     LinkPipeline.addFrames(accepted.pipeline());
-    accepted.pipeline().addLast(new Questions());
+    accepted.pipeline().addLast(new RequestHandler());
   }
 
   /** Where it listens, or will. */
@@ -150,7 +150,7 @@ final class LinkListener {
   }
 
   /** The way into the logs of this node's replicas. */
-  IncomingPieces pieces() {
+  AppendEntriesGuard appendGuard() {
     return pieces;
   }
 
@@ -170,17 +170,18 @@ final class LinkListener {
   }
 
   private CompletableFuture<? extends MessageLite> answer(
-      RaftQuestion question, ByteString payload, Questions connection) throws IOException {
+      RaftRequestType question, ByteString payload, RequestHandler connection) throws IOException {
     return switch (question) {
       case APPEND_ENTRIES -> {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(payload);
         requireAddressee(request.getServerRequest());
         RaftPeerId leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
-        links.heardOf(leader);
+        links.recordContact(leader);
         connection.leader = Optional.of(leader);
         yield pieces.append(request);
       }
-      case READ_INDEX -> LeaderRequests.readIndex(server, ReadIndexRequestProto.parseFrom(payload));
+      case READ_INDEX ->
+          LeaderRequestDispatcher.readIndex(server, ReadIndexRequestProto.parseFrom(payload));
       case REQUEST_VOTE -> done(vote(RequestVoteRequestProto.parseFrom(payload)));
       case START_ELECTION ->
           done(pieces.startElection(StartLeaderElectionRequestProto.parseFrom(payload)));
@@ -190,7 +191,7 @@ final class LinkListener {
         yield done(pieces.installSnapshot(request));
       }
       case CLIENT ->
-          LeaderRequests.submit(
+          LeaderRequestDispatcher.submit(
                   server,
                   ClientProtoUtils.toRaftClientRequest(RaftClientRequestProto.parseFrom(payload)))
               .thenApply(ClientProtoUtils::toRaftClientReplyProto);
@@ -249,7 +250,7 @@ final class LinkListener {
     return CompletableFuture.completedFuture(answer);
   }
 
-  private final class Questions extends SimpleChannelInboundHandler<ByteBuf> {
+  private final class RequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
     /** Who speaks here as a leader, of some partition. */
     private volatile Optional<RaftPeerId> leader = Optional.empty();
 
@@ -261,8 +262,8 @@ final class LinkListener {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-      Frame frame = Frame.decode(bytes);
-      Optional<RaftQuestion> question = RaftQuestion.of(frame.code());
+      LinkFrame frame = LinkFrame.decode(bytes);
+      Optional<RaftRequestType> question = RaftRequestType.of(frame.code());
       if (question.isEmpty()) {
         refuse(context, frame, "a question of an unknown kind, " + frame.code());
         return;
@@ -274,7 +275,7 @@ final class LinkListener {
       }
     }
 
-    private void ask(ChannelHandlerContext context, Frame frame, RaftQuestion question) {
+    private void ask(ChannelHandlerContext context, LinkFrame frame, RaftRequestType question) {
       CompletableFuture<? extends MessageLite> answer;
       try {
         answer = answer(question, frame.payload(), this);
@@ -289,15 +290,15 @@ final class LinkListener {
                   refuse(context, frame, reason(failure));
                 } else {
                   context.writeAndFlush(
-                      Frame.encode(context.alloc(), Frame.ANSWER, frame.call(), message),
+                      LinkFrame.encode(context.alloc(), LinkFrame.ANSWER, frame.call(), message),
                       context.voidPromise());
                 }
               });
     }
 
-    private void refuse(ChannelHandlerContext context, Frame frame, String why) {
+    private void refuse(ChannelHandlerContext context, LinkFrame frame, String why) {
       context.writeAndFlush(
-          Frame.refusal(context.alloc(), frame.call(), why), context.voidPromise());
+          LinkFrame.refusal(context.alloc(), frame.call(), why), context.voidPromise());
     }
 
     private String reason(Throwable failure) {
@@ -311,27 +312,27 @@ final class LinkListener {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable why) {
       log.debug("The connection of {} breaks", context.channel().remoteAddress(), why);
-      LinkFailure.ofTls(why).ifPresent(reason -> tell(context, reason));
+      LinkFailureFormatter.ofTls(why).ifPresent(reason -> tell(context, reason));
       context.close();
     }
   }
 
   /** Says who it is when the other side has said so. */
-  private final class AskersGreeting extends Greeting {
-    AskersGreeting() {
+  private final class ServerHandshake extends LinkHandshakeHandler {
+    ServerHandshake() {
       super(greetingPatience);
     }
 
     @Override
     void greeted(ChannelHandlerContext context) {
-      context.writeAndFlush(Frame.greeting(context.alloc()));
+      context.writeAndFlush(LinkFrame.greeting(context.alloc()));
     }
 
     @Override
     void refused(ChannelHandlerContext context, boolean isNode) {
       if (isNode) {
         // So that it can tell its operator the same.
-        context.writeAndFlush(Frame.greeting(context.alloc()));
+        context.writeAndFlush(LinkFrame.greeting(context.alloc()));
       }
       tell(
           context,

@@ -12,15 +12,15 @@ final class LinkPipeline {
    */
   private static final int MAX_FRAME_BYTES = 33 << 20;
 
-  private static final int FLUSHES_AT_ONCE = 64;
+  private static final int MAX_CONSOLIDATED_FLUSHES = 64;
 
   private LinkPipeline() {}
 
   static void addFrames(ChannelPipeline pipeline) {
     // What several partitions say in one moment goes out in one write.
-    pipeline.addLast(new FlushConsolidationHandler(FLUSHES_AT_ONCE, true));
+    pipeline.addLast(new FlushConsolidationHandler(MAX_CONSOLIDATED_FLUSHES, true));
     pipeline.addLast(
         new LengthFieldBasedFrameDecoder(
-            MAX_FRAME_BYTES, 0, Frame.LENGTH_BYTES, 0, Frame.LENGTH_BYTES));
+            MAX_FRAME_BYTES, 0, LinkFrame.LENGTH_BYTES, 0, LinkFrame.LENGTH_BYTES));
   }
 }

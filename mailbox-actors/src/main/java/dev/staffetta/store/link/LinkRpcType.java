@@ -14,7 +14,7 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Plugs the links into Ratis, which instantiates this class by name and learns from it how our
- * servers communicate. Ratis' own clients are not served; {@link PeerLinks#send} is our client.
+ * servers communicate. Ratis' own clients are not served; {@link PeerLinkPool#send} is our client.
  */
 public final class LinkRpcType implements RpcType {
   private static final String LINKS = "staffetta.links";
@@ -29,10 +29,10 @@ public final class LinkRpcType implements RpcType {
    * @param listensAt where it shall be reached
    */
   public static Parameters use(
-      RaftProperties properties, PeerLinks links, InetSocketAddress listensAt) {
+      RaftProperties properties, PeerLinkPool links, InetSocketAddress listensAt) {
     RaftConfigKeys.Rpc.setType(properties, new LinkRpcType());
     Parameters parameters = new Parameters();
-    parameters.put(LINKS, links, PeerLinks.class);
+    parameters.put(LINKS, links, PeerLinkPool.class);
     parameters.put(LISTENS_AT, listensAt, InetSocketAddress.class);
     return parameters;
   }
@@ -45,11 +45,11 @@ public final class LinkRpcType implements RpcType {
   @Override
   public ServerFactory newFactory(Parameters parameters) {
     return new Factory(
-        parameters.getNonNull(LINKS, PeerLinks.class),
+        parameters.getNonNull(LINKS, PeerLinkPool.class),
         parameters.getNonNull(LISTENS_AT, InetSocketAddress.class));
   }
 
-  private record Factory(PeerLinks links, InetSocketAddress listensAt) implements ServerFactory {
+  private record Factory(PeerLinkPool links, InetSocketAddress listensAt) implements ServerFactory {
     @Override
     public RpcType getRpcType() {
       return new LinkRpcType();
@@ -58,13 +58,13 @@ public final class LinkRpcType implements RpcType {
     @Override
     public LogAppender newLogAppender(
         RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-      return new LinkAppender(
-          server, state, follower, (LinkServer) server.getRaftServer().getServerRpc());
+      return new LinkLogAppender(
+          server, state, follower, (LinkRaftServerRpc) server.getRaftServer().getServerRpc());
     }
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {
-      return new LinkServer(server, links, listensAt);
+      return new LinkRaftServerRpc(server, links, listensAt);
     }
   }
 }

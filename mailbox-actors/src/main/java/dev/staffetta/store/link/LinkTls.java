@@ -1,6 +1,6 @@
 package dev.staffetta.store.link;
 
-import dev.staffetta.store.StoreException;
+import dev.staffetta.store.api.StoreException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -101,13 +101,13 @@ public final class LinkTls {
     return contexts;
   }
 
-  SslHandler asked(ByteBufAllocator allocator) {
+  SslHandler serverHandler(ByteBufAllocator allocator) {
     SslHandler handler = current().asked().newHandler(allocator);
     handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
     return handler;
   }
 
-  SslHandler asking(ByteBufAllocator allocator, String host, int port) {
+  SslHandler clientHandler(ByteBufAllocator allocator, String host, int port) {
     SslHandler handler = current().asking().newHandler(allocator, host, port);
     handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
     SSLEngine engine = handler.engine();

@@ -36,26 +36,26 @@ final class PeerLink {
   private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
   /** Between attempts to reach a node that cannot be reached; whoever asks meanwhile fails. */
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long RECONNECT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * How long a node that takes a connection may be silent. A system takes connections for a process
    * that hangs, and a relay for one that is gone.
    */
-  private static final Duration GREETING_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(1);
 
   private static final long REPEATED_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final String address;
   private final InetSocketAddress target;
   private final Bootstrap bootstrap;
-  private final HostNames names;
+  private final PeerAddressResolver names;
   private final Optional<LinkTls> tls;
   private final AtomicLong lastCall = new AtomicLong();
-  private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+  private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
 
   private Optional<Channel> channel = Optional.empty();
-  private Optional<Connecting> connecting = Optional.empty();
+  private Optional<ConnectAttempt> connecting = Optional.empty();
   private long failedAtNanos;
   private String failure = "";
   private volatile boolean isClosed;
@@ -68,13 +68,13 @@ final class PeerLink {
    *
    * @param over none while the address is sought
    */
-  private record Connecting(CompletableFuture<Channel> made, Optional<Channel> over) {
+  private record ConnectAttempt(CompletableFuture<Channel> made, Optional<Channel> over) {
     boolean isOver(Channel channel) {
       return over.filter(channel::equals).isPresent();
     }
   }
 
-  private record Pending(
+  private record PendingRequest(
       CompletableFuture<ByteString> answer, Channel over, long sentNanos, long timeoutNanos) {}
 
   /**
@@ -82,7 +82,7 @@ final class PeerLink {
    *
    * @param bootstrap of the event loops, without handlers
    */
-  PeerLink(String address, Bootstrap bootstrap, HostNames names, Optional<LinkTls> tls) {
+  PeerLink(String address, Bootstrap bootstrap, PeerAddressResolver names, Optional<LinkTls> tls) {
     this.address = address;
     this.target = parse(address);
     this.names = names;
@@ -111,19 +111,20 @@ final class PeerLink {
     tls.ifPresent(
         t ->
             made.pipeline()
-                .addLast(t.asking(made.alloc(), target.getHostString(), target.getPort())));
-    made.pipeline().addLast(new AskedGreeting());
+                .addLast(t.clientHandler(made.alloc(), target.getHostString(), target.getPort())));
+    made.pipeline().addLast(new ClientHandshake());
     LinkPipeline.addFrames(made.pipeline());
-    made.pipeline().addLast(new Answers());
+    made.pipeline().addLast(new ReplyHandler());
   }
 
   /**
    * Asks.
    *
-   * @return the answer's payload; fails with {@link RefusedException}, {@link TimeoutException}, or
-   *     when the node cannot be reached or the connection breaks
+   * @return the answer's payload; fails with {@link PeerRefusedException}, {@link
+   *     TimeoutException}, or when the node cannot be reached or the connection breaks
    */
-  CompletableFuture<ByteString> ask(RaftQuestion question, MessageLite payload, Duration timeout) {
+  CompletableFuture<ByteString> ask(
+      RaftRequestType question, MessageLite payload, Duration timeout) {
     usedNanos = System.nanoTime();
     CompletableFuture<Channel> open = open();
     if (open.isDone() && !open.isCompletedExceptionally()) {
@@ -133,16 +134,16 @@ final class PeerLink {
   }
 
   private CompletableFuture<ByteString> send(
-      Channel over, RaftQuestion question, MessageLite payload, Duration timeout) {
+      Channel over, RaftRequestType question, MessageLite payload, Duration timeout) {
     long call = lastCall.incrementAndGet();
     CompletableFuture<ByteString> answer = new CompletableFuture<>();
-    pending.put(call, new Pending(answer, over, System.nanoTime(), timeout.toNanos()));
+    pending.put(call, new PendingRequest(answer, over, System.nanoTime(), timeout.toNanos()));
     if (isClosed) {
       // Looked at after it was noted: so either this or close() sees the other.
       fail(call, stopping());
       return answer;
     }
-    ByteBuf frame = Frame.encode(over.alloc(), question.code(), call, payload);
+    ByteBuf frame = LinkFrame.encode(over.alloc(), question.code(), call, payload);
     over.writeAndFlush(frame)
         .addListener(
             written -> {
@@ -154,7 +155,7 @@ final class PeerLink {
   }
 
   private void fail(long call, Throwable why) {
-    Pending asked = pending.remove(call);
+    PendingRequest asked = pending.remove(call);
     if (asked != null) {
       asked.answer.completeExceptionally(why);
     }
@@ -172,7 +173,7 @@ final class PeerLink {
       return isFailing ? unreachable() : connecting.orElseThrow().made;
     }
     CompletableFuture<Channel> made = new CompletableFuture<>();
-    connecting = Optional.of(new Connecting(made, Optional.empty()));
+    connecting = Optional.of(new ConnectAttempt(made, Optional.empty()));
     var unused =
         names
             .find(target.getHostString())
@@ -201,7 +202,7 @@ final class PeerLink {
   }
 
   private boolean isPausing() {
-    return System.nanoTime() - failedAtNanos < PAUSE_NANOS;
+    return System.nanoTime() - failedAtNanos < RECONNECT_DELAY_NANOS;
   }
 
   private void connect(InetAddress where, CompletableFuture<Channel> made) {
@@ -214,7 +215,7 @@ final class PeerLink {
     }
     Channel over = attempt.channel();
     synchronized (this) {
-      connecting = Optional.of(new Connecting(made, Optional.of(over)));
+      connecting = Optional.of(new ConnectAttempt(made, Optional.of(over)));
     }
     over.closeFuture().addListener(closed -> ended(over));
     attempt.addListener(
@@ -229,7 +230,7 @@ final class PeerLink {
 
   /** Through TLS the greeting is written once both sides have shown who they are. */
   private void greet(Channel over) {
-    over.writeAndFlush(Frame.greeting(over.alloc()))
+    over.writeAndFlush(LinkFrame.greeting(over.alloc()))
         .addListener(
             written -> {
               if (!written.isSuccess()) {
@@ -255,7 +256,8 @@ final class PeerLink {
       }
     }
     if (isWanted) {
-      names.worked(target.getHostString(), ((InetSocketAddress) over.remoteAddress()).getAddress());
+      names.markReachable(
+          target.getHostString(), ((InetSocketAddress) over.remoteAddress()).getAddress());
       waiting.ifPresent(made -> made.complete(over));
     } else {
       over.close();
@@ -263,9 +265,9 @@ final class PeerLink {
     }
   }
 
-  private void cannotReach(Predicate<Connecting> isMeant, Throwable why) {
+  private void cannotReach(Predicate<ConnectAttempt> isMeant, Throwable why) {
     IOException told =
-        new IOException(address + " cannot be reached: " + LinkFailure.inWords(why), why);
+        new IOException(address + " cannot be reached: " + LinkFailureFormatter.describe(why), why);
     Optional<CompletableFuture<Channel>> waiting;
     synchronized (this) {
       waiting = endOfAttempt(isMeant);
@@ -282,12 +284,12 @@ final class PeerLink {
   }
 
   /** Those who wait for this attempt, if they do still. */
-  private Optional<CompletableFuture<Channel>> endOfAttempt(Predicate<Connecting> isMeant) {
-    Optional<Connecting> ended = connecting.filter(isMeant);
+  private Optional<CompletableFuture<Channel>> endOfAttempt(Predicate<ConnectAttempt> isMeant) {
+    Optional<ConnectAttempt> ended = connecting.filter(isMeant);
     if (ended.isPresent()) {
       connecting = Optional.empty();
     }
-    return ended.map(Connecting::made);
+    return ended.map(ConnectAttempt::made);
   }
 
   private void ended(Channel over) {
@@ -322,7 +324,7 @@ final class PeerLink {
    * Gives up what has waited too long. A connection on which nothing was heard meanwhile is given
    * up with it: what waits to be written to it is memory.
    */
-  void sweep(long nowNanos) {
+  void expireRequests(long nowNanos) {
     pending.forEach(
         (call, asked) -> {
           if (nowNanos - asked.sentNanos >= asked.timeoutNanos) {
@@ -360,9 +362,9 @@ final class PeerLink {
     return new IOException("the node is stopping");
   }
 
-  private final class AskedGreeting extends Greeting {
-    AskedGreeting() {
-      super(GREETING_PATIENCE);
+  private final class ClientHandshake extends LinkHandshakeHandler {
+    ClientHandshake() {
+      super(GREETING_TIMEOUT);
     }
 
     @Override
@@ -381,19 +383,20 @@ final class PeerLink {
     }
   }
 
-  private final class Answers extends SimpleChannelInboundHandler<ByteBuf> {
+  private final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
       heardNanos = System.nanoTime();
-      Frame frame = Frame.decode(bytes);
-      Pending asked = pending.remove(frame.call());
+      LinkFrame frame = LinkFrame.decode(bytes);
+      PendingRequest asked = pending.remove(frame.call());
       if (asked == null) {
         return;
       }
-      if (frame.code() == Frame.ANSWER) {
+      if (frame.code() == LinkFrame.ANSWER) {
         asked.answer.complete(frame.payload());
       } else {
-        asked.answer.completeExceptionally(new RefusedException(frame.payload().toStringUtf8()));
+        asked.answer.completeExceptionally(
+            new PeerRefusedException(frame.payload().toStringUtf8()));
       }
     }
 

@@ -1,21 +1,21 @@
 package dev.staffetta.store.log;
 
-import dev.staffetta.store.PartitionStatus;
-import dev.staffetta.store.StoreException;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DamagedReplicaException;
-import dev.staffetta.store.disk.GroupDirectory;
-import dev.staffetta.store.disk.LogEnd;
-import dev.staffetta.store.disk.LogFile;
+import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.RaftLogSegment;
+import dev.staffetta.store.disk.RaftLogTailRepair;
 import dev.staffetta.store.disk.RaftMetadata;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.level.ClosedReplicaException;
-import dev.staffetta.store.level.LevelStore;
-import dev.staffetta.store.level.OpenLevels;
+import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.level.OpenLevelDbTracker;
 import dev.staffetta.store.proto.Answers;
 import dev.staffetta.store.proto.LogEntry;
 import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotSource;
-import dev.staffetta.store.snapshot.SnapshotTransfers;
+import dev.staffetta.store.snapshot.SnapshotTransferManager;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.NoSuchFileException;
@@ -63,10 +63,10 @@ public final class PartitionStateMachine extends BaseStateMachine {
     void applied(int bytes);
 
     /** This replica leads from now on, in this term. */
-    void leads(long term);
+    void onLeader(long term);
 
     /** Another replica leads, or none that is known. */
-    void follows(Optional<String> leader);
+    void onFollower(Optional<String> leader);
 
     /** Whether there is room on the disk for more than what makes room. */
     boolean hasRoom();
@@ -78,29 +78,32 @@ public final class PartitionStateMachine extends BaseStateMachine {
     void logFailed(Throwable cause);
 
     /** All that is to be applied is, and the log is closed next. */
-    void closes();
+    void onClosing();
   }
 
   /** What the replicas of a node have in common. */
   public record Setup(
-      LevelStore.Shape shape, OpenLevels levels, Executor readers, SnapshotTransfers transfers) {}
+      LevelDbStore.OpenOptions shape,
+      OpenLevelDbTracker levels,
+      Executor readers,
+      SnapshotTransferManager transfers) {}
 
   private static final Logger log = LoggerFactory.getLogger(PartitionStateMachine.class);
 
   /** Between two questions of a leader whether a transfer has come to its end. */
-  private static final long QUESTION_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long TRANSFER_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** How long a replica that came may wait until Ratis puts it into its place. */
-  private static final long PLACE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long INSTALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  private final LevelStore.Shape shape;
-  private final OpenLevels levels;
+  private final LevelDbStore.OpenOptions shape;
+  private final OpenLevelDbTracker levels;
   private final Executor readers;
-  private final SnapshotTransfers transfers;
+  private final SnapshotTransferManager transfers;
   private final Listener listener;
 
   /** Set once in initialize, before any other call, and again by a reinitialize. */
-  private volatile LevelStore level;
+  private volatile LevelDbStore level;
 
   private volatile ReplicaDirectory directory;
 
@@ -125,8 +128,8 @@ public final class PartitionStateMachine extends BaseStateMachine {
   }
 
   /** This replica's data; fails while it is not open. */
-  public LevelStore level() {
-    LevelStore open = level;
+  public LevelDbStore level() {
+    LevelDbStore open = level;
     if (open == null) {
       throw new ClosedReplicaException("the partition is not open yet");
     }
@@ -152,11 +155,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
   }
 
   private void open() throws IOException {
-    LevelStore opened = levels.with(LevelStore.open(directory.level(), shape, listener::damaged));
+    LevelDbStore opened =
+        levels.track(LevelDbStore.open(directory.level(), shape, listener::damaged));
     level = opened;
     snapshot = opened.applied();
     long next = snapshot.map(TermIndex::getIndex).orElse(-1L) + 1;
-    OptionalLong first = directory.firstInLog();
+    OptionalLong first = directory.firstLogIndex();
     if (first.isPresent() && first.getAsLong() > next) {
       throw new DamagedReplicaException(
           directory.level()
@@ -172,12 +176,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
   /** Ratis opens the log when this replica has been initialized. */
   private void prepareLog(String node) throws IOException {
     Path files = directory.current();
-    List<String> peers = new GroupDirectory(directory.root(), listener.toString()).peers();
+    List<String> peers = new RaftGroupDirectory(directory.root(), listener.toString()).peers();
     long applied = snapshot.map(TermIndex::getIndex).orElse(-1L);
-    if (LogEnd.cut(files, applied, peers.equals(List.of(node)))) {
+    if (RaftLogTailRepair.truncateTornTail(files, applied, peers.equals(List.of(node)))) {
       log.warn("{}: LevelDB has more than the log, which is thrown away", listener);
       level().sync(snapshot.orElseThrow());
-      for (LogFile file : LogFile.in(files)) {
+      for (RaftLogSegment file : RaftLogSegment.in(files)) {
         file.delete();
       }
     }
@@ -204,7 +208,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
     var data = entry.getStateMachineLogEntry().getLogData();
     try {
-      Answers answers = EntryApplier.apply(level(), position, data.asReadOnlyByteBuffer());
+      Answers answers = LogEntryApplier.apply(level(), position, data.asReadOnlyByteBuffer());
       updateLastAppliedTermIndex(position);
       listener.applied(data.size());
       return CompletableFuture.completedFuture(
@@ -227,7 +231,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
   /** A linearizable query: by the time it is answered, all that was acknowledged is applied. */
   @Override
   public CompletableFuture<Message> query(Message request) {
-    return KeyQueries.answer(request, level(), readers);
+    return LeaderReadProtocol.answer(request, level(), readers);
   }
 
   /** A {@code SnapshotRequest} of a replica that fetches all that is here. */
@@ -269,14 +273,14 @@ public final class PartitionStateMachine extends BaseStateMachine {
   public void notifyConfigurationChanged(
       long term, long index, RaftProtos.RaftConfigurationProto configuration) {
     if (receiver.isWanted()) {
-      LockSupport.parkNanos(QUESTION_PAUSE_NANOS);
+      LockSupport.parkNanos(TRANSFER_POLL_INTERVAL_NANOS);
     }
   }
 
   /** Whether the log should not be cut now: somebody who fetches this replica needs it. */
-  public boolean keepsLog() {
+  public boolean isLogPinned() {
     SnapshotSource open = source;
-    return open != null && open.keepsLog();
+    return open != null && open.isLogPinned();
   }
 
   /**
@@ -285,7 +289,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
    * asked. A restart helps.
    */
   public boolean isStuck() {
-    return receivedNanos.filter(at -> System.nanoTime() - at > PLACE_PATIENCE_NANOS).isPresent();
+    return receivedNanos.filter(at -> System.nanoTime() - at > INSTALL_TIMEOUT_NANOS).isPresent();
   }
 
   /** How far a snapshot that is being received has come. */
@@ -327,7 +331,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
       getLifeCycle().transition(LifeCycle.State.STARTING);
       source.endAll();
       level().close();
-      directory.takeOver();
+      directory.installReceived();
       receivedNanos = Optional.empty();
       open();
       getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -341,7 +345,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
             .thenAccept(
                 server -> {
                   try {
-                    listener.leads(server.getDivision(getGroupId()).getInfo().getCurrentTerm());
+                    listener.onLeader(server.getDivision(getGroupId()).getInfo().getCurrentTerm());
                   } catch (IOException e) {
                     log.error("Partition {} leads but is not there", getGroupId(), e);
                   }
@@ -354,7 +358,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     // Ratis waits for a transfer that was begun, while another leader may do with its log.
     receiver.interrupt("the leader has changed");
     if (!member.getPeerId().equals(leader)) {
-      listener.follows(Optional.ofNullable(leader).map(RaftPeerId::toString));
+      listener.onFollower(Optional.ofNullable(leader).map(RaftPeerId::toString));
     }
   }
 
@@ -378,7 +382,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyNotLeader(java.util.Collection<TransactionContext> pendingEntries) {
-    listener.follows(Optional.empty());
+    listener.onFollower(Optional.empty());
   }
 
   @Override
@@ -388,12 +392,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   @Override
   public void close() throws IOException {
-    listener.closes();
+    listener.onClosing();
     if (receiver != null) {
       receiver.close();
       source.endAll();
     }
-    LevelStore open = level;
+    LevelDbStore open = level;
     if (open != null) {
       open.close();
     }

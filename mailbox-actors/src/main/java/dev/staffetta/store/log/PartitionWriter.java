@@ -1,8 +1,8 @@
 package dev.staffetta.store.log;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.store.StoreException;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.proto.Answers;
@@ -20,7 +20,7 @@ import java.util.function.Function;
 /**
  * Combines a partition's writes into log entries. While one entry is in flight, arriving batches
  * wait and go together in the next, because Raft's cost is per entry, not per byte. Their order is
- * preserved. {@link Gathering} decides when an entry is sent.
+ * preserved. {@link GroupCommitScheduler} decides when an entry is sent.
  *
  * <p>Callers' threads only enqueue; entries are built and results delivered on the writer's single
  * thread, one task at a time.
@@ -36,14 +36,15 @@ public final class PartitionWriter {
   public static final int MAX_ENTRY_BYTES = (1 << 20) - (16 << 10);
 
   /** So much costs more than its entry does, and waits for no round. */
-  private static final int WORTH_AN_ENTRY = 256 << 10;
+  private static final int IMMEDIATE_SEND_BYTES = 256 << 10;
 
-  private record Waiting(Batch batch, int bytes, boolean makesRoom, CompletableFuture<Void> done) {}
+  private record QueuedWrite(
+      Batch batch, int bytes, boolean makesRoom, CompletableFuture<Void> done) {}
 
   private final String name;
   private final long maxQueuedBytes;
   private final Log raft;
-  private final Gathering gathering;
+  private final GroupCommitScheduler gathering;
 
   private final LongAdder entries = new LongAdder();
   private final LongAdder batches = new LongAdder();
@@ -52,15 +53,16 @@ public final class PartitionWriter {
   private final LongAdder nanosToAnswer = new LongAdder();
 
   /** Guarded by this, as are the four below. */
-  private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+  private final ArrayDeque<QueuedWrite> queue = new ArrayDeque<>();
 
-  private List<Waiting> sent = List.of();
+  private List<QueuedWrite> sent = List.of();
 
   private long queuedBytes;
   private boolean onItsWay;
   private String closedBecause = "";
 
-  public PartitionWriter(String name, long maxQueuedBytes, Log raft, Gathering gathering) {
+  public PartitionWriter(
+      String name, long maxQueuedBytes, Log raft, GroupCommitScheduler gathering) {
     this.name = name;
     this.maxQueuedBytes = maxQueuedBytes;
     this.raft = raft;
@@ -70,7 +72,7 @@ public final class PartitionWriter {
   /** Writes a batch of any size; completes when it is durable, on the writer's thread. */
   public CompletionStage<Void> write(WriteBatch batch) {
     return batch.sizeInBytes() <= MAX_ENTRY_BYTES
-        ? write(batch.toProto(), batch.makesRoom())
+        ? write(batch.toProto(), batch.freesSpace())
         : StagedWrite.of(batch).write(this);
   }
 
@@ -95,7 +97,7 @@ public final class PartitionWriter {
       if (queuedBytes + size > maxQueuedBytes) {
         return CompletableFuture.failedFuture(unavailable("too many writes are waiting"));
       }
-      queue.add(new Waiting(batch, size, makesRoom, done));
+      queue.add(new QueuedWrite(batch, size, makesRoom, done));
       queuedBytes += size;
       isFirst = !onItsWay;
       onItsWay = true;
@@ -103,13 +105,13 @@ public final class PartitionWriter {
     if (isFirst) {
       sendSoon();
     }
-    gathering.came();
-    var unused = done.whenComplete((written, failure) -> gathering.answered());
+    gathering.onWriteQueued();
+    var unused = done.whenComplete((written, failure) -> gathering.onWriteCompleted());
     return done;
   }
 
   private void sendSoon() {
-    if (queuedBytes() >= WORTH_AN_ENTRY) {
+    if (queuedBytes() >= IMMEDIATE_SEND_BYTES) {
       gathering.execute(this::sendNext);
     } else {
       gathering.withNextRound(this::sendNext);
@@ -134,12 +136,12 @@ public final class PartitionWriter {
   }
 
   /** Refuses what waits and what is on its way; what comes later is taken. */
-  public void giveUp(String because) {
+  public void failPending(String because) {
     refuse(because, false, true);
   }
 
   private void refuse(String because, boolean forEver, boolean withSent) {
-    List<Waiting> refused;
+    List<QueuedWrite> refused;
     synchronized (this) {
       if (forEver && closedBecause.isEmpty()) {
         closedBecause = because;
@@ -185,14 +187,14 @@ public final class PartitionWriter {
   }
 
   private void sendNext() {
-    List<Waiting> taken = takeWhatFits();
+    List<QueuedWrite> taken = takeWhatFits();
     if (taken.isEmpty()) {
       return;
     }
     LogEntry.Builder entry =
         LogEntry.newBuilder()
-            .setFormat(EntryApplier.FORMAT)
-            .setMakesRoom(taken.stream().allMatch(Waiting::makesRoom));
+            .setFormat(LogEntryApplier.FORMAT)
+            .setMakesRoom(taken.stream().allMatch(QueuedWrite::makesRoom));
     taken.forEach(w -> entry.addBatches(w.batch()));
     byte[] data = entry.build().toByteArray();
     entries.increment();
@@ -226,8 +228,8 @@ public final class PartitionWriter {
    *
    * @return nothing: nothing waits, and nothing is on its way any more
    */
-  private synchronized List<Waiting> takeWhatFits() {
-    List<Waiting> taken = new ArrayList<>();
+  private synchronized List<QueuedWrite> takeWhatFits() {
+    List<QueuedWrite> taken = new ArrayList<>();
     int size = 0;
     while (!queue.isEmpty()) {
       // A length, a tag, and the format's number come on top.
@@ -236,7 +238,7 @@ public final class PartitionWriter {
           && (size > MAX_ENTRY_BYTES || queue.peek().makesRoom() != taken.get(0).makesRoom())) {
         break;
       }
-      Waiting next = queue.remove();
+      QueuedWrite next = queue.remove();
       queuedBytes -= next.bytes();
       taken.add(next);
     }
@@ -245,9 +247,9 @@ public final class PartitionWriter {
     return taken;
   }
 
-  private void giveOut(List<Waiting> taken, Answers answers) {
+  private void giveOut(List<QueuedWrite> taken, Answers answers) {
     for (int i = 0; i < taken.size(); i++) {
-      Waiting waiting = taken.get(i);
+      QueuedWrite waiting = taken.get(i);
       if (i >= answers.getAnswersCount()) {
         // Applied before a restart, which did not keep what came of it.
         waiting.done().completeExceptionally(unavailable("what became of it is not known"));

@@ -2,7 +2,7 @@ package dev.staffetta.store.log;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.staffetta.store.keys.Keys;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.proto.Batch;
 import dev.staffetta.store.proto.Change;
@@ -30,7 +30,7 @@ record StagedWrite(ByteString id, ByteString data, boolean makesRoom) {
                 .putLong(id.getLeastSignificantBits())
                 .array()),
         batch.toProto().toByteString(),
-        batch.makesRoom());
+        batch.freesSpace());
   }
 
   /** Completes as the whole batch does. */
@@ -48,7 +48,8 @@ record StagedWrite(ByteString id, ByteString data, boolean makesRoom) {
         Batch.newBuilder()
             .addChanges(
                 Change.newBuilder()
-                    .setKey(UnsafeByteOperations.unsafeWrap(Keys.staged(id.toByteArray(), number)))
+                    .setKey(
+                        UnsafeByteOperations.unsafeWrap(StoreKeys.staged(id.toByteArray(), number)))
                     .setValue(piece))
             .build();
     return writer.write(batch, makesRoom).thenCompose(done -> writePieces(writer, number + 1));

@@ -1,30 +1,30 @@
 package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.store.PartitionStatus;
-import dev.staffetta.store.StoreException;
-import dev.staffetta.store.StoreListener;
-import dev.staffetta.store.StorePeer;
-import dev.staffetta.store.StoreTraffic;
-import dev.staffetta.store.disk.GroupDirectory;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.api.StoreTraffic;
+import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Keys;
-import dev.staffetta.store.keys.Reader;
-import dev.staffetta.store.keys.Scan;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.leader.LeaderRoutes;
 import dev.staffetta.store.leader.PartitionGroup;
-import dev.staffetta.store.leader.Submitter;
-import dev.staffetta.store.level.LevelStore;
-import dev.staffetta.store.level.OpenLevels;
-import dev.staffetta.store.log.Gathering;
-import dev.staffetta.store.log.KeyQueries;
+import dev.staffetta.store.leader.RaftRequestRouter;
+import dev.staffetta.store.leader.RaftRequestSubmitter;
+import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.level.OpenLevelDbTracker;
+import dev.staffetta.store.log.GroupCommitScheduler;
+import dev.staffetta.store.log.LeaderReadProtocol;
 import dev.staffetta.store.log.PartitionStateMachine;
 import dev.staffetta.store.log.PartitionWriter;
 import dev.staffetta.store.snapshot.SnapshotReceiver;
-import dev.staffetta.store.snapshot.SnapshotTransfers;
+import dev.staffetta.store.snapshot.SnapshotTransferManager;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -51,28 +51,28 @@ import org.slf4j.LoggerFactory;
  * One partition as this node sees it, with a replica here or without: the replica comes and goes
  * while the node runs, the partition stays.
  */
-public final class Partition implements Replica.Owner, Reader, PartitionGroup {
+public final class Partition implements Replica.ReplicaListener, ReplicaReader, PartitionGroup {
   private static final Logger log = LoggerFactory.getLogger(Partition.class);
-  private static final long REFILL_PATIENCE_MINUTES = 60;
-  private static final String ELSEWHERE = "another node leads it";
+  private static final long REFILL_TIMEOUT_MINUTES = 60;
+  private static final String NOT_LEADER_REASON = "another node leads it";
 
   private final int number;
   private final RaftGroupId group;
-  private final GroupDirectory directory;
+  private final RaftGroupDirectory directory;
   private final StoreSettings settings;
-  private final LevelStore.Shape shape;
-  private final OpenLevels levels;
+  private final LevelDbStore.OpenOptions shape;
+  private final OpenLevelDbTracker levels;
   private final Executor readers;
   private final StoreListener listener;
 
   /** Set once in connect, before the partition is used. */
   private volatile RaftServer server;
 
-  private volatile SnapshotTransfers transfers;
-  private volatile Gathering writing;
-  private volatile Submitter submitter;
+  private volatile SnapshotTransferManager transfers;
+  private volatile GroupCommitScheduler writing;
+  private volatile RaftRequestSubmitter submitter;
   private volatile PartitionWriter writer;
-  private volatile Submitter atLeader;
+  private volatile RaftRequestSubmitter atLeader;
   private volatile PartitionWriter writerAtLeader;
 
   /** Changed on the one thread that adds and removes groups. */
@@ -95,10 +95,10 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   Partition(
       int number,
       RaftGroupId group,
-      GroupDirectory directory,
+      RaftGroupDirectory directory,
       StoreSettings settings,
-      LevelStore.Shape shape,
-      OpenLevels levels,
+      LevelDbStore.OpenOptions shape,
+      OpenLevelDbTracker levels,
       Executor readers,
       StoreListener listener) {
     this.number = number;
@@ -114,17 +114,17 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   /** Gives it the server that its group runs in. */
   void connect(
       RaftServer raft,
-      LeaderRoutes routes,
-      SnapshotTransfers ofNode,
-      Gathering gathering,
+      RaftRequestRouter routes,
+      SnapshotTransferManager ofNode,
+      GroupCommitScheduler gathering,
       ScheduledExecutorService timer) {
     server = raft;
     transfers = ofNode;
     writing = gathering;
     Duration timeout = settings.writeTimeout();
-    submitter = Submitter.toOwnServer(this, raft, timeout, timer);
+    submitter = RaftRequestSubmitter.toOwnServer(this, raft, timeout, timer);
     writer = new PartitionWriter(toString(), settings.queueBytes(), submitter::write, writing);
-    atLeader = Submitter.toLeader(this, routes, timeout, timer);
+    atLeader = RaftRequestSubmitter.toLeader(this, routes, timeout, timer);
     writerAtLeader =
         new PartitionWriter(toString(), settings.queueBytes(), atLeader::write, writing);
   }
@@ -138,7 +138,7 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
     return group;
   }
 
-  GroupDirectory directory() {
+  RaftGroupDirectory directory() {
     return directory;
   }
 
@@ -164,8 +164,8 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   /** The replica is gone, or about to. Writes on their way are given up. */
   void detach(String because) {
     replica = Optional.empty();
-    writer.giveUp(because);
-    listener.follows(number, Optional.empty());
+    writer.failPending(because);
+    listener.onFollower(number, Optional.empty());
   }
 
   /** The replica could not be opened: Ratis does not close what was. */
@@ -182,16 +182,16 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   /** Notes that there is a replica on the disk that cannot run; empty: no more. */
-  void ails(Optional<String> why) {
+  void setUnhealthyReason(Optional<String> why) {
     ailment = why;
   }
 
-  Optional<String> ailment() {
+  Optional<String> unhealthyReason() {
     return ailment;
   }
 
   /** Whether there is a replica, and it runs. */
-  public boolean isHere() {
+  public boolean hasRunningReplica() {
     return replica.isPresent() && ailment.isEmpty();
   }
 
@@ -211,7 +211,7 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
 
   public CompletionStage<Void> write(WriteBatch batch) {
     if (replica.isEmpty()) {
-      return CompletableFuture.failedFuture(unavailable(ELSEWHERE));
+      return CompletableFuture.failedFuture(unavailable(NOT_LEADER_REASON));
     }
     return writer.write(batch);
   }
@@ -222,11 +222,13 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   public CompletionStage<List<Optional<byte[]>>> getAtLeader(List<byte[]> keys) {
-    return atLeader.ask(KeyQueries.question(keys)).thenApply(KeyQueries::values);
+    return atLeader.ask(LeaderReadProtocol.question(keys)).thenApply(LeaderReadProtocol::values);
   }
 
   public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(List<byte[]> prefixes) {
-    return atLeader.ask(KeyQueries.firstKeys(prefixes)).thenApply(KeyQueries::values);
+    return atLeader
+        .ask(LeaderReadProtocol.firstKeys(prefixes))
+        .thenApply(LeaderReadProtocol::values);
   }
 
   public CompletionStage<Void> barrier() {
@@ -241,11 +243,11 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   @Override
-  public Scan scan(KeyRange range) {
+  public KeyValueScan scan(KeyRange range) {
     return level().scan(range);
   }
 
-  private LevelStore level() {
+  private LevelDbStore level() {
     return replica.orElseThrow(() -> unavailable("it has no replica here")).stateMachine().level();
   }
 
@@ -256,8 +258,8 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   /** Gives up the writes that wait and those on their way; later ones are taken again. */
-  void giveUpWrites(String because) {
-    writer.giveUp(because);
+  void failPendingWrites(String because) {
+    writer.failPending(because);
   }
 
   /** Refuses all writes from now on, and gives up those on their way. */
@@ -274,7 +276,7 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
     long term = info.map(DivisionInfo::getCurrentTerm).orElse(0L);
     return new PartitionStatus(
         number,
-        isHere(),
+        hasRunningReplica(),
         ailment,
         here.map(Replica::peers).orElse(List.of()).stream().map(StorePeer::of).toList(),
         info.map(DivisionInfo::getLeaderId).map(RaftPeerId::toString),
@@ -296,17 +298,17 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   @Override
-  public void leads(Replica who, long term) {
+  public void onLeader(Replica who, long term) {
     if (isCurrent(who)) {
-      listener.leads(number, term);
+      listener.onLeader(number, term);
       writing.execute(this::dropStaged);
     }
   }
 
   /** Pieces that were staged under an earlier leader are never completed. */
   private void dropStaged() {
-    WriteBatch.Builder batch = WriteBatch.builder().makesRoom();
-    try (Scan staged = scan(Keys.staged())) {
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    try (KeyValueScan staged = scan(StoreKeys.staged())) {
       staged.forEachRemaining(piece -> batch.delete(piece.key()));
     } catch (StoreException | Refusal e) {
       log.debug("{} is closing", this, e);
@@ -318,9 +320,9 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
   }
 
   @Override
-  public void follows(Replica who, Optional<String> leader) {
+  public void onFollower(Replica who, Optional<String> leader) {
     if (isCurrent(who)) {
-      listener.follows(number, leader);
+      listener.onFollower(number, leader);
     }
   }
 
@@ -358,7 +360,7 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
     directory.markDamaged(how);
     damaged = true;
     ailment = Optional.of(how);
-    writer.giveUp("its replica here is damaged");
+    writer.failPending("its replica here is damaged");
   }
 
   /**
@@ -368,10 +370,10 @@ public final class Partition implements Replica.Owner, Reader, PartitionGroup {
    */
   void refill(RaftPeer from) throws IOException {
     ReplicaDirectory files = new ReplicaDirectory(directory.root());
-    long needed = files.firstInLog().orElse(0) - 1;
+    long needed = files.firstLogIndex().orElse(0) - 1;
     try (SnapshotReceiver receiver = new SnapshotReceiver(toString(), group, transfers, shape)) {
-      receiver.receive(files, from, needed).get(REFILL_PATIENCE_MINUTES, TimeUnit.MINUTES);
-      directory.isWellAgain();
+      receiver.receive(files, from, needed).get(REFILL_TIMEOUT_MINUTES, TimeUnit.MINUTES);
+      directory.clearDamaged();
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("it could not be fetched: " + e, e);
     } catch (InterruptedException e) {

@@ -27,7 +27,7 @@ final class RaftSettings {
   private static final Duration LONE_ELECTION = Duration.ofMillis(20);
 
   /** It may be held up by opening what it received. */
-  private static final Duration NEWCOMER_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration NEWCOMER_TIMEOUT = Duration.ofSeconds(10);
 
   /** Longer than any machine is held up. */
   private static final TimeDuration NEVER = TimeDuration.valueOf(24, TimeUnit.HOURS);
@@ -38,7 +38,7 @@ final class RaftSettings {
     RaftProperties p = new RaftProperties();
     StoreSettings.Raft raft = settings.raft();
     RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
-    // DiskWatch looks after the free space.
+    // DiskSpaceMonitor looks after the free space.
     RaftServerConfigKeys.setStorageFreeSpaceMin(p, SizeInBytes.ZERO);
     // A process that was stopped for long is behind, not broken: it must not close its groups.
     RaftServerConfigKeys.setCloseThreshold(p, NEVER);
@@ -51,7 +51,8 @@ final class RaftSettings {
     RaftServerConfigKeys.RetryCache.setExpiryTime(
         p, duration(settings.writeTimeout().multipliedBy(2)));
     RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-    // LeaderRequests has a majority confirm a leader before each read: Ratis need not ask again.
+    // LeaderRequestDispatcher has a majority confirm a leader before each read: Ratis need not ask
+    // again.
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(p, true);
     return p;
   }
@@ -83,7 +84,7 @@ final class RaftSettings {
     // little that a busy processor puts elections off.
     RaftServerConfigKeys.setSleepDeviationThreshold(p, duration(timeout));
     // A newcomer that says nothing for so long is not taken in.
-    RaftServerConfigKeys.setStagingTimeout(p, duration(NEWCOMER_PATIENCE));
+    RaftServerConfigKeys.setStagingTimeout(p, duration(NEWCOMER_TIMEOUT));
   }
 
   private static void log(RaftProperties p, StoreSettings.Raft raft) {

@@ -1,8 +1,8 @@
 package dev.staffetta.store.replica;
 
-import dev.staffetta.store.PartitionStatus;
-import dev.staffetta.store.disk.GroupDirectory;
-import dev.staffetta.store.link.LinkServer;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.link.LinkRaftServerRpc;
 import dev.staffetta.store.log.PartitionStateMachine;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Replica implements PartitionStateMachine.Listener {
   /** Whom it passes on to what Raft tells it; called on Ratis' threads. */
-  interface Owner {
-    void leads(Replica replica, long term);
+  interface ReplicaListener {
+    void onLeader(Replica replica, long term);
 
-    void follows(Replica replica, Optional<String> leader);
+    void onFollower(Replica replica, Optional<String> leader);
 
     void damaged(Replica replica, String how);
 
@@ -49,17 +49,17 @@ final class Replica implements PartitionStateMachine.Listener {
   }
 
   private static final Logger log = LoggerFactory.getLogger(Replica.class);
-  private static final long CUT_TIMEOUT_MILLIS = 60_000;
+  private static final long TRUNCATE_TIMEOUT_MILLIS = 60_000;
 
   /** How many times as long the log may grow while another node fetches the replica. */
-  private static final int LONGER_WHEN_FETCHED = 16;
+  private static final int LOG_GROWTH_FACTOR_DURING_FETCH = 16;
 
   private final RaftServer server;
   private final RaftGroupId group;
   private final String name;
   private final long cutAfterBytes;
-  private final Owner owner;
-  private final GroupDirectory directory;
+  private final ReplicaListener owner;
+  private final RaftGroupDirectory directory;
   private final PartitionStateMachine stateMachine;
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
   private final AtomicLong bytesSinceCut = new AtomicLong();
@@ -78,10 +78,10 @@ final class Replica implements PartitionStateMachine.Listener {
   Replica(
       RaftServer server,
       RaftGroupId group,
-      GroupDirectory directory,
+      RaftGroupDirectory directory,
       PartitionStateMachine.Setup setup,
       long cutAfterBytes,
-      Owner owner) {
+      ReplicaListener owner) {
     this.server = server;
     this.group = group;
     this.name = directory.partition();
@@ -100,7 +100,7 @@ final class Replica implements PartitionStateMachine.Listener {
   }
 
   /** Completes when it is known who leads. */
-  CompletionStage<Void> settled() {
+  CompletionStage<Void> whenLeaderKnown() {
     return settled;
   }
 
@@ -155,13 +155,13 @@ final class Replica implements PartitionStateMachine.Listener {
                   node,
                   matches[i],
                   Math.max(0, last - matches[i]),
-                  Optional.of(LinkServer.isInSync(server, group, node)));
+                  Optional.of(LinkRaftServerRpc.isInSync(server, group, node)));
             })
         .toList();
   }
 
   /** For how long a follower has answered nothing; empty if this one does not lead it. */
-  Optional<Duration> silenceOf(RaftPeerId follower) {
+  Optional<Duration> timeSinceLastReply(RaftPeerId follower) {
     return division().stream()
         .flatMap(d -> d.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream())
         .filter(node -> node.getId().getId().equals(follower.toByteString()))
@@ -201,7 +201,7 @@ final class Replica implements PartitionStateMachine.Listener {
   }
 
   /** What is wrong with it; empty: it lives, or is being opened. */
-  Optional<String> ailment() {
+  Optional<String> unhealthyReason() {
     if (!isOpen) {
       return Optional.empty();
     }
@@ -232,19 +232,19 @@ final class Replica implements PartitionStateMachine.Listener {
   }
 
   /** Looks how much is on the disk; may take a while. */
-  void measure() {
+  void measureDiskUsage() {
     diskBytes = directory.bytes();
   }
 
   /** Syncs LevelDB and cuts the log, unless that is being done. */
-  void cutLog() {
+  void truncateLog() {
     if (!cutting.compareAndSet(false, true)) {
       return;
     }
     bytesSinceCut.set(0);
     // A follower that lacks an entry which is cut away has to fetch the whole partition.
     var unused =
-        LinkServer.hurry(server, group)
+        LinkRaftServerRpc.suspendBatching(server, group)
             .thenComposeAsync(
                 hurried ->
                     server.snapshotManagementAsync(
@@ -253,7 +253,7 @@ final class Replica implements PartitionStateMachine.Listener {
                             server.getId(),
                             group,
                             lastCall.incrementAndGet(),
-                            CUT_TIMEOUT_MILLIS,
+                            TRUNCATE_TIMEOUT_MILLIS,
                             1)))
             .whenComplete(
                 (reply, failure) -> {
@@ -274,25 +274,26 @@ final class Replica implements PartitionStateMachine.Listener {
     owner.applied(bytes);
     long since = bytesSinceCut.addAndGet(bytes);
     if (since >= cutAfterBytes
-        && (!stateMachine.keepsLog() || since >= LONGER_WHEN_FETCHED * cutAfterBytes)) {
-      cutLog();
+        && (!stateMachine.isLogPinned()
+            || since >= LOG_GROWTH_FACTOR_DURING_FETCH * cutAfterBytes)) {
+      truncateLog();
     }
   }
 
   @Override
-  public void leads(long term) {
+  public void onLeader(long term) {
     leads = true;
     settled.complete(null);
-    owner.leads(this, term);
+    owner.onLeader(this, term);
   }
 
   @Override
-  public void follows(Optional<String> leader) {
+  public void onFollower(Optional<String> leader) {
     leads = false;
     if (leader.isPresent()) {
       settled.complete(null);
     }
-    owner.follows(this, leader);
+    owner.onFollower(this, leader);
   }
 
   @Override
@@ -311,8 +312,8 @@ final class Replica implements PartitionStateMachine.Listener {
   }
 
   @Override
-  public void closes() {
-    raftLog.ifPresent(LogWriting::end);
+  public void onClosing() {
+    raftLog.ifPresent(RatisLogWorkerStopper::stop);
   }
 
   @Override

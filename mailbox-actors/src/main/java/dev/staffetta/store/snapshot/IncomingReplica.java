@@ -3,9 +3,9 @@ package dev.staffetta.store.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.staffetta.store.PartitionStatus;
+import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.ReplicaDirectory;
-import dev.staffetta.store.level.LevelStore;
+import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotPairs;
 import dev.staffetta.store.proto.SnapshotRequest;
@@ -36,7 +36,7 @@ final class IncomingReplica {
   private static final Logger log = LoggerFactory.getLogger(IncomingReplica.class);
 
   private final Path directory;
-  private final LevelStore level;
+  private final LevelDbStore level;
   private final RaftPeer source;
   private final ByteString id;
   private final CRC32C whole = new CRC32C();
@@ -46,7 +46,7 @@ final class IncomingReplica {
   private boolean isWhole;
   private PartitionStatus.Transfer progress = new PartitionStatus.Transfer(0, 0);
 
-  private IncomingReplica(Path directory, LevelStore level, RaftPeer source) {
+  private IncomingReplica(Path directory, LevelDbStore level, RaftPeer source) {
     this.directory = directory;
     this.level = level;
     this.source = source;
@@ -60,10 +60,10 @@ final class IncomingReplica {
   }
 
   /** Begins with an empty directory. */
-  static IncomingReplica begin(Path directory, LevelStore.Shape shape, RaftPeer source)
+  static IncomingReplica begin(Path directory, LevelDbStore.OpenOptions shape, RaftPeer source)
       throws IOException {
     ReplicaDirectory.delete(directory);
-    return new IncomingReplica(directory, LevelStore.open(directory, shape), source);
+    return new IncomingReplica(directory, LevelDbStore.open(directory, shape), source);
   }
 
   /** Who sends it. */
@@ -80,7 +80,7 @@ final class IncomingReplica {
     return nextNumber;
   }
 
-  boolean isWhole() {
+  boolean isComplete() {
     return isWhole;
   }
 
@@ -96,7 +96,7 @@ final class IncomingReplica {
   /**
    * A question to which the source can only say that it does not know it, and forgets the transfer.
    */
-  SnapshotRequest farewell() {
+  SnapshotRequest cancelRequest() {
     return SnapshotRequest.newBuilder().setTransfer(id).setNumber(nextNumber + 2).build();
   }
 

@@ -2,11 +2,11 @@ package dev.staffetta.store.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.staffetta.store.StoreException;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Keys;
-import dev.staffetta.store.keys.Scan;
-import dev.staffetta.store.level.LevelStore;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotPair;
 import dev.staffetta.store.proto.SnapshotPairs;
@@ -22,14 +22,14 @@ import java.util.zip.CRC32C;
 final class SnapshotCursor implements AutoCloseable {
   private static final KeyRange ALL = new KeyRange(new byte[0], new byte[] {(byte) 0xFF});
 
-  private final LevelStore level;
+  private final LevelDbStore level;
   private final int chunkBytes;
-  private final Scan scan;
+  private final KeyValueScan scan;
   private final long bytesInAll;
   private final CRC32C whole = new CRC32C();
 
   /** A pair that did not fit into the last chunk. */
-  private Optional<Scan.Pair> next;
+  private Optional<KeyValueScan.Pair> next;
 
   /** Of the last entry in the pairs, which the first pair says. */
   private final long term;
@@ -45,7 +45,7 @@ final class SnapshotCursor implements AutoCloseable {
    *
    * @param chunkBytes up to which pairs are put into one chunk; one that is larger goes alone
    */
-  SnapshotCursor(LevelStore level, int chunkBytes) {
+  SnapshotCursor(LevelDbStore level, int chunkBytes) {
     this.level = level;
     this.chunkBytes = chunkBytes;
     this.bytesInAll = level.approximateBytes(ALL);
@@ -53,7 +53,7 @@ final class SnapshotCursor implements AutoCloseable {
     try {
       next = scan.hasNext() ? Optional.of(scan.next()) : Optional.empty();
       ByteBuffer applied =
-          next.filter(pair -> Arrays.equals(pair.key(), Keys.applied()))
+          next.filter(pair -> Arrays.equals(pair.key(), StoreKeys.applied()))
               .map(pair -> ByteBuffer.wrap(pair.value()))
               .orElseThrow(() -> new StoreException("nothing was applied yet"));
       this.term = applied.getLong();
@@ -81,7 +81,7 @@ final class SnapshotCursor implements AutoCloseable {
     byte[] lastKey = {};
     long bytes = 0;
     while (next.isPresent()) {
-      Scan.Pair pair = next.get();
+      KeyValueScan.Pair pair = next.get();
       long size = pair.key().length + (long) pair.value().length;
       if (bytes > 0 && bytes + size > chunkBytes) {
         break;

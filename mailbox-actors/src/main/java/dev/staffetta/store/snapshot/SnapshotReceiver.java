@@ -1,8 +1,8 @@
 package dev.staffetta.store.snapshot;
 
-import dev.staffetta.store.PartitionStatus;
+import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.ReplicaDirectory;
-import dev.staffetta.store.level.LevelStore;
+import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotReply;
 import java.io.IOException;
@@ -28,36 +28,36 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotReceiver implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
 
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
   /** How long a source may be silent before another is looked for. */
-  private static final Duration SOURCE_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(20);
 
   /** How long one waits for its turn at the source. */
-  private static final Duration TURN_PATIENCE = Duration.ofMinutes(10);
+  private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(10);
 
   /** How often a chunk may come damaged in a row. */
-  private static final int DAMAGED_AT_MOST = 3;
+  private static final int MAX_DAMAGED_CHUNKS = 3;
 
   /** How long what came is kept, for the transfer to go on. */
-  private static final Duration KEPT_FOR = Duration.ofSeconds(50);
+  private static final Duration RESUME_WINDOW = Duration.ofSeconds(50);
 
   /** Between two lines that say that there is no room. */
-  private static final Duration BETWEEN_LOG_LINES = Duration.ofMinutes(1);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
   /** What is to come does not fit on the disk. */
-  private static final class NoRoomException extends IOException {
+  private static final class InsufficientSpaceException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    NoRoomException(String message) {
+    InsufficientSpaceException(String message) {
       super(message);
     }
   }
 
   private final String name;
   private final RaftGroupId group;
-  private final SnapshotTransfers transfers;
-  private final LevelStore.Shape shape;
+  private final SnapshotTransferManager transfers;
+  private final LevelDbStore.OpenOptions shape;
 
   /** Guarded by this, as all below. */
   private Optional<CompletableFuture<TermIndex>> wanted = Optional.empty();
@@ -69,7 +69,10 @@ public final class SnapshotReceiver implements AutoCloseable {
   private Optional<Long> saidNoRoomNanos = Optional.empty();
 
   public SnapshotReceiver(
-      String name, RaftGroupId group, SnapshotTransfers transfers, LevelStore.Shape shape) {
+      String name,
+      RaftGroupId group,
+      SnapshotTransferManager transfers,
+      LevelDbStore.OpenOptions shape) {
     this.name = name;
     this.group = group;
     this.transfers = transfers;
@@ -138,7 +141,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     while (working.isPresent() && !result.isDone()) {
       try {
         // One that was given up notices soon.
-        TimeUnit.MILLISECONDS.timedWait(this, PAUSE.toMillis());
+        TimeUnit.MILLISECONDS.timedWait(this, RETRY_DELAY.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;
@@ -173,7 +176,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       tell = () -> result.complete(received);
     } catch (InterruptedException e) {
       tell = () -> result.completeExceptionally(new IOException("the node is stopping", e));
-    } catch (NoRoomException e) {
+    } catch (InsufficientSpaceException e) {
       sayNoRoom(source, e);
       tell = () -> failLater(result, e);
     } catch (IOException | RuntimeException e) {
@@ -188,18 +191,18 @@ public final class SnapshotReceiver implements AutoCloseable {
     tell.run();
   }
 
-  private synchronized void sayNoRoom(RaftPeer source, NoRoomException why) {
+  private synchronized void sayNoRoom(RaftPeer source, InsufficientSpaceException why) {
     long now = System.nanoTime();
-    if (saidNoRoomNanos.filter(at -> now - at < BETWEEN_LOG_LINES.toNanos()).isEmpty()) {
+    if (saidNoRoomNanos.filter(at -> now - at < LOG_INTERVAL.toNanos()).isEmpty()) {
       saidNoRoomNanos = Optional.of(now);
       log.warn("{}: not fetched from {}: {}", name, source, why.getMessage());
     }
   }
 
   /** Not at once: whoever wants it would ask again at once. */
-  private void failLater(CompletableFuture<TermIndex> result, NoRoomException why) {
+  private void failLater(CompletableFuture<TermIndex> result, InsufficientSpaceException why) {
     try {
-      transfers.after(transfers.room().pause(), () -> result.completeExceptionally(why));
+      transfers.after(transfers.room().retryDelay(), () -> result.completeExceptionally(why));
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(new IOException("the node is stopping", e));
     }
@@ -218,7 +221,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         if (fetch(result, begun.get())) {
           return finish(directory, begun.get());
         }
-      } catch (NoRoomException e) {
+      } catch (InsufficientSpaceException e) {
         throw e;
       } catch (IOException e) {
         if (result.isDone() || begun.get().source().getId().equals(source.getId())) {
@@ -268,30 +271,30 @@ public final class SnapshotReceiver implements AutoCloseable {
   /** Returns whether all came; otherwise the source does not know the transfer. */
   private boolean fetch(CompletableFuture<TermIndex> result, IncomingReplica into)
       throws IOException, InterruptedException {
-    try (SnapshotTransfers.Connection connection = transfers.connect(group, into.source())) {
+    try (SnapshotTransferManager.Connection connection = transfers.connect(group, into.source())) {
       long lastChunk = System.nanoTime();
       int damaged = 0;
       boolean isFirst = true;
-      while (!into.isWhole()) {
+      while (!into.isComplete()) {
         SnapshotReply reply = ask(result, connection, into);
         switch (reply.getReplyCase()) {
           case CHUNK -> {
             requireRoom(connection, into, reply.getChunk(), isFirst);
             isFirst = false;
             damaged = take(into, reply.getChunk()) ? 0 : damaged + 1;
-            if (damaged >= DAMAGED_AT_MOST) {
+            if (damaged >= MAX_DAMAGED_CHUNKS) {
               dropIncoming();
               throw new IOException(
                   "chunk " + into.nextNumber() + " came damaged " + damaged + " times");
             }
             lastChunk = System.nanoTime();
-            transfers.awaitPace(reply.getChunk().getPairs().size());
+            transfers.throttleReceive(reply.getChunk().getPairs().size());
           }
           case BUSY -> {
-            if (System.nanoTime() - lastChunk > TURN_PATIENCE.toNanos()) {
-              throw new IOException("no turn within " + TURN_PATIENCE.toMinutes() + " minutes");
+            if (System.nanoTime() - lastChunk > QUEUE_TIMEOUT.toNanos()) {
+              throw new IOException("no turn within " + QUEUE_TIMEOUT.toMinutes() + " minutes");
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(RETRY_DELAY.toMillis());
           }
           case UNKNOWN, REPLY_NOT_SET -> {
             return false;
@@ -300,8 +303,8 @@ public final class SnapshotReceiver implements AutoCloseable {
       }
       return true;
     } finally {
-      transfers.room().forget(this);
-      if (!into.isWhole()) {
+      transfers.room().release(this);
+      if (!into.isComplete()) {
         keepForAWhile(into);
       }
     }
@@ -309,30 +312,30 @@ public final class SnapshotReceiver implements AutoCloseable {
 
   /** The first chunk says how much is to come; while it comes, others fill the disk too. */
   private void requireRoom(
-      SnapshotTransfers.Connection connection,
+      SnapshotTransferManager.Connection connection,
       IncomingReplica into,
       SnapshotChunk chunk,
       boolean isFirst)
-      throws NoRoomException {
+      throws InsufficientSpaceException {
     long left = chunk.getBytesInAll() - into.progress().bytes();
     Optional<String> no = Optional.empty();
     if (isFirst) {
-      no = transfers.room().await(this, left);
-    } else if (transfers.room().isTight()) {
+      no = transfers.room().tryReserve(this, left);
+    } else if (transfers.room().isLowOnSpace()) {
       no = Optional.of("the disk is nearly full");
     }
     if (no.isPresent()) {
       sayFarewell(connection, into);
       dropIncoming();
-      throw new NoRoomException(no.get());
+      throw new InsufficientSpaceException(no.get());
     }
-    transfers.room().left(this, left);
+    transfers.room().updateRemaining(this, left);
   }
 
   /** So that another gets its turn at the source. */
-  private void sayFarewell(SnapshotTransfers.Connection connection, IncomingReplica into) {
+  private void sayFarewell(SnapshotTransferManager.Connection connection, IncomingReplica into) {
     try {
-      connection.ask(into.farewell());
+      connection.ask(into.cancelRequest());
     } catch (IOException e) {
       log.debug("{}: {} forgets the transfer by itself", name, into.source(), e);
     }
@@ -341,7 +344,7 @@ public final class SnapshotReceiver implements AutoCloseable {
   /** Asks for the next chunk until there is an answer, or the source is silent for too long. */
   private SnapshotReply ask(
       CompletableFuture<TermIndex> result,
-      SnapshotTransfers.Connection connection,
+      SnapshotTransferManager.Connection connection,
       IncomingReplica into)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
@@ -352,11 +355,11 @@ public final class SnapshotReceiver implements AutoCloseable {
       try {
         return connection.ask(into.request());
       } catch (IOException e) {
-        if (System.nanoTime() - begun > SOURCE_PATIENCE.toNanos()) {
+        if (System.nanoTime() - begun > SOURCE_TIMEOUT.toNanos()) {
           throw e;
         }
         log.debug("{}: asking {} again", name, into.source(), e);
-        Thread.sleep(PAUSE.toMillis());
+        Thread.sleep(RETRY_DELAY.toMillis());
       }
     }
   }
@@ -379,7 +382,7 @@ public final class SnapshotReceiver implements AutoCloseable {
   private void keepForAWhile(IncomingReplica begun) {
     long number = begun.nextNumber();
     try {
-      transfers.after(KEPT_FOR, () -> dropIfIdle(begun, number));
+      transfers.after(RESUME_WINDOW, () -> dropIfIdle(begun, number));
     } catch (RejectedExecutionException e) {
       log.debug("{}: the node is stopping", name, e);
     }
@@ -393,7 +396,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       throws IOException {
     try {
       whole.finish();
-      directory.incomingIsWhole();
+      directory.commitIncoming();
       incoming = Optional.empty();
       return whole.at();
     } catch (IOException | RuntimeException e) {

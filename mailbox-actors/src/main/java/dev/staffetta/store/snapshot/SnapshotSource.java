@@ -2,7 +2,7 @@ package dev.staffetta.store.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.staffetta.store.level.LevelStore;
+import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.proto.SnapshotRequest;
@@ -28,8 +28,8 @@ public final class SnapshotSource {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSource.class);
 
   private final String name;
-  private final SnapshotTransfers transfers;
-  private final Supplier<LevelStore> level;
+  private final SnapshotTransferManager transfers;
+  private final Supplier<LevelDbStore> level;
 
   /**
    * For how long after it sent something the log is kept: whoever fetched it needs what came since.
@@ -40,21 +40,22 @@ public final class SnapshotSource {
   private Optional<Long> lastSentNanos = Optional.empty();
 
   /** Guarded by this, like all that is in them. */
-  private final Map<ByteString, Running> running = new HashMap<>();
+  private final Map<ByteString, ActiveTransfer> running = new HashMap<>();
 
-  private static final class Running {
+  private static final class ActiveTransfer {
     private final SnapshotCursor cursor;
     private long lastUsedNanos = System.nanoTime();
 
     /** Whether it counts among those that may be under way: until its last chunk is read. */
     private boolean counts = true;
 
-    Running(SnapshotCursor cursor) {
+    ActiveTransfer(SnapshotCursor cursor) {
       this.cursor = cursor;
     }
   }
 
-  public SnapshotSource(String name, SnapshotTransfers transfers, Supplier<LevelStore> level) {
+  public SnapshotSource(
+      String name, SnapshotTransferManager transfers, Supplier<LevelDbStore> level) {
     this.name = name;
     this.transfers = transfers;
     this.level = level;
@@ -75,17 +76,18 @@ public final class SnapshotSource {
     return transfers
         .send(() -> answer(asked))
         .thenCompose(
-            reply -> transfers.paced(reply.toByteArray(), reply.getChunk().getPairs().size()));
+            reply ->
+                transfers.throttleSend(reply.toByteArray(), reply.getChunk().getPairs().size()));
   }
 
   /** Whether somebody fetches the replica, or may still be busy with the log behind it. */
-  public synchronized boolean keepsLog() {
+  public synchronized boolean isLogPinned() {
     return lastSentNanos.filter(at -> System.nanoTime() - at < LOG_KEPT_NANOS).isPresent();
   }
 
   private synchronized SnapshotReply answer(SnapshotRequest asked) {
     ByteString id = asked.getTransfer();
-    Running transfer = running.get(id);
+    ActiveTransfer transfer = running.get(id);
     if (transfer == null) {
       if (asked.getNumber() != 0) {
         return SnapshotReply.newBuilder().setUnknown(true).build();
@@ -118,11 +120,12 @@ public final class SnapshotSource {
             });
   }
 
-  private Running begin(ByteString id) {
+  private ActiveTransfer begin(ByteString id) {
     try {
-      Running transfer = new Running(new SnapshotCursor(level.get(), transfers.chunkBytes()));
+      ActiveTransfer transfer =
+          new ActiveTransfer(new SnapshotCursor(level.get(), transfers.chunkBytes()));
       running.put(id, transfer);
-      transfers.after(transfers.cursorPatience(), () -> endIfIdle(id));
+      transfers.after(transfers.cursorTimeout(), () -> endIfIdle(id));
       log.info("{}: another node begins to fetch it from here", name);
       return transfer;
     } catch (RuntimeException | Error e) {
@@ -132,12 +135,12 @@ public final class SnapshotSource {
   }
 
   private synchronized void endIfIdle(ByteString id) {
-    Running transfer = running.get(id);
+    ActiveTransfer transfer = running.get(id);
     if (transfer == null) {
       return;
     }
     long leftNanos =
-        transfers.cursorPatience().toNanos() - (System.nanoTime() - transfer.lastUsedNanos);
+        transfers.cursorTimeout().toNanos() - (System.nanoTime() - transfer.lastUsedNanos);
     if (leftNanos <= 0) {
       end(id);
     } else {
@@ -146,14 +149,14 @@ public final class SnapshotSource {
   }
 
   private void end(ByteString id) {
-    Running transfer = running.remove(id);
+    ActiveTransfer transfer = running.remove(id);
     if (transfer != null) {
       transfer.cursor.close();
       discount(transfer);
     }
   }
 
-  private void discount(Running transfer) {
+  private void discount(ActiveTransfer transfer) {
     if (transfer.counts) {
       transfer.counts = false;
       transfers.end();

@@ -12,11 +12,13 @@ class ContactsSerializerTest {
         "contacts",
         new ContactsSerializer(),
         Map.of(
-            "met.1", new ContactsChange.Met(List.of(1L, 2L), List.of(3L), List.of("a.example")),
-            "parted.1", new ContactsChange.Parted(List.of("a.example")),
-            "forgotten.1", new ContactsChange.Forgotten(),
+            "met.1",
+                new ContactsChange.ContactsAdded(
+                    List.of(1L, 2L), List.of(3L), List.of("a.example")),
+            "parted.1", new ContactsChange.ForwardersDistrusted(List.of("a.example")),
+            "forgotten.1", new ContactsChange.Cleared(),
             "contacts.1",
-                Contacts.NONE
+                ContactsState.NONE
                     .after(List.of(1L, 2L), List.of(3L), List.of("a.example"))
                     .after(List.of(), List.of(), List.of("a.example", "b.example"))));
   }

@@ -105,7 +105,7 @@ class DnssecTest {
   @Test
   void oneFamilysFailureDoesNotTurnDaneOff() {
     zone.fail("mx.signed.test AAAA", Fault.SERVFAIL);
-    Routes routes = routes(signer.anchor(), "dns.address-families = [ipv6, ipv4]");
+    RouteResolver routes = routes(signer.anchor(), "dns.address-families = [ipv6, ipv4]");
     assertThat(security(routes, "signed.test").check()).isEqualTo(Check.DANE);
   }
 
@@ -113,7 +113,7 @@ class DnssecTest {
     return security(routes(signer.anchor(), ""), domain);
   }
 
-  private static HopSecurity security(Routes routes, String domain) {
+  private static HopSecurity security(RouteResolver routes, String domain) {
     Route route = find(routes, domain);
     assertThat(route).as(domain).isInstanceOf(Route.Hops.class);
     return ((Route.Hops) route).hops().get(0).security();
@@ -123,28 +123,28 @@ class DnssecTest {
     return none(routes(signer.anchor(), ""), domain);
   }
 
-  private static String none(Routes routes, String domain) {
+  private static String none(RouteResolver routes, String domain) {
     Route route = find(routes, domain);
     assertThat(route).as(domain).isInstanceOf(Route.None.class);
     return ((Route.None) route).reply().toString();
   }
 
-  private static Route find(Routes routes, String domain) {
+  private static Route find(RouteResolver routes, String domain) {
     return routes
-        .find(domain, TlsDemand.AS_PUBLISHED)
+        .find(domain, TlsRequirement.AS_PUBLISHED)
         .toCompletableFuture()
         .orTimeout(60, TimeUnit.SECONDS)
         .join();
   }
 
-  private Routes routes(String anchor, String more) {
+  private RouteResolver routes(String anchor, String more) {
     RelaySettings settings = settings(anchor, more);
-    Dns dns =
-        new Dns(
+    CachingDnsClient dns =
+        new CachingDnsClient(
             settings.dns(),
-            new NameServers(settings.dns(), ForkJoinPool.commonPool()),
+            new NameServerClient(settings.dns(), ForkJoinPool.commonPool()),
             System::nanoTime);
-    return new MxRoutes(
+    return new MxRouteResolver(
         settings, "node.test", dns, name -> CompletableFuture.completedStage(Optional.empty()));
   }
 

@@ -16,7 +16,8 @@ class RouteSecurityTest extends RoutesFixture {
   void withoutAnyPolicyTlsIsOpportunistic() {
     mx("example.net", "mx.example.net");
     assertThat(security(routes(""), "example.net")).isEqualTo(HopSecurity.OPPORTUNISTIC);
-    assertThat(none(join(routes("").find("example.net", TlsDemand.VERIFIED)))).startsWith("5.7.10");
+    assertThat(none(join(routes("").find("example.net", TlsRequirement.VERIFIED))))
+        .startsWith("5.7.10");
   }
 
   @Test
@@ -103,7 +104,7 @@ class RouteSecurityTest extends RoutesFixture {
   void aMessageThatRequiresTlsNeedsValidatedHosts() {
     mx("example.net", "mx.example.net");
     zone.validated("example.net");
-    Route route = join(validating().find("example.net", TlsDemand.VERIFIED));
+    Route route = join(validating().find("example.net", TlsRequirement.VERIFIED));
     HopSecurity security = ((Route.Hops) route).hops().get(0).security();
     assertThat(security.check()).isEqualTo(Check.NAMES);
   }
@@ -131,11 +132,11 @@ class RouteSecurityTest extends RoutesFixture {
     zone.add("_2525._tcp." + host, "TLSA", data);
   }
 
-  private Routes validating() {
+  private RouteResolver validating() {
     return routes("dns { dnssec = trust-ad, address-families = [ipv4] }");
   }
 
-  private static HopSecurity security(Routes routes, String domain) {
+  private static HopSecurity security(RouteResolver routes, String domain) {
     return hops(routes, domain).hops().get(0).security();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.config.InvalidSettingsException;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.SettingsLoader;
-import dev.staffetta.smtp.client.Hop;
+import dev.staffetta.smtp.client.NextHop;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ abstract class RoutesFixture {
     zone.close();
   }
 
-  final Routes routes(String more) {
+  final RouteResolver routes(String more) {
     return routes(settings(more));
   }
 
@@ -48,33 +48,35 @@ abstract class RoutesFixture {
     }
   }
 
-  final Routes routes(RelaySettings settings) {
-    Dns dns =
-        new Dns(
-            settings.dns(), new NameServers(settings.dns(), ForkJoinPool.commonPool()), nanos::get);
-    return new MxRoutes(
+  final RouteResolver routes(RelaySettings settings) {
+    CachingDnsClient dns =
+        new CachingDnsClient(
+            settings.dns(),
+            new NameServerClient(settings.dns(), ForkJoinPool.commonPool()),
+            nanos::get);
+    return new MxRouteResolver(
         settings,
         "node.test",
         dns,
         domain -> CompletableFuture.completedStage(Optional.ofNullable(policy)));
   }
 
-  static Route.Hops hops(Routes routes, String domain) {
-    Route route = join(routes.find(domain, TlsDemand.AS_PUBLISHED));
+  static Route.Hops hops(RouteResolver routes, String domain) {
+    Route route = join(routes.find(domain, TlsRequirement.AS_PUBLISHED));
     assertThat(route).isInstanceOf(Route.Hops.class);
     return (Route.Hops) route;
   }
 
   static List<String> hosts(Route.Hops hops) {
-    return hops.hops().stream().map(Hop::host).toList();
+    return hops.hops().stream().map(NextHop::host).toList();
   }
 
   static List<String> addresses(Route.Hops hops) {
     return hops.hops().stream().map(hop -> hop.address().getAddress().getHostAddress()).toList();
   }
 
-  static String none(Routes routes, String domain) {
-    return none(join(routes.find(domain, TlsDemand.AS_PUBLISHED)));
+  static String none(RouteResolver routes, String domain) {
+    return none(join(routes.find(domain, TlsRequirement.AS_PUBLISHED)));
   }
 
   static String none(Route route) {

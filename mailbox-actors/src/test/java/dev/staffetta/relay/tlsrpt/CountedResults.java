@@ -7,7 +7,7 @@ public final class CountedResults {
   private CountedResults() {}
 
   /** One kind of failure a line: {@code example.net sts 1 validation-failure mx.example.net}. */
-  public static List<String> of(TlsResults results) {
+  public static List<String> of(TlsResultCollector results) {
     return results.all().values().stream()
         .flatMap(List::stream)
         .flatMap(

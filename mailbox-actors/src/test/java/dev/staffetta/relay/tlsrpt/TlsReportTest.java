@@ -1,9 +1,9 @@
 package dev.staffetta.relay.tlsrpt;
 
-import static dev.staffetta.relay.tlsrpt.Samples.DAY;
-import static dev.staffetta.relay.tlsrpt.Samples.EXPIRED;
-import static dev.staffetta.relay.tlsrpt.Samples.STS;
-import static dev.staffetta.relay.tlsrpt.Samples.WITHOUT_TLS;
+import static dev.staffetta.relay.tlsrpt.TlsReportSamples.DAY;
+import static dev.staffetta.relay.tlsrpt.TlsReportSamples.EXPIRED;
+import static dev.staffetta.relay.tlsrpt.TlsReportSamples.STS;
+import static dev.staffetta.relay.tlsrpt.TlsReportSamples.WITHOUT_TLS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,7 +21,7 @@ class TlsReportTest {
   private static final TlsReport REPORT = report();
 
   private static TlsReport report() {
-    Map<SessionFailure, Long> failures = new LinkedHashMap<>();
+    Map<TlsSessionFailure, Long> failures = new LinkedHashMap<>();
     failures.put(EXPIRED, 100L);
     failures.put(WITHOUT_TLS, 203L);
     return new TlsReport(
@@ -32,8 +32,8 @@ class TlsReportTest {
         "example.net",
         DAY,
         List.of(
-            new PolicyResults(STS, 5326, 303, failures),
-            new PolicyResults(TlsPolicy.none("example.net"), 1, 0, Map.of())));
+            new TlsPolicyResults(STS, 5326, 303, failures),
+            new TlsPolicyResults(TlsPolicy.none("example.net"), 1, 0, Map.of())));
   }
 
   @Test
@@ -82,13 +82,13 @@ class TlsReportTest {
         """;
     ObjectMapper json = new ObjectMapper();
     assertThat(json.readTree(REPORT.json())).isEqualTo(json.readTree(expected));
-    assertThat(json.readTree(Samples.unzipped(REPORT.compressed().toArray())))
+    assertThat(json.readTree(TlsReportSamples.unzipped(REPORT.compressed().toArray())))
         .isEqualTo(json.readTree(expected));
   }
 
   @Test
   void resultTypesHaveTheNamesOfTheRegistry() {
-    assertThat(java.util.Arrays.stream(ResultType.values()).map(ResultType::text))
+    assertThat(java.util.Arrays.stream(TlsResultType.values()).map(TlsResultType::text))
         .containsExactlyInAnyOrder(
             "starttls-not-supported",
             "certificate-host-mismatch",
@@ -105,7 +105,7 @@ class TlsReportTest {
   @Test
   void theMailIsAsSection53SaysIt() {
     ByteString text =
-        ReportMail.text(
+        ReportMessage.text(
             REPORT,
             "tls-reports@sender.example",
             "reports@example.net",
@@ -132,13 +132,15 @@ class TlsReportTest {
         .contains("filename=\"sender.example!example.net!1795478400!1795564799!0badcafe.json.gz\"");
     String base64 =
         part.substring(part.indexOf("\r\n\r\n") + 4, part.indexOf("\r\n--")).replace("\r\n", "");
-    assertThat(Samples.unzipped(Base64.getDecoder().decode(base64))).isEqualTo(REPORT.json());
+    assertThat(TlsReportSamples.unzipped(Base64.getDecoder().decode(base64)))
+        .isEqualTo(REPORT.json());
   }
 
   @Test
   void theMailsStructureIsKnownToOurOwnImap() {
-    ReportMail mail =
-        ReportMail.of(ReportMail.text(REPORT, "a@sender.example", "b@example.net", Instant.EPOCH));
+    ReportMessage mail =
+        ReportMessage.of(
+            ReportMessage.text(REPORT, "a@sender.example", "b@example.net", Instant.EPOCH));
     assertThat(mail.summary().toString()).contains("tlsrpt+gzip");
   }
 }

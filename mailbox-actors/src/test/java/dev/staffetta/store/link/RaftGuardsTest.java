@@ -1,8 +1,8 @@
 package dev.staffetta.store.link;
 
 import static dev.staffetta.store.StoreCluster.soon;
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,10 +12,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreCluster;
-import dev.staffetta.store.StorePeer;
-import dev.staffetta.store.Stores;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.replica.OpenReplica;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -108,17 +108,17 @@ class RaftGuardsTest {
           }
         };
     recorder.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(LinkAppender.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(LinkLogAppender.class);
     Level level = logger.getLevel();
     logger.setLevel(Level.WARN);
     logger.addAppender(recorder);
     try {
       // No socket address can be made of this, which the appender finds out as it sends.
-      cluster.node(1).know(List.of(new StorePeer("node3", "127.0.0.1", 70_000)));
+      cluster.node(1).updateNodeAddresses(List.of(new StorePeer("node3", "127.0.0.1", 70_000)));
       write(1, "second");
       soon().until(() -> lines.stream().anyMatch(l -> l.getFormattedMessage().contains("node3")));
 
-      cluster.node(1).know(cluster.peers(3));
+      cluster.node(1).updateNodeAddresses(cluster.peers(3));
       write(1, "third");
       awaitLogOf(1, 3);
     } finally {
@@ -132,12 +132,12 @@ class RaftGuardsTest {
     long next = last(3).getIndex() + 1;
     cluster.stop(3);
     // A new term begins a new segment, and whole segments are truncated.
-    Stores.handOver(cluster.node(1), 0, "node2");
+    TestStores.handOver(cluster.node(1), 0, "node2");
     write(2, "second");
     soon().until(() -> cluster.node(1).status().get(0).appliedIndex() >= next);
-    OpenReplica.cutLog(cluster.node(1), 0);
+    ReplicaTestAccess.cutLog(cluster.node(1), 0);
     soon().until(() -> division(1).getRaftLog().getStartIndex() == next);
-    Stores.handOver(cluster.node(2), 0, "node1");
+    TestStores.handOver(cluster.node(2), 0, "node1");
     write(1, "third");
 
     cluster.open(3);
@@ -164,7 +164,9 @@ class RaftGuardsTest {
   @Test
   void aNodeDoesNotAnswerForAnotherWhoseAddressItHas() {
     StorePeer second = cluster.node(2).peerAddress();
-    cluster.node(1).know(List.of(new StorePeer("node3", second.host(), second.port())));
+    cluster
+        .node(1)
+        .updateNodeAddresses(List.of(new StorePeer("node3", second.host(), second.port())));
 
     assertThatThrownBy(() -> rpc(1).requestVote(vote(1, 3, last(1))))
         .hasMessageContaining("this is node2, not node3");
@@ -267,12 +269,12 @@ class RaftGuardsTest {
         division(from).getMemberId(), division(to).getId());
   }
 
-  private LinkServer rpc(int node) {
-    return (LinkServer) division(node).getRaftServer().getServerRpc();
+  private LinkRaftServerRpc rpc(int node) {
+    return (LinkRaftServerRpc) division(node).getRaftServer().getServerRpc();
   }
 
   private RaftServer.Division division(int node) {
-    return OpenReplica.division(cluster.node(node), 0);
+    return ReplicaTestAccess.division(cluster.node(node), 0);
   }
 
   private TermIndex last(int node) {

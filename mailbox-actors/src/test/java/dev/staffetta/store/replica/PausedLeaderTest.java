@@ -1,11 +1,11 @@
 package dev.staffetta.store.replica;
 
-import static dev.staffetta.store.Stores.await;
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.await;
+import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.store.Store;
-import dev.staffetta.store.Stores;
+import dev.staffetta.store.TestStores;
 import dev.staffetta.store.keys.WriteBatch;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -22,9 +22,9 @@ class PausedLeaderTest {
 
   @Test
   void aLoneLeaderLeadsOn() throws Exception {
-    try (Store store = Stores.at(directory, "partitions = 1").open()) {
+    try (Store store = TestStores.at(directory, "partitions = 1").open()) {
       long term = store.status().get(0).term();
-      wakesAfter(TimeDuration.valueOf(30, TimeUnit.SECONDS), OpenReplica.division(store, 0));
+      wakesAfter(TimeDuration.valueOf(30, TimeUnit.SECONDS), ReplicaTestAccess.division(store, 0));
       for (int i = 0; i < 200; i++) {
         await(store.write(0, WriteBatch.builder().put(bytes("a" + i), bytes("1")).build()));
       }

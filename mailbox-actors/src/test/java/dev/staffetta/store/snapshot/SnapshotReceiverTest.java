@@ -1,18 +1,18 @@
 package dev.staffetta.store.snapshot;
 
-import static dev.staffetta.store.Stores.bytes;
+import static dev.staffetta.store.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.staffetta.config.StoreSettings;
-import dev.staffetta.store.PartitionStatus;
+import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.KeyRange;
-import dev.staffetta.store.keys.Scan;
-import dev.staffetta.store.level.LevelChanges;
-import dev.staffetta.store.level.LevelLibrary;
-import dev.staffetta.store.level.LevelStore;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.level.LevelDbBatch;
+import dev.staffetta.store.level.LevelDbLibrary;
+import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.proto.SnapshotRequest;
 import java.io.IOException;
@@ -54,9 +54,9 @@ class SnapshotReceiverTest {
   private final List<AutoCloseable> open = new ArrayList<>();
   private final List<Long> asked = new CopyOnWriteArrayList<>();
   private final AtomicLong free = new AtomicLong(1L << 40);
-  private LevelStore.Shape shape;
-  private LevelStore level;
-  private SnapshotTransfers transfers;
+  private LevelDbStore.OpenOptions shape;
+  private LevelDbStore level;
+  private SnapshotTransferManager transfers;
   private SnapshotSource one;
   private SnapshotSource two;
   private ReplicaDirectory directory;
@@ -68,11 +68,11 @@ class SnapshotReceiverTest {
   @BeforeEach
   void fill() throws Exception {
     shape =
-        new LevelStore.Shape(
-            LevelLibrary.choose(true, root.resolve("native")), 64 << 10, 1 << 20, 100, true);
-    level = LevelStore.open(root.resolve("source"), shape);
+        new LevelDbStore.OpenOptions(
+            LevelDbLibrary.choose(true, root.resolve("native")), 64 << 10, 1 << 20, 100, true);
+    level = LevelDbStore.open(root.resolve("source"), shape);
     Random random = new Random(7);
-    LevelChanges changes = level.newChanges();
+    LevelDbBatch changes = level.newChanges();
     for (int i = 0; i < 300; i++) {
       byte[] value = new byte[random.nextInt(300)];
       random.nextBytes(value);
@@ -82,11 +82,11 @@ class SnapshotReceiverTest {
     changes.put(bytes("empty"), new byte[0]);
     level.apply(AT, changes);
     transfers =
-        new SnapshotTransfers(
+        new SnapshotTransferManager(
             new StoreSettings.Transfers(1 << 30, 2, 2),
             CHUNK_BYTES,
             (group, peer) -> new TestConnection(peer),
-            new DiskRoom(free::get, KEPT_FREE, 2, Duration.ofMillis(50)));
+            new DiskSpaceReservations(free::get, KEPT_FREE, 2, Duration.ofMillis(50)));
     one = new SnapshotSource("one", transfers, () -> level);
     two = new SnapshotSource("two", transfers, () -> level);
     directory = new ReplicaDirectory(Files.createDirectories(root.resolve("target")));
@@ -107,7 +107,7 @@ class SnapshotReceiverTest {
 
   @Test
   void allThatTheSourceHadWhenItBeganComesAndTakesItsPlace() throws Exception {
-    LevelChanges later = level.newChanges();
+    LevelDbBatch later = level.newChanges();
     later.put(bytes("later"), bytes("x"));
     later.delete(bytes("k0200"));
     List<String> before = pairs(level);
@@ -120,7 +120,7 @@ class SnapshotReceiverTest {
         };
     assertThat(await(receiver.receive(directory, ONE, 500))).isEqualTo(AT);
     assertThat(directory.hasReceived()).isTrue();
-    directory.takeOver();
+    directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(before);
     assertThat(asked).hasSizeGreaterThan(30).doesNotHaveDuplicates();
     assertThat(names()).containsExactly("level");
@@ -135,7 +135,7 @@ class SnapshotReceiverTest {
                 ? flipped(reply)
                 : reply;
     await(receiver.receive(directory, ONE, 500));
-    directory.takeOver();
+    directory.installReceived();
     assertThat(damaged.get()).isGreaterThan(4);
     assertThat(pairs(openTarget())).isEqualTo(pairs(level));
   }
@@ -180,7 +180,7 @@ class SnapshotReceiverTest {
     assertThat(lost.get()).isGreaterThan(4);
     assertThat(asked.stream().filter(n -> n == 0)).hasSize(1);
     assertThat(asked.stream().filter(n -> n == 7)).hasSize(2);
-    directory.takeOver();
+    directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(pairs(level));
   }
 
@@ -190,7 +190,7 @@ class SnapshotReceiverTest {
     network = UnaryOperator.identity();
     await(receiver.receive(directory, TWO, 500));
     assertThat(asked.stream().filter(n -> n == 0)).hasSize(1);
-    directory.takeOver();
+    directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(pairs(level));
   }
 
@@ -201,7 +201,7 @@ class SnapshotReceiverTest {
     one.endAll();
     await(receiver.receive(directory, TWO, 500));
     assertThat(asked.stream().filter(n -> n == 0)).hasSize(2);
-    directory.takeOver();
+    directory.installReceived();
     assertThat(pairs(openTarget())).isEqualTo(pairs(level));
   }
 
@@ -263,18 +263,18 @@ class SnapshotReceiverTest {
 
   @Test
   void roomIsPromisedOnce() {
-    DiskRoom room = new DiskRoom(free::get, KEPT_FREE, 2, Duration.ZERO);
+    DiskSpaceReservations room = new DiskSpaceReservations(free::get, KEPT_FREE, 2, Duration.ZERO);
     free.set(KEPT_FREE + (20 << 20));
-    assertThat(room.bytes()).isEqualTo(10 << 20);
-    assertThat(room.await("one", 6 << 20)).isEmpty();
-    assertThat(room.await("one", 6 << 20)).isEmpty();
-    assertThat(room.await("two", 5 << 20))
+    assertThat(room.availableBytes()).isEqualTo(10 << 20);
+    assertThat(room.tryReserve("one", 6 << 20)).isEmpty();
+    assertThat(room.tryReserve("one", 6 << 20)).isEmpty();
+    assertThat(room.tryReserve("two", 5 << 20))
         .hasValueSatisfying(why -> assertThat(why).contains("beside 6 MiB on their way"));
-    room.left("one", 5 << 20);
-    assertThat(room.await("two", 5 << 20)).isEmpty();
-    room.forget("one");
-    assertThat(room.await("two", 10 << 20)).isEmpty();
-    assertThat(room.isTight()).isFalse();
+    room.updateRemaining("one", 5 << 20);
+    assertThat(room.tryReserve("two", 5 << 20)).isEmpty();
+    room.release("one");
+    assertThat(room.tryReserve("two", 10 << 20)).isEmpty();
+    assertThat(room.isLowOnSpace()).isFalse();
   }
 
   @Test
@@ -293,7 +293,7 @@ class SnapshotReceiverTest {
   @Test
   void aCrashAtAnyRenameLeavesTheOldOrTheNewReplica() throws Exception {
     Path old = directory.level();
-    try (LevelStore before = LevelStore.open(old, shape)) {
+    try (LevelDbStore before = LevelDbStore.open(old, shape)) {
       before.apply(TermIndex.valueOf(1, 5), before.newChanges());
     }
     // While it comes.
@@ -322,7 +322,7 @@ class SnapshotReceiverTest {
   @Test
   void bytesAreSpreadOverTimeAndNotSavedUp() {
     AtomicLong now = new AtomicLong();
-    Throttle throttle = new Throttle(1_000, now::get);
+    BandwidthLimiter throttle = new BandwidthLimiter(1_000, now::get);
     assertThat(throttle.delayNanos(500)).isZero();
     assertThat(throttle.delayNanos(250)).isEqualTo(TimeUnit.MILLISECONDS.toNanos(500));
     assertThat(throttle.delayNanos(1)).isEqualTo(TimeUnit.MILLISECONDS.toNanos(750));
@@ -368,14 +368,14 @@ class SnapshotReceiverTest {
         .build();
   }
 
-  private LevelStore openTarget() throws IOException {
-    LevelStore target = LevelStore.open(directory.level(), shape);
+  private LevelDbStore openTarget() throws IOException {
+    LevelDbStore target = LevelDbStore.open(directory.level(), shape);
     open.add(target);
     return target;
   }
 
   private TermIndex applied() throws IOException {
-    try (LevelStore target = LevelStore.open(directory.level(), shape)) {
+    try (LevelDbStore target = LevelDbStore.open(directory.level(), shape)) {
       return target.applied().orElseThrow();
     }
   }
@@ -386,9 +386,9 @@ class SnapshotReceiverTest {
     return List.of(names);
   }
 
-  private static List<String> pairs(LevelStore store) {
+  private static List<String> pairs(LevelDbStore store) {
     List<String> pairs = new ArrayList<>();
-    try (Scan scan = store.scan(ALL)) {
+    try (KeyValueScan scan = store.scan(ALL)) {
       scan.forEachRemaining(
           p -> pairs.add(Arrays.toString(p.key()) + "=" + Arrays.toString(p.value())));
     }
@@ -399,7 +399,7 @@ class SnapshotReceiverTest {
     return received.get(Duration.ofMinutes(1).toSeconds(), TimeUnit.SECONDS);
   }
 
-  private final class TestConnection implements SnapshotTransfers.Connection {
+  private final class TestConnection implements SnapshotTransferManager.Connection {
     private final RaftPeer peer;
 
     TestConnection(RaftPeer peer) {

@@ -11,10 +11,10 @@ import dev.staffetta.nemesis.fault.Fault.LoseLeader;
 import dev.staffetta.nemesis.fault.Fault.SlowDisk;
 import dev.staffetta.nemesis.fault.Fault.Stop;
 import dev.staffetta.nemesis.fault.Fault.Strand;
-import dev.staffetta.nemesis.history.Isolation;
-import dev.staffetta.nemesis.history.Span;
-import dev.staffetta.nemesis.load.Disturbances;
-import dev.staffetta.nemesis.load.Recorder;
+import dev.staffetta.nemesis.history.NetworkPartitionPeriod;
+import dev.staffetta.nemesis.history.TimeSpan;
+import dev.staffetta.nemesis.load.FaultTimeline;
+import dev.staffetta.nemesis.load.HistoryRecorder;
 import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,17 +42,17 @@ public final class Nemesis {
 
   private static final Duration STOPS_BY_ITSELF = Duration.ofMinutes(1);
 
-  private final Cluster cluster;
-  private final Recorder recorder;
-  private final Disturbances disturbances;
-  private final Aftermath aftermath;
+  private final ProcessCluster cluster;
+  private final HistoryRecorder recorder;
+  private final FaultTimeline disturbances;
+  private final RejoinGracePeriod aftermath;
 
-  public Nemesis(Cluster cluster, Recorder recorder, Disturbances disturbances) {
+  public Nemesis(ProcessCluster cluster, HistoryRecorder recorder, FaultTimeline disturbances) {
     this.cluster = cluster;
     this.recorder = recorder;
     this.disturbances = disturbances;
     this.aftermath =
-        new Aftermath(
+        new RejoinGracePeriod(
             disturbances,
             node -> !cluster.isUnready(node),
             recorder::now,
@@ -75,9 +75,9 @@ public final class Nemesis {
     strike(fault);
     Thread.sleep(plan.lasts().toMillis());
     if (fault instanceof Isolate isolate && isolate.bothWays()) {
-      noteIsolation(isolate.nodes(), isolate.forgets(), new Span(began, recorder.now()));
+      noteIsolation(isolate.nodes(), isolate.forgets(), new TimeSpan(began, recorder.now()));
     } else if (fault instanceof Strand strand) {
-      noteIsolation(strand.nodes(), strand.forgets(), new Span(began, recorder.now()));
+      noteIsolation(strand.nodes(), strand.forgets(), new TimeSpan(began, recorder.now()));
     }
     undo(fault);
     boolean isStarted =
@@ -100,10 +100,10 @@ public final class Nemesis {
     return isAlone ? struck : cluster.numbers().stream().map(number -> "node" + number).toList();
   }
 
-  private void noteIsolation(List<Integer> nodes, boolean forgets, Span span) {
+  private void noteIsolation(List<Integer> nodes, boolean forgets, TimeSpan span) {
     Set<String> names = nodes.stream().map(n -> "node" + n).collect(Collectors.toSet());
     if (2 * names.size() < cluster.numbers().size()) {
-      recorder.add(new Isolation(names, span, forgets));
+      recorder.add(new NetworkPartitionPeriod(names, span, forgets));
     }
   }
 

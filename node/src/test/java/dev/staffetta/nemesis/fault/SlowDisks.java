@@ -13,7 +13,8 @@ final class SlowDisks {
   /** Beside the nodes' data. */
   SlowDisks(Path directory) throws IOException {
     this.directory = Files.createDirectories(directory.resolve("slow-disks"));
-    AgentJar.pack(agent(), SlowForce.class, SlowForce.Forces.class, SlowForce.Held.class);
+    AgentJar.pack(
+        agent(), SlowFsyncAgent.class, SlowFsyncAgent.Forces.class, SlowFsyncAgent.Held.class);
   }
 
   private Path agent() {
@@ -28,11 +29,11 @@ final class SlowDisks {
   void slowDown(long pid, Duration longer) throws IOException {
     // In one step: the process looks all the time.
     Path written = Files.writeString(directory.resolve("next"), Long.toString(longer.toMillis()));
-    Files.move(written, SlowForce.order(directory, pid));
+    Files.move(written, SlowFsyncAgent.order(directory, pid));
   }
 
   /** What waits goes on at once. */
   void speedUp(long pid) throws IOException {
-    Files.deleteIfExists(SlowForce.order(directory, pid));
+    Files.deleteIfExists(SlowFsyncAgent.order(directory, pid));
   }
 }

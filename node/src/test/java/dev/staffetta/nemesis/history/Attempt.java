@@ -6,7 +6,7 @@ package dev.staffetta.nemesis.history;
  * @param client its name
  * @param node that the client was connected to
  */
-public record Attempt(String client, String node, Span span, Outcome outcome) {
+public record Attempt(String client, String node, TimeSpan span, Outcome outcome) {
   public boolean isDone() {
     return outcome == Outcome.DONE;
   }
@@ -18,7 +18,7 @@ public record Attempt(String client, String node, Span span, Outcome outcome) {
 
   /** When its effect is there for certain. */
   long effectiveAt() {
-    return isDone() ? span.ended() : Span.NEVER;
+    return isDone() ? span.ended() : TimeSpan.NEVER;
   }
 
   Attempt withOutcome(Outcome other) {

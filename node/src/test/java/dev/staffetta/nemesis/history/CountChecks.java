@@ -19,14 +19,14 @@ final class CountChecks {
   private static final String ONCE = "delivered once";
   static final String MOVES = "a move loses and doubles nothing";
 
-  private final Ledger ledger;
+  private final HistoryIndex ledger;
   private final List<Violation> violations = new ArrayList<>();
 
-  private CountChecks(Ledger ledger) {
+  private CountChecks(HistoryIndex ledger) {
     this.ledger = ledger;
   }
 
-  static List<Violation> check(Ledger ledger) {
+  static List<Violation> check(HistoryIndex ledger) {
     CountChecks checks = new CountChecks(ledger);
     checks.everInstances();
     checks.inTheEnd();
@@ -34,12 +34,13 @@ final class CountChecks {
   }
 
   private void everInstances() {
-    Map<Ledger.Placement, List<Instance>> instances = new HashMap<>();
-    for (Life life : ledger.lives()) {
-      if (life.knownFrom != Span.NEVER) {
+    Map<HistoryIndex.Placement, List<MessageInstance>> instances = new HashMap<>();
+    for (InstanceHistory life : ledger.lives()) {
+      if (life.knownFrom != TimeSpan.NEVER) {
         instances
             .computeIfAbsent(
-                new Ledger.Placement(life.instance.folder(), life.token()), p -> new ArrayList<>())
+                new HistoryIndex.Placement(life.instance.folder(), life.token()),
+                p -> new ArrayList<>())
             .add(life.instance);
       }
     }
@@ -67,15 +68,15 @@ final class CountChecks {
   private static final class Sum {
     int made;
     int perhapsMade;
-    final Set<Instance> removed = new HashSet<>();
-    final Set<Instance> perhapsRemoved = new HashSet<>();
+    final Set<MessageInstance> removed = new HashSet<>();
+    final Set<MessageInstance> perhapsRemoved = new HashSet<>();
     int there;
   }
 
   private record OfAccount(String account, String token) {}
 
   private void inTheEnd() {
-    Map<Folder, Read> last = lastReads();
+    Map<Folder, FolderRead> last = lastReads();
     Map<OfAccount, Sum> sums = new HashMap<>();
     ledger.operations().stream().filter(o -> o.attempt().isPossible()).forEach(o -> add(o, sums));
     last.forEach(
@@ -96,9 +97,9 @@ final class CountChecks {
         });
   }
 
-  private Map<Folder, Read> lastReads() {
-    Map<Folder, Read> last = new HashMap<>();
-    for (Read read : ledger.reads()) {
+  private Map<Folder, FolderRead> lastReads() {
+    Map<Folder, FolderRead> last = new HashMap<>();
+    for (FolderRead read : ledger.reads()) {
       if (read.isFinal()) {
         last.merge(read.folder(), read, (a, b) -> a.span().ended() > b.span().ended() ? a : b);
       }

@@ -17,24 +17,24 @@ final class FlagChecks {
   static final Set<String> FLAGS = Set.of("\\Flagged", "\\Answered", "\\Draft", "nemesis");
 
   /** Where UIDs name several contents, a message can seem to be its own ancestor. */
-  private static final int MOST_ANCESTORS = 100;
+  private static final int MAX_ANCESTORS = 100;
 
-  private final Ledger ledger;
+  private final HistoryIndex ledger;
   private final List<Violation> violations = new ArrayList<>();
 
-  private FlagChecks(Ledger ledger) {
+  private FlagChecks(HistoryIndex ledger) {
     this.ledger = ledger;
   }
 
-  static List<Violation> check(Ledger ledger) {
+  static List<Violation> check(HistoryIndex ledger) {
     FlagChecks checks = new FlagChecks(ledger);
     ledger.reads().forEach(checks::check);
     return checks.violations;
   }
 
-  private void check(Read read) {
-    for (Read.Sighting sighting : read.messages()) {
-      Life life = ledger.lifeOf(new Instance(read.folder(), sighting.uid()));
+  private void check(FolderRead read) {
+    for (FolderRead.Sighting sighting : read.messages()) {
+      InstanceHistory life = ledger.lifeOf(new MessageInstance(read.folder(), sighting.uid()));
       for (String flag : FLAGS) {
         boolean isSet = sighting.flags().contains(flag);
         if (!isExplained(life, flag, isSet, read.span(), 0)) {
@@ -55,7 +55,7 @@ final class FlagChecks {
     }
   }
 
-  private List<Operation> about(Life life) {
+  private List<Operation> about(InstanceHistory life) {
     List<Operation> about = new ArrayList<>();
     life.origin.ifPresent(about::add);
     about.addAll(life.flagChanges);
@@ -63,7 +63,8 @@ final class FlagChecks {
   }
 
   /** Whether a read in that time may show this. */
-  private boolean isExplained(Life life, String flag, boolean isSet, Span read, int ancestors) {
+  private boolean isExplained(
+      InstanceHistory life, String flag, boolean isSet, TimeSpan read, int ancestors) {
     long lastOpposite = lastOpposite(life, flag, isSet, read.began());
     for (FlagChange change : life.flagChanges) {
       if (change.flag().equals(flag)
@@ -77,7 +78,8 @@ final class FlagChecks {
   }
 
   /** When the last acknowledged change to the other value began that ended before the read. */
-  private static long lastOpposite(Life life, String flag, boolean isSet, long readBegan) {
+  private static long lastOpposite(
+      InstanceHistory life, String flag, boolean isSet, long readBegan) {
     long last = Long.MIN_VALUE;
     for (FlagChange change : life.flagChanges) {
       Attempt attempt = change.attempt();
@@ -92,14 +94,15 @@ final class FlagChecks {
 
   /** Whether an instance may be like this from its beginning. */
   private boolean mayBegin(Optional<Operation> origin, String flag, boolean isSet, int ancestors) {
-    if (origin.isEmpty() || ancestors == MOST_ANCESTORS) {
+    if (origin.isEmpty() || ancestors == MAX_ANCESTORS) {
       return true;
     }
     if (origin.get() instanceof Delivery delivery) {
       return delivery.flags().contains(flag) == isSet;
     }
     if (origin.get() instanceof Transfer transfer) {
-      Span when = new Span(transfer.attempt().span().began(), transfer.attempt().effectiveAt());
+      TimeSpan when =
+          new TimeSpan(transfer.attempt().span().began(), transfer.attempt().effectiveAt());
       return isExplained(ledger.lifeOf(transfer.source()), flag, isSet, when, ancestors + 1);
     }
     return true;

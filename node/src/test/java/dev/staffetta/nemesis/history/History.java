@@ -5,9 +5,9 @@ import java.util.List;
 /** All that clients did and saw, in any order. */
 public record History(
     List<Operation> operations,
-    List<Read> reads,
-    List<Complaint> complaints,
-    List<Isolation> isolations) {
+    List<FolderRead> reads,
+    List<ClientAnomaly> complaints,
+    List<NetworkPartitionPeriod> isolations) {
   public History {
     operations = List.copyOf(operations);
     reads = List.copyOf(reads);

@@ -13,21 +13,21 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A cluster of two nodes that holds one account, simulated from a seed, with a {@link Defect}. Its
- * clients begin operations, which take effect later and are answered later still, so that they are
- * concurrent; it crashes and is split now and then. What comes out is a history.
+ * A cluster of two nodes that holds one account, simulated from a seed, with a {@link ModelDefect}.
+ * Its clients begin operations, which take effect later and are answered later still, so that they
+ * are concurrent; it crashes and is split now and then. What comes out is a history.
  */
 final class ModelCluster {
   private static final List<String> FLAGS = List.copyOf(FlagChecks.FLAGS);
   private static final int CLIENTS = 6;
 
   private final Random dice;
-  private final Defect defect;
+  private final ModelDefect defect;
   private final List<Folder> folders =
       List.of(new Folder("alice", "INBOX"), new Folder("alice", "Work"));
   private final List<Operation> operations = new ArrayList<>();
-  private final List<Read> reads = new ArrayList<>();
-  private final List<Isolation> isolations = new ArrayList<>();
+  private final List<FolderRead> reads = new ArrayList<>();
+  private final List<NetworkPartitionPeriod> isolations = new ArrayList<>();
   private final List<Pending> pending = new ArrayList<>();
   private ModelMailbox now = new ModelMailbox();
   private ModelMailbox durable = new ModelMailbox();
@@ -40,7 +40,7 @@ final class ModelCluster {
   private long clock;
   private int tokens;
 
-  ModelCluster(Defect defect, long seed) {
+  ModelCluster(ModelDefect defect, long seed) {
     this.defect = defect;
     this.dice = new Random(seed);
   }
@@ -58,7 +58,7 @@ final class ModelCluster {
     boolean isPossible = true;
     boolean hasNoEffect;
     OptionalLong uid = OptionalLong.empty();
-    List<Read.Sighting> seen = List.of();
+    List<FolderRead.Sighting> seen = List.of();
     long uidNext;
 
     Pending(int client, long began, Folder folder, Optional<Operation> draft) {
@@ -126,8 +126,8 @@ final class ModelCluster {
     Folder folder = folders.get(dice.nextInt(folders.size()));
     Folder other = folders.get(1 - folders.indexOf(folder));
     Attempt attempt =
-        new Attempt("client" + client, node(client), new Span(clock, clock), Outcome.UNKNOWN);
-    List<Read.Sighting> there = now.sightings(folder);
+        new Attempt("client" + client, node(client), new TimeSpan(clock, clock), Outcome.UNKNOWN);
+    List<FolderRead.Sighting> there = now.sightings(folder);
     int throwOf = dice.nextInt(10);
     if (throwOf < 3) {
       return new Pending(client, clock, folder, Optional.empty());
@@ -139,8 +139,8 @@ final class ModelCluster {
           new Delivery(attempt, "t" + tokens, List.of(folder), flags, OptionalLong.empty());
       return new Pending(client, clock, folder, Optional.of(delivery));
     }
-    Read.Sighting message = there.get(dice.nextInt(there.size()));
-    Instance instance = new Instance(folder, message.uid());
+    FolderRead.Sighting message = there.get(dice.nextInt(there.size()));
+    MessageInstance instance = new MessageInstance(folder, message.uid());
     Operation draft =
         switch (throwOf) {
           case 6 -> new Removal(attempt, instance, message.token(), "EXPUNGE");
@@ -167,7 +167,7 @@ final class ModelCluster {
     p.isApplied = true;
     ModelMailbox mailbox = now;
     if (isAlone(p.client)) {
-      if (defect != Defect.NO_FENCING) {
+      if (defect != ModelDefect.NO_FENCING) {
         p.isPossible = false;
         return;
       }
@@ -175,7 +175,7 @@ final class ModelCluster {
     }
     if (p.isRead()) {
       ModelMailbox source =
-          defect == Defect.STALE_READS && dice.nextInt(4) == 0 ? replica : mailbox;
+          defect == ModelDefect.STALE_READS && dice.nextInt(4) == 0 ? replica : mailbox;
       p.seen = source.sightings(p.folder);
       p.uidNext = source.uidNext(p.folder);
     } else {
@@ -188,7 +188,7 @@ final class ModelCluster {
     if (draft instanceof Delivery delivery) {
       ModelMailbox.Message message = new ModelMailbox.Message(delivery.token(), delivery.flags());
       p.uid = OptionalLong.of(mailbox.add(p.folder, message));
-      if (defect == Defect.NO_DEDUPLICATION && dice.nextInt(20) == 0) {
+      if (defect == ModelDefect.NO_DEDUPLICATION && dice.nextInt(20) == 0) {
         p.uid = OptionalLong.of(mailbox.add(p.folder, message));
       }
     } else if (draft instanceof FlagChange change) {
@@ -207,24 +207,24 @@ final class ModelCluster {
       p.hasNoEffect = true;
       return;
     }
-    boolean losesFlags = defect == Defect.FLAGS_NOT_MOVED && transfer.moves();
+    boolean losesFlags = defect == ModelDefect.FLAGS_NOT_MOVED && transfer.moves();
     p.uid =
         OptionalLong.of(
             mailbox.add(
                 transfer.target(),
                 losesFlags ? new ModelMailbox.Message(message.token(), Set.of()) : message));
-    if (transfer.moves() && !(isCrashing && defect == Defect.MOVE_NOT_ATOMIC)) {
+    if (transfer.moves() && !(isCrashing && defect == ModelDefect.MOVE_NOT_ATOMIC)) {
       mailbox.in(transfer.source().folder()).remove(transfer.source().uid());
     }
   }
 
   private void end(Pending p, Outcome outcome) {
     Attempt attempt =
-        new Attempt("client" + p.client, node(p.client), new Span(p.began, clock), outcome);
+        new Attempt("client" + p.client, node(p.client), new TimeSpan(p.began, clock), outcome);
     if (p.isRead()) {
       if (outcome == Outcome.DONE) {
         reads.add(
-            new Read(
+            new FolderRead(
                 attempt.client(),
                 attempt.node(),
                 attempt.span(),
@@ -275,9 +275,9 @@ final class ModelCluster {
       }
       end(p, Outcome.UNKNOWN);
     }
-    if (defect == Defect.ACKNOWLEDGED_BEFORE_FSYNC) {
+    if (defect == ModelDefect.ACKNOWLEDGED_BEFORE_FSYNC) {
       now = new ModelMailbox(durable);
-    } else if (defect == Defect.UIDNEXT_NOT_KEPT) {
+    } else if (defect == ModelDefect.UIDNEXT_NOT_KEPT) {
       now.forgetUidNext();
     }
   }
@@ -289,16 +289,17 @@ final class ModelCluster {
     } else {
       alone = Optional.empty();
       isolations.add(
-          new Isolation(new HashSet<>(List.of("node2")), new Span(splitSince, clock), false));
+          new NetworkPartitionPeriod(
+              new HashSet<>(List.of("node2")), new TimeSpan(splitSince, clock), false));
     }
   }
 
-  private Read read(
+  private FolderRead read(
       String client, String node, long at, Folder folder, ModelMailbox from, boolean isFinal) {
-    return new Read(
+    return new FolderRead(
         client,
         node,
-        new Span(at, at + 1),
+        new TimeSpan(at, at + 1),
         folder,
         1,
         OptionalLong.of(from.uidNext(folder)),

@@ -21,15 +21,15 @@ class ModelClusterTest {
   @Test
   void aRightClusterIsNotFoundFaultWith() {
     for (long seed = 1; seed <= 20; seed++) {
-      History history = new ModelCluster(Defect.NONE, seed).run(STEPS);
-      assertThat(Checker.check(history)).as("seed %d", seed).isEmpty();
+      History history = new ModelCluster(ModelDefect.NONE, seed).run(STEPS);
+      assertThat(HistoryChecker.check(history)).as("seed %d", seed).isEmpty();
       assertThat(history.operations()).as("seed %d", seed).hasSizeGreaterThan(200);
     }
   }
 
   @ParameterizedTest
-  @EnumSource(value = Defect.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void everyDefectIsCaught(Defect defect) {
+  @EnumSource(value = ModelDefect.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void everyDefectIsCaught(ModelDefect defect) {
     List<Long> missed =
         LongStream.rangeClosed(1, SEEDS)
             .filter(seed -> check(defect, seed).isEmpty())
@@ -41,14 +41,15 @@ class ModelClusterTest {
 
   @Test
   void whatIsCaughtIsCalledWhatItIs() {
-    assertThat(promisesBroken(Defect.ACKNOWLEDGED_BEFORE_FSYNC)).contains("acknowledged is kept");
-    assertThat(promisesBroken(Defect.NO_FENCING)).contains("one writer, fenced");
-    assertThat(promisesBroken(Defect.NO_DEDUPLICATION)).contains("delivered once");
-    assertThat(promisesBroken(Defect.UIDNEXT_NOT_KEPT)).contains("UIDs never lie");
-    assertThat(promisesBroken(Defect.FLAGS_NOT_MOVED)).containsOnly("no flag is lost");
+    assertThat(promisesBroken(ModelDefect.ACKNOWLEDGED_BEFORE_FSYNC))
+        .contains("acknowledged is kept");
+    assertThat(promisesBroken(ModelDefect.NO_FENCING)).contains("one writer, fenced");
+    assertThat(promisesBroken(ModelDefect.NO_DEDUPLICATION)).contains("delivered once");
+    assertThat(promisesBroken(ModelDefect.UIDNEXT_NOT_KEPT)).contains("UIDs never lie");
+    assertThat(promisesBroken(ModelDefect.FLAGS_NOT_MOVED)).containsOnly("no flag is lost");
   }
 
-  private static List<String> promisesBroken(Defect defect) {
+  private static List<String> promisesBroken(ModelDefect defect) {
     return IntStream.rangeClosed(1, SEEDS)
         .mapToObj(seed -> check(defect, seed))
         .flatMap(List::stream)
@@ -57,7 +58,7 @@ class ModelClusterTest {
         .toList();
   }
 
-  private static List<Violation> check(Defect defect, long seed) {
-    return Checker.check(new ModelCluster(defect, seed).run(STEPS));
+  private static List<Violation> check(ModelDefect defect, long seed) {
+    return HistoryChecker.check(new ModelCluster(defect, seed).run(STEPS));
   }
 }

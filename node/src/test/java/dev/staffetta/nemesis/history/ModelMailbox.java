@@ -37,7 +37,7 @@ final class ModelMailbox {
     return uid;
   }
 
-  void change(Instance instance, String flag, boolean sets) {
+  void change(MessageInstance instance, String flag, boolean sets) {
     in(instance.folder())
         .computeIfPresent(
             instance.uid(),
@@ -52,9 +52,9 @@ final class ModelMailbox {
             });
   }
 
-  List<Read.Sighting> sightings(Folder folder) {
+  List<FolderRead.Sighting> sightings(Folder folder) {
     return in(folder).entrySet().stream()
-        .map(e -> new Read.Sighting(e.getKey(), e.getValue().token(), e.getValue().flags()))
+        .map(e -> new FolderRead.Sighting(e.getKey(), e.getValue().token(), e.getValue().flags()))
         .toList();
   }
 

@@ -44,7 +44,8 @@ public sealed interface Operation {
   }
 
   /** A flag set or cleared. */
-  record FlagChange(Attempt attempt, Instance instance, String token, String flag, boolean sets)
+  record FlagChange(
+      Attempt attempt, MessageInstance instance, String token, String flag, boolean sets)
       implements Operation {
     @Override
     public Operation withOutcome(Outcome outcome) {
@@ -65,7 +66,7 @@ public sealed interface Operation {
    */
   record Transfer(
       Attempt attempt,
-      Instance source,
+      MessageInstance source,
       String token,
       Folder target,
       OptionalLong uid,
@@ -87,7 +88,8 @@ public sealed interface Operation {
    *
    * @param by the command
    */
-  record Removal(Attempt attempt, Instance instance, String token, String by) implements Operation {
+  record Removal(Attempt attempt, MessageInstance instance, String token, String by)
+      implements Operation {
     public Removal {
       Objects.requireNonNull(by);
     }

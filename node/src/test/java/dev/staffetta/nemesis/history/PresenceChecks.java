@@ -16,11 +16,11 @@ final class PresenceChecks {
   private static final String KEPT = "acknowledged is kept";
   private static final String GONE = "no deletion is undone";
 
-  private final Ledger ledger;
+  private final HistoryIndex ledger;
   private final Map<Folder, List<Delivery>> withoutUid = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
 
-  private PresenceChecks(Ledger ledger) {
+  private PresenceChecks(HistoryIndex ledger) {
     this.ledger = ledger;
     for (Operation operation : ledger.operations()) {
       if (operation instanceof Delivery delivery
@@ -33,15 +33,15 @@ final class PresenceChecks {
     }
   }
 
-  static List<Violation> check(Ledger ledger) {
+  static List<Violation> check(HistoryIndex ledger) {
     PresenceChecks checks = new PresenceChecks(ledger);
     ledger.reads().forEach(checks::check);
     return checks.violations;
   }
 
-  private void check(Read read) {
-    Set<Long> seen = Ledger.uids(read);
-    for (Life life : ledger.lives(read.folder())) {
+  private void check(FolderRead read) {
+    Set<Long> seen = HistoryIndex.uids(read);
+    for (InstanceHistory life : ledger.lives(read.folder())) {
       if (seen.contains(life.instance.uid())) {
         if (life.goneFrom < read.span().began()) {
           violations.add(
@@ -51,7 +51,7 @@ final class PresenceChecks {
                       + " ("
                       + life.token()
                       + ") was gone at "
-                      + new Span(life.goneFrom, life.goneFrom)
+                      + new TimeSpan(life.goneFrom, life.goneFrom)
                       + " and is there in "
                       + read,
                   ledger.about(life.token())));
@@ -68,7 +68,7 @@ final class PresenceChecks {
     checkDeliveriesWithoutUid(read);
   }
 
-  private void checkDeliveriesWithoutUid(Read read) {
+  private void checkDeliveriesWithoutUid(FolderRead read) {
     Set<String> tokens = new java.util.HashSet<>();
     read.messages().forEach(sighting -> tokens.add(sighting.token()));
     for (Delivery delivery : withoutUid.getOrDefault(read.folder(), List.of())) {

@@ -13,14 +13,14 @@ import java.util.Map;
 final class UidChecks {
   private static final String LIE = "UIDs never lie";
 
-  private final Ledger ledger;
+  private final HistoryIndex ledger;
   private final List<Violation> violations = new ArrayList<>();
 
-  private UidChecks(Ledger ledger) {
+  private UidChecks(HistoryIndex ledger) {
     this.ledger = ledger;
   }
 
-  static List<Violation> check(Ledger ledger) {
+  static List<Violation> check(HistoryIndex ledger) {
     UidChecks checks = new UidChecks(ledger);
     checks.oneContentEach();
     checks.validityStays();
@@ -29,7 +29,7 @@ final class UidChecks {
   }
 
   private void oneContentEach() {
-    for (Life life : ledger.lives()) {
+    for (InstanceHistory life : ledger.lives()) {
       if (life.tokens.size() > 1) {
         List<Operation> about = new ArrayList<>();
         life.tokens.forEach(token -> about.addAll(ledger.about(token)));
@@ -39,9 +39,9 @@ final class UidChecks {
   }
 
   private void validityStays() {
-    Map<Folder, Read> first = new HashMap<>();
-    for (Read read : ledger.reads()) {
-      Read other = first.putIfAbsent(read.folder(), read);
+    Map<Folder, FolderRead> first = new HashMap<>();
+    for (FolderRead read : ledger.reads()) {
+      FolderRead other = first.putIfAbsent(read.folder(), read);
       if (other != null && other.uidValidity() != read.uidValidity()) {
         violations.add(
             new Violation(
@@ -68,8 +68,9 @@ final class UidChecks {
   private void uidsGrow() {
     Map<Folder, List<Floor>> floors = new HashMap<>();
     Map<Folder, List<Measured>> measured = new HashMap<>();
-    for (Read read : ledger.reads()) {
-      long highest = read.messages().stream().mapToLong(Read.Sighting::uid).max().orElse(0) + 1;
+    for (FolderRead read : ledger.reads()) {
+      long highest =
+          read.messages().stream().mapToLong(FolderRead.Sighting::uid).max().orElse(0) + 1;
       long uidNext = Math.max(highest, read.uidNext().orElse(0));
       add(floors, read.folder(), new Floor(read.span().ended(), uidNext, read.toString()));
       if (read.uidNext().isPresent()) {
@@ -80,8 +81,8 @@ final class UidChecks {
             new Measured(read.span().began(), read.uidNext().getAsLong(), what, List.of()));
       }
     }
-    for (Life life : ledger.lives()) {
-      if (life.origin.isPresent() && life.knownFrom != Span.NEVER) {
+    for (InstanceHistory life : ledger.lives()) {
+      if (life.origin.isPresent() && life.knownFrom != TimeSpan.NEVER) {
         Operation origin = life.origin.get();
         long uid = life.instance.uid();
         String what = life.instance + " of " + life.token();

@@ -8,7 +8,7 @@ import java.util.List;
 final class Appender extends LoadClient {
   private final Folder folder;
 
-  Appender(String name, NodeAddress node, Scene scene, String account, long seed) {
+  Appender(String name, NodeAddress node, RoundContext scene, String account, long seed) {
     super(name, List.of(node), scene, seed);
     this.folder = new Folder(account, "INBOX");
   }

@@ -9,10 +9,10 @@ import java.util.List;
 public final class FinalReader {
   private static final String NAME = "reader";
 
-  private final Scene scene;
+  private final RoundContext scene;
   private final List<NodeAddress> nodes;
 
-  public FinalReader(Scene scene, List<NodeAddress> nodes) {
+  public FinalReader(RoundContext scene, List<NodeAddress> nodes) {
     this.scene = scene;
     this.nodes = List.copyOf(nodes);
   }
@@ -36,7 +36,7 @@ public final class FinalReader {
       throws InterruptedException {
     while (true) {
       try (FolderSession session = new FolderSession(NAME, node, scene, account)) {
-        for (String name : Scene.FOLDERS) {
+        for (String name : RoundContext.FOLDERS) {
           session.select(new Folder(account, name), true);
           if (withBodies) {
             session.readAll();

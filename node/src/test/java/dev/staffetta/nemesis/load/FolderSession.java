@@ -1,14 +1,14 @@
 package dev.staffetta.nemesis.load;
 
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.client.UnexpectedReply;
+import dev.staffetta.client.UnexpectedReplyException;
 import dev.staffetta.nemesis.history.Attempt;
+import dev.staffetta.nemesis.history.ClientFolderView;
 import dev.staffetta.nemesis.history.Folder;
-import dev.staffetta.nemesis.history.FollowedView;
+import dev.staffetta.nemesis.history.FolderRead;
 import dev.staffetta.nemesis.history.Operation.Delivery;
 import dev.staffetta.nemesis.history.Outcome;
-import dev.staffetta.nemesis.history.Read;
-import dev.staffetta.nemesis.history.Span;
+import dev.staffetta.nemesis.history.TimeSpan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,20 +32,20 @@ public final class FolderSession implements AutoCloseable {
 
   private final String client;
   private final NodeAddress node;
-  private final Scene scene;
+  private final RoundContext scene;
   private final ImapClient imap;
   private final Map<Long, String> tokens = new HashMap<>();
-  private FollowedView view = new FollowedView();
+  private ClientFolderView view = new ClientFolderView();
   private Folder folder = new Folder("", "");
   private long uidValidity;
 
   /** Connects and logs in. */
-  public FolderSession(String client, NodeAddress node, Scene scene, String account)
+  public FolderSession(String client, NodeAddress node, RoundContext scene, String account)
       throws IOException {
     this.client = client;
     this.node = node;
     this.scene = scene;
-    imap = new ImapClient(node.ports().imap(), Scene.REPLY_DEADLINE);
+    imap = new ImapClient(node.ports().imap(), RoundContext.REPLY_DEADLINE);
     try {
       imap.login(account, scene.password());
     } catch (IOException e) {
@@ -71,7 +71,7 @@ public final class FolderSession implements AutoCloseable {
     return folder;
   }
 
-  FollowedView view() {
+  ClientFolderView view() {
     return view;
   }
 
@@ -90,7 +90,7 @@ public final class FolderSession implements AutoCloseable {
   /** Selects a folder and learns all of it; what it saw is written down. */
   public void select(Folder selected, boolean isFinal) throws IOException {
     tokens.clear();
-    view = new FollowedView();
+    view = new ClientFolderView();
     folder = selected;
     long began = scene.recorder().now();
     String told = String.join("\n", ok("SELECT " + folder.name()).untagged());
@@ -116,31 +116,38 @@ public final class FolderSession implements AutoCloseable {
     while (unknown.isPresent()) {
       long first = unknown.getAsLong();
       List<String> answers =
-          ok("FETCH " + first + ":* (UID FLAGS BODY.PEEK[HEADER.FIELDS (" + Letter.FIELDS + ")])")
+          ok("FETCH "
+                  + first
+                  + ":* (UID FLAGS BODY.PEEK[HEADER.FIELDS ("
+                  + SelfCheckingMessage.FIELDS
+                  + ")])")
               .untagged();
       for (String answer : answers) {
         Matcher uid = UID.matcher(answer);
         if (FETCHED.matcher(answer).lookingAt() && uid.find()) {
-          Letter.token(answer).ifPresent(t -> tokens.put(Long.valueOf(uid.group(1)), t));
+          SelfCheckingMessage.token(answer)
+              .ifPresent(t -> tokens.put(Long.valueOf(uid.group(1)), t));
         }
       }
       unknown = view.firstUnknown(tokens::containsKey);
       if (unknown.equals(OptionalLong.of(first))) {
-        throw new UnexpectedReply(
+        throw new UnexpectedReplyException(
             "FETCH " + first + " in " + folder, "OK, but UID, FLAGS or header were not there");
       }
     }
   }
 
   private void record(long began, OptionalLong uidNext, boolean isFinal) {
-    Span span = new Span(began, scene.recorder().now());
-    List<Read.Sighting> messages =
+    TimeSpan span = new TimeSpan(began, scene.recorder().now());
+    List<FolderRead.Sighting> messages =
         view.uids().stream()
-            .map(uid -> new Read.Sighting(uid, token(uid), view.flags(uid)))
+            .map(uid -> new FolderRead.Sighting(uid, token(uid), view.flags(uid)))
             .toList();
     scene
         .recorder()
-        .add(new Read(client, node.name(), span, folder, uidValidity, uidNext, messages, isFinal));
+        .add(
+            new FolderRead(
+                client, node.name(), span, folder, uidValidity, uidNext, messages, isFinal));
   }
 
   /** Holds what it followed against what the server says when asked anew. */
@@ -183,7 +190,7 @@ public final class FolderSession implements AutoCloseable {
       Matcher literal = LITERAL.matcher(answer);
       if (FETCHED.matcher(answer).lookingAt() && literal.find()) {
         int end = literal.end() + Integer.parseInt(literal.group(1));
-        if (!Letter.isWhole(answer.substring(literal.end(), end))) {
+        if (!SelfCheckingMessage.isWhole(answer.substring(literal.end(), end))) {
           complain("a body in " + folder + " is not what was sent: " + answer.substring(0, 80));
         }
       }
@@ -202,14 +209,14 @@ public final class FolderSession implements AutoCloseable {
   private ImapClient.Response ok(String command) throws IOException {
     ImapClient.Response response = command(command);
     if (!response.tagged().startsWith("OK")) {
-      throw new UnexpectedReply(command, response.tagged());
+      throw new UnexpectedReplyException(command, response.tagged());
     }
     return response;
   }
 
   /** Appends a new message and writes down what became of it; the answer, without its tag. */
   public String appendOne(Folder target, Random dice) throws IOException {
-    Letter letter = Letter.random(dice);
+    SelfCheckingMessage letter = SelfCheckingMessage.random(dice);
     long began = scene.recorder().now();
     Outcome outcome = Outcome.UNKNOWN;
     OptionalLong uid = OptionalLong.empty();
@@ -223,7 +230,7 @@ public final class FolderSession implements AutoCloseable {
       return response.tagged();
     } finally {
       Attempt attempt =
-          new Attempt(client, node.name(), new Span(began, scene.recorder().now()), outcome);
+          new Attempt(client, node.name(), new TimeSpan(began, scene.recorder().now()), outcome);
       scene.recorder().add(new Delivery(attempt, letter.token(), List.of(target), Set.of(), uid));
     }
   }

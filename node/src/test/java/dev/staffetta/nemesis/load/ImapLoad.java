@@ -1,10 +1,10 @@
 package dev.staffetta.nemesis.load;
 
 import dev.staffetta.client.ImapClient;
-import dev.staffetta.client.UnexpectedReply;
+import dev.staffetta.client.UnexpectedReplyException;
 import dev.staffetta.nemesis.history.Attempt;
 import dev.staffetta.nemesis.history.Folder;
-import dev.staffetta.nemesis.history.Instance;
+import dev.staffetta.nemesis.history.MessageInstance;
 import dev.staffetta.nemesis.history.Operation.Delivery;
 import dev.staffetta.nemesis.history.Operation.FlagChange;
 import dev.staffetta.nemesis.history.Operation.Removal;
@@ -30,7 +30,7 @@ final class ImapLoad extends LoadClient {
   private static final Pattern APPENDED = Pattern.compile("APPENDUID \\d+ (\\d+)");
   private static final Pattern COPIED = Pattern.compile("COPYUID \\d+ \\d+ (\\d+)");
 
-  ImapLoad(String name, List<NodeAddress> nodes, Scene scene, long seed) {
+  ImapLoad(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
     super(name, nodes, scene, seed);
   }
 
@@ -38,7 +38,7 @@ final class ImapLoad extends LoadClient {
   void session() throws IOException, InterruptedException {
     String account = scene.anyAccount(dice);
     try (FolderSession session = new FolderSession(name, node, scene, account)) {
-      session.select(Scene.anyFolder(account, dice), false);
+      session.select(RoundContext.anyFolder(account, dice), false);
       for (int i = 0; i < COMMANDS_PER_SESSION && scene.goesOn(); i++) {
         act(session, account);
         scene.pause(dice.nextInt(60));
@@ -52,14 +52,14 @@ final class ImapLoad extends LoadClient {
     if (throwOf < 4) {
       session.refresh(false);
     } else if (throwOf == 4) {
-      session.select(Scene.anyFolder(account, dice), false);
+      session.select(RoundContext.anyFolder(account, dice), false);
     } else if (throwOf == 5) {
       session.idle(Duration.ofMillis(dice.nextInt(1_500)));
     } else if (uids.isEmpty() || (throwOf < 8 && uids.size() < FULL)) {
-      append(session, Scene.anyFolder(account, dice));
+      append(session, RoundContext.anyFolder(account, dice));
     } else {
       long uid = uids.get(dice.nextInt(uids.size()));
-      Folder target = Scene.anyFolder(account, dice);
+      Folder target = RoundContext.anyFolder(account, dice);
       if (uids.size() > FULL || throwOf == 19) {
         expunge(session, uid);
       } else if (throwOf < 15 || target.equals(session.folder())) {
@@ -71,7 +71,7 @@ final class ImapLoad extends LoadClient {
   }
 
   private void append(FolderSession session, Folder target) throws IOException {
-    Letter letter = Letter.random(dice);
+    SelfCheckingMessage letter = SelfCheckingMessage.random(dice);
     Set<String> flags = dice.nextBoolean() ? Set.of() : Set.of(anyFlag());
     long began = now();
     try {
@@ -80,7 +80,7 @@ final class ImapLoad extends LoadClient {
       OptionalLong uid = number(APPENDED, response);
       record(letter, target, flags, began, outcome(response), uid);
       fail("APPEND", response);
-    } catch (UnexpectedReply answered) {
+    } catch (UnexpectedReplyException answered) {
       throw answered;
     } catch (IOException open) {
       record(letter, target, flags, began, Outcome.UNKNOWN, OptionalLong.empty());
@@ -89,7 +89,7 @@ final class ImapLoad extends LoadClient {
   }
 
   private void record(
-      Letter letter,
+      SelfCheckingMessage letter,
       Folder target,
       Set<String> flags,
       long began,
@@ -101,7 +101,7 @@ final class ImapLoad extends LoadClient {
   }
 
   private void store(FolderSession session, long uid) throws IOException {
-    Instance instance = new Instance(session.folder(), uid);
+    MessageInstance instance = new MessageInstance(session.folder(), uid);
     String token = session.token(uid);
     String flag = anyFlag();
     boolean sets = dice.nextInt(3) != 0;
@@ -113,7 +113,7 @@ final class ImapLoad extends LoadClient {
   }
 
   private void expunge(FolderSession session, long uid) throws IOException {
-    Instance instance = new Instance(session.folder(), uid);
+    MessageInstance instance = new MessageInstance(session.folder(), uid);
     String token = session.token(uid);
     ImapClient.Response marked = session.command("UID STORE " + uid + " +FLAGS.SILENT (\\Deleted)");
     fail("STORE", marked);
@@ -136,7 +136,7 @@ final class ImapLoad extends LoadClient {
       ImapClient.Response response = session.command(command);
       note.of(attempt(began, outcome(response)));
       fail(command, response);
-    } catch (UnexpectedReply answered) {
+    } catch (UnexpectedReplyException answered) {
       throw answered;
     } catch (IOException open) {
       note.of(attempt(began, Outcome.UNKNOWN));
@@ -147,7 +147,7 @@ final class ImapLoad extends LoadClient {
   private void transfer(FolderSession session, long uid, Folder target, boolean moves)
       throws IOException {
     String command = (moves ? "UID MOVE " : "UID COPY ") + uid + " " + target.name();
-    Instance source = new Instance(session.folder(), uid);
+    MessageInstance source = new MessageInstance(session.folder(), uid);
     String token = session.token(uid);
     long began = now();
     try {
@@ -158,7 +158,7 @@ final class ImapLoad extends LoadClient {
       Attempt attempt = attempt(began, foundNothing ? Outcome.REFUSED : outcome);
       scene.recorder().add(new Transfer(attempt, source, token, target, newUid, moves));
       fail(command, response);
-    } catch (UnexpectedReply answered) {
+    } catch (UnexpectedReplyException answered) {
       throw answered;
     } catch (IOException open) {
       Attempt attempt = attempt(began, Outcome.UNKNOWN);

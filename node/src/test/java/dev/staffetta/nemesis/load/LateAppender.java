@@ -15,7 +15,7 @@ final class LateAppender extends LoadClient {
   LateAppender(
       String name,
       NodeAddress node,
-      Scene scene,
+      RoundContext scene,
       String account,
       CountDownLatch told,
       int laterMillis,

@@ -1,9 +1,9 @@
 package dev.staffetta.nemesis.load;
 
-import dev.staffetta.client.UnexpectedReply;
+import dev.staffetta.client.UnexpectedReplyException;
 import dev.staffetta.nemesis.history.Attempt;
 import dev.staffetta.nemesis.history.Outcome;
-import dev.staffetta.nemesis.history.Span;
+import dev.staffetta.nemesis.history.TimeSpan;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -22,13 +22,13 @@ import java.util.concurrent.Callable;
  */
 abstract class LoadClient implements Callable<Void> {
   /** How long who comes again may be told to, before a person would notice. */
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final int PAUSE_AFTER_FAILURE_MILLIS = 200;
   private static final long NEVER = -1;
 
   final String name;
-  final Scene scene;
+  final RoundContext scene;
   final Random dice;
 
   /** The node of this session; the client's own thread changes it between two. */
@@ -47,7 +47,7 @@ abstract class LoadClient implements Callable<Void> {
    *
    * @param nodes one that it is bound to, or several that it roams over
    */
-  LoadClient(String name, List<NodeAddress> nodes, Scene scene, long seed) {
+  LoadClient(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
     this.name = name;
     this.nodes = List.copyOf(nodes);
     this.scene = scene;
@@ -67,7 +67,7 @@ abstract class LoadClient implements Callable<Void> {
       try {
         session();
         succeeded();
-      } catch (UnexpectedReply refused) {
+      } catch (UnexpectedReplyException refused) {
         failed();
         judge(refused);
         scene.pause(PAUSE_AFTER_FAILURE_MILLIS);
@@ -86,7 +86,7 @@ abstract class LoadClient implements Callable<Void> {
   /** Whether a reply is a temporary refusal, which is always allowed. */
   abstract boolean isTemporary(String reply);
 
-  void judge(UnexpectedReply refused) {
+  void judge(UnexpectedReplyException refused) {
     if (!isTemporary(refused.reply())) {
       complain(refused.getMessage());
     }
@@ -95,11 +95,11 @@ abstract class LoadClient implements Callable<Void> {
   private void judge(IOException ended, long began) {
     long now = scene.recorder().now();
     if (ended instanceof SocketTimeoutException) {
-      complain("no answer within " + Scene.REPLY_DEADLINE.toSeconds() + " s: " + ended);
+      complain("no answer within " + RoundContext.REPLY_DEADLINE.toSeconds() + " s: " + ended);
     } else if (!roams() && !scene.disturbances().excuse(node.name(), began, now)) {
       complain(
           "the session ended, though nothing was done to its node since "
-              + new Span(began, now)
+              + new TimeSpan(began, now)
               + ": "
               + ended);
     }
@@ -116,7 +116,7 @@ abstract class LoadClient implements Callable<Void> {
       long nanos = now() - failingSince;
       failingSince = NEVER;
       longestFailureNanos = Math.max(longestFailureNanos, nanos);
-      if (roams() && nanos > PATIENCE.toNanos()) {
+      if (roams() && nanos > TIMEOUT.toNanos()) {
         complain("it had to try again for " + Duration.ofNanos(nanos));
       }
     }
@@ -142,6 +142,6 @@ abstract class LoadClient implements Callable<Void> {
     } else if (outcome == Outcome.UNKNOWN) {
       failed();
     }
-    return new Attempt(name, node.name(), new Span(began, now()), outcome);
+    return new Attempt(name, node.name(), new TimeSpan(began, now()), outcome);
   }
 }

@@ -2,7 +2,7 @@ package dev.staffetta.nemesis.load;
 
 import dev.staffetta.client.Pop3Client;
 import dev.staffetta.nemesis.history.Folder;
-import dev.staffetta.nemesis.history.Instance;
+import dev.staffetta.nemesis.history.MessageInstance;
 import dev.staffetta.nemesis.history.Operation.Removal;
 import dev.staffetta.nemesis.history.Outcome;
 import java.io.IOException;
@@ -16,16 +16,16 @@ import java.util.Optional;
 final class Pop3Load extends LoadClient {
   private static final int MESSAGES_PER_SESSION = 3;
 
-  Pop3Load(String name, List<NodeAddress> nodes, Scene scene, long seed) {
+  Pop3Load(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
     super(name, nodes, scene, seed);
   }
 
-  private record Marked(Instance instance, String token) {}
+  private record Marked(MessageInstance instance, String token) {}
 
   @Override
   void session() throws IOException, InterruptedException {
     String account = scene.anyAccount(dice);
-    try (Pop3Client pop3 = new Pop3Client(node.ports().pop3(), Scene.REPLY_DEADLINE)) {
+    try (Pop3Client pop3 = new Pop3Client(node.ports().pop3(), RoundContext.REPLY_DEADLINE)) {
       pop3.login(account, scene.password());
       List<Map.Entry<Integer, String>> there = new ArrayList<>(pop3.uidl().entrySet());
       List<Marked> marked = new ArrayList<>();
@@ -45,14 +45,15 @@ final class Pop3Load extends LoadClient {
         new String(
             pop3.text(isWanted ? "RETR " + number : "TOP " + number + " 0"),
             StandardCharsets.ISO_8859_1);
-    Optional<String> token = Letter.token(text);
-    if (token.isEmpty() || (isWanted && !Letter.isWhole(text))) {
+    Optional<String> token = SelfCheckingMessage.token(text);
+    if (token.isEmpty() || (isWanted && !SelfCheckingMessage.isWhole(text))) {
       complain("message " + uniqueId + " of " + account + " is not what was sent: " + token);
       return Optional.empty();
     }
     pop3.ok("DELE " + number);
     long uid = Long.parseLong(uniqueId.substring(uniqueId.indexOf('.') + 1));
-    return Optional.of(new Marked(new Instance(new Folder(account, "INBOX"), uid), token.get()));
+    return Optional.of(
+        new Marked(new MessageInstance(new Folder(account, "INBOX"), uid), token.get()));
   }
 
   /** Only QUIT deletes (RFC 1939 6). */

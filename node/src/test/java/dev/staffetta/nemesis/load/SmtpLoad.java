@@ -13,13 +13,13 @@ import java.util.Set;
 final class SmtpLoad extends LoadClient {
   private static final int MESSAGES_PER_SESSION = 20;
 
-  SmtpLoad(String name, List<NodeAddress> nodes, Scene scene, long seed) {
+  SmtpLoad(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
     super(name, nodes, scene, seed);
   }
 
   @Override
   void session() throws IOException, InterruptedException {
-    try (SmtpClient smtp = new SmtpClient(node.ports().smtp(), Scene.REPLY_DEADLINE)) {
+    try (SmtpClient smtp = new SmtpClient(node.ports().smtp(), RoundContext.REPLY_DEADLINE)) {
       for (int i = 0; i < MESSAGES_PER_SESSION && scene.goesOn(); i++) {
         deliver(smtp);
         scene.pause(dice.nextInt(200));
@@ -28,7 +28,7 @@ final class SmtpLoad extends LoadClient {
   }
 
   private void deliver(SmtpClient smtp) throws IOException {
-    Letter letter = Letter.random(dice);
+    SelfCheckingMessage letter = SelfCheckingMessage.random(dice);
     String first = scene.anyAccount(dice);
     String second = dice.nextInt(3) == 0 ? scene.anyAccount(dice) : first;
     List<String> recipients = first.equals(second) ? List.of(first) : List.of(first, second);
@@ -43,7 +43,8 @@ final class SmtpLoad extends LoadClient {
     }
   }
 
-  private void record(Letter letter, List<String> recipients, long began, Outcome outcome) {
+  private void record(
+      SelfCheckingMessage letter, List<String> recipients, long began, Outcome outcome) {
     scene
         .recorder()
         .add(

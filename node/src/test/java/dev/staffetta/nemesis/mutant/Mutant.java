@@ -15,13 +15,13 @@ public enum Mutant {
 
   /** The store takes a stale writer's events, whatever came before them. */
   NO_FENCING(
-      "mailbox-actors/src/main/java/dev/staffetta/store/log/EntryApplier.java",
+      "mailbox-actors/src/main/java/dev/staffetta/store/log/LogEntryApplier.java",
       "if (!holds(batch.getRequirements(i))) {",
       "if (System.nanoTime() == 0 && !holds(batch.getRequirements(i))) {"),
 
   /** A delivery that is tried again is not recognised. */
   NO_DEDUPLICATION(
-      "mailbox-actors/src/main/java/dev/staffetta/mailbox/RecentIds.java",
+      "mailbox-actors/src/main/java/dev/staffetta/mailbox/AppendDeduplicationIndex.java",
       "OptionalLong uid = chunks.get(i).uid(id);",
       "OptionalLong uid = OptionalLong.empty();"),
 
@@ -31,11 +31,11 @@ public enum Mutant {
    */
   GROWING_PIECES(
       new Change(
-          "mailbox-actors/src/main/java/dev/staffetta/store/link/LinkAppender.java",
+          "mailbox-actors/src/main/java/dev/staffetta/store/link/LinkLogAppender.java",
           "unanswered = Optional.of(piece);",
           ""),
       new Change(
-          "mailbox-actors/src/main/java/dev/staffetta/store/link/IncomingPieces.java",
+          "mailbox-actors/src/main/java/dev/staffetta/store/link/AppendEntriesGuard.java",
           "if (request.getEntriesCount() == 0) {",
           "if (System.nanoTime() != 0) {"));
 

@@ -34,7 +34,7 @@ public final class MutantBuild {
     }
     compile(sources, classes, root.resolve("node/target/staffetta/lib"));
     Path agent = directory.resolve("agent.jar");
-    AgentJar.pack(agent, ClassSwap.class);
+    AgentJar.pack(agent, ClassSwapAgent.class);
     return "-javaagent:" + agent + "=" + classes;
   }
 

@@ -20,10 +20,10 @@ final class BounceReader {
 
   private final String account;
   private final String password;
-  private final RelayRecord record;
+  private final RelayHistoryRecorder record;
   private long lastUid;
 
-  BounceReader(String account, String password, RelayRecord record) {
+  BounceReader(String account, String password, RelayHistoryRecorder record) {
     this.account = account;
     this.password = password;
     this.record = record;

@@ -1,6 +1,6 @@
 package dev.staffetta.nemesis.relay;
 
-import dev.staffetta.nemesis.relay.RelayRecord.Connected;
+import dev.staffetta.nemesis.relay.RelayHistoryRecorder.Connected;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -64,7 +64,7 @@ final class RelayChecker {
     if (back.size() > 1 + submission.openEnds()) {
       violations.add(recipient + " was reported " + back.size() + " times, sent " + submission);
     }
-    if (RelayLetter.isTaken(recipient)) {
+    if (RelayTestMessage.isTaken(recipient)) {
       if (!back.isEmpty()) {
         violations.add(recipient + " was reported as failed, and its server takes it");
       }

@@ -15,7 +15,8 @@ class RelayCheckerTest {
   private static final String TAKEN = "known7.1@d1.test";
 
   private static final String REFUSED = "known7.2@d12.test";
-  private static final RelayLetter LETTER = new RelayLetter(7, ALICE, List.of(TAKEN, REFUSED));
+  private static final RelayTestMessage LETTER =
+      new RelayTestMessage(7, ALICE, List.of(TAKEN, REFUSED));
   private static final Receipt CAME = new Receipt(TAKEN, 0, true, true);
   private static final Bounce BACK = new Bounce(REFUSED, ALICE);
 
@@ -104,8 +105,9 @@ class RelayCheckerTest {
   void aLetterIsKnownByItsText() {
     String text = new String(LETTER.bytes(), java.nio.charset.StandardCharsets.US_ASCII);
 
-    assertThat(RelayLetter.isWhole(TAKEN, "Received: by mail.example.com\r\n" + text)).isTrue();
-    assertThat(RelayLetter.isWhole("known8.1@d1.test", text)).isFalse();
-    assertThat(RelayLetter.isWhole(TAKEN, text.replace("end", "End"))).isFalse();
+    assertThat(RelayTestMessage.isWhole(TAKEN, "Received: by mail.example.com\r\n" + text))
+        .isTrue();
+    assertThat(RelayTestMessage.isWhole("known8.1@d1.test", text)).isFalse();
+    assertThat(RelayTestMessage.isWhole(TAKEN, text.replace("end", "End"))).isFalse();
   }
 }

@@ -1,6 +1,6 @@
 package dev.staffetta.nemesis.relay;
 
-import dev.staffetta.nemesis.fault.Cluster;
+import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.relay.RelayVerdict.Duplicates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +26,8 @@ public final class RelayRun implements AutoCloseable {
   private static final int ACCOUNTS = 4;
   private static final int SENDERS = 6;
   private static final int PACE_MILLIS = 20;
-  private static final int LONGEST_DOWN_MILLIS = 5_000;
-  private static final int MOST_SHOWN = 20;
+  private static final int MAX_DOWN_MILLIS = 5_000;
+  private static final int MAX_SHOWN = 20;
 
   /** As connections-to-hosts: so many at once are right, and not again within a second. */
   private static final int STORM = 5;
@@ -35,11 +35,11 @@ public final class RelayRun implements AutoCloseable {
   private final RelayPlan plan;
   private final Consumer<String> out;
   private final Random dice;
-  private final RelayRecord record;
+  private final RelayHistoryRecorder record;
   private final List<ScriptedDestination> destinations = new ArrayList<>();
   private final List<String> accounts;
   private final List<BounceReader> readers;
-  private final Cluster cluster;
+  private final ProcessCluster cluster;
   private final Path directory;
   private long awayFrom;
   private long awayTo;
@@ -56,7 +56,7 @@ public final class RelayRun implements AutoCloseable {
     this.plan = plan;
     this.out = out;
     this.dice = new Random(plan.seed());
-    this.record = new RelayRecord(plan.forgetEvery());
+    this.record = new RelayHistoryRecorder(plan.forgetEvery());
     this.directory = directory;
     this.accounts =
         IntStream.rangeClosed(1, ACCOUNTS).mapToObj(i -> "user" + i + "@example.com").toList();
@@ -69,7 +69,8 @@ public final class RelayRun implements AutoCloseable {
     settings.add("staffetta.relay.schedule.first-retry = 1s");
     settings.add("staffetta.relay.schedule.last-retry = 5s");
     this.cluster =
-        new Cluster(directory, Cluster.JAVA_OPTIONS + " " + javaOptions, false, settings);
+        new ProcessCluster(
+            directory, ProcessCluster.JAVA_OPTIONS + " " + javaOptions, false, settings);
     try {
       cluster.add(IntStream.rangeClosed(1, plan.nodes()).toArray());
       cluster.awaitReady(HEALS_WITHIN);
@@ -86,7 +87,7 @@ public final class RelayRun implements AutoCloseable {
 
   /** The promises that were broken. */
   public List<String> run() throws IOException, InterruptedException {
-    BlockingQueue<RelayLetter> letters = new LinkedBlockingQueue<>();
+    BlockingQueue<RelayTestMessage> letters = new LinkedBlockingQueue<>();
     ExecutorService threads = Executors.newFixedThreadPool(SENDERS + 2);
     long began = System.nanoTime();
     try {
@@ -116,7 +117,7 @@ public final class RelayRun implements AutoCloseable {
   }
 
   /** Puts letters in the queue of the senders, evenly. */
-  private void write(BlockingQueue<RelayLetter> letters, Random chance) {
+  private void write(BlockingQueue<RelayTestMessage> letters, Random chance) {
     long began = System.nanoTime();
     int written = 0;
     try {
@@ -124,7 +125,7 @@ public final class RelayRun implements AutoCloseable {
         double share = (double) (System.nanoTime() - began) / plan.lasts().toNanos();
         for (; written < Math.min(plan.messages(), share * plan.messages()); written++) {
           String sender = accounts.get(chance.nextInt(accounts.size()));
-          letters.add(RelayLetter.random(written, sender, plan.destinations(), chance));
+          letters.add(RelayTestMessage.random(written, sender, plan.destinations(), chance));
         }
         Thread.sleep(PACE_MILLIS);
       }
@@ -152,7 +153,7 @@ public final class RelayRun implements AutoCloseable {
 
   private void kill(int number) throws IOException, InterruptedException {
     int victim = cluster.numbers().get(dice.nextInt(cluster.numbers().size()));
-    int down = 100 + dice.nextInt(LONGEST_DOWN_MILLIS);
+    int down = 100 + dice.nextInt(MAX_DOWN_MILLIS);
     record.killed(System.nanoTime());
     cluster.process(victim).kill();
     out.accept(format("kill %d: node%d, started again after %.1f s", number, victim, down / 1e3));
@@ -244,7 +245,7 @@ public final class RelayRun implements AutoCloseable {
             rates.peakOfOne(began, System.nanoTime(), domain -> true),
             rates.peakOfOne(awayFrom, awayTo, this::goesAway),
             rates.peakOfOne(awayTo, awayTo + Duration.ofSeconds(10).toNanos(), this::goesAway)));
-    violations.stream().limit(MOST_SHOWN).forEach(v -> out.accept("  " + v));
+    violations.stream().limit(MAX_SHOWN).forEach(v -> out.accept("  " + v));
     out.accept(
         violations.isEmpty()
             ? "seed " + plan.seed() + ": all promises hold"
@@ -256,7 +257,8 @@ public final class RelayRun implements AutoCloseable {
 
   private boolean goesAway(String domain) {
     return destinations.stream()
-        .filter(d -> d.manner() == Manner.AWAY || d.manner() == Manner.BUSY)
+        .filter(
+            d -> d.manner() == DestinationBehavior.AWAY || d.manner() == DestinationBehavior.BUSY)
         .anyMatch(d -> d.domain().equals(domain));
   }
 

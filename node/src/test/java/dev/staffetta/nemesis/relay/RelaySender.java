@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis.relay;
 
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.client.UnexpectedReply;
+import dev.staffetta.client.UnexpectedReplyException;
 import dev.staffetta.nemesis.load.NodeAddress;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -22,20 +22,20 @@ final class RelaySender implements Runnable, AutoCloseable {
   private static final int LETTERS_PER_SESSION = 20;
   private static final int PAUSE_MILLIS = 200;
 
-  private final BlockingQueue<RelayLetter> letters;
+  private final BlockingQueue<RelayTestMessage> letters;
   private final List<NodeAddress> nodes;
   private final String password;
-  private final RelayRecord record;
+  private final RelayHistoryRecorder record;
   private final Random dice;
   private SmtpClient session;
   private String sessionOf = "";
   private int sessionLetters;
 
   RelaySender(
-      BlockingQueue<RelayLetter> letters,
+      BlockingQueue<RelayTestMessage> letters,
       List<NodeAddress> nodes,
       String password,
-      RelayRecord record,
+      RelayHistoryRecorder record,
       long seed) {
     this.letters = letters;
     this.nodes = List.copyOf(nodes);
@@ -56,7 +56,7 @@ final class RelaySender implements Runnable, AutoCloseable {
     }
   }
 
-  private void submit(RelayLetter letter) throws InterruptedException {
+  private void submit(RelayTestMessage letter) throws InterruptedException {
     long deadline = System.nanoTime() + ACCEPTED_WITHIN.toNanos();
     int openEnds = 0;
     while (System.nanoTime() < deadline) {
@@ -80,8 +80,8 @@ final class RelaySender implements Runnable, AutoCloseable {
   }
 
   /** Of refusals only temporary ones are right. */
-  private void complain(RelayLetter letter, IOException failure) {
-    if (failure instanceof UnexpectedReply refused && !refused.reply().startsWith("4")) {
+  private void complain(RelayTestMessage letter, IOException failure) {
+    if (failure instanceof UnexpectedReplyException refused && !refused.reply().startsWith("4")) {
       record.complain("letter " + letter.number() + " was refused: " + refused.getMessage());
     } else if (failure instanceof SocketTimeoutException) {
       record.complain("letter " + letter.number() + " had no answer within " + REPLY_LIMIT);

@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis.relay;
 
-import dev.staffetta.exchanger.Conduct;
-import dev.staffetta.exchanger.Ending;
+import dev.staffetta.exchanger.EndOfDataOutcome;
+import dev.staffetta.exchanger.ExchangerBehavior;
 import dev.staffetta.exchanger.MailExchanger;
 import java.io.IOException;
 import java.util.List;
@@ -12,18 +12,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** A destination and its manner. */
-final class ScriptedDestination implements Conduct, AutoCloseable {
+final class ScriptedDestination implements ExchangerBehavior, AutoCloseable {
   private static final long SLOWNESS_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  private final Manner manner;
+  private final DestinationBehavior manner;
   private final MailExchanger exchanger;
   private final AtomicInteger transactions = new AtomicInteger();
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
   private volatile boolean isBusy;
 
-  ScriptedDestination(int number, RelayRecord record) throws IOException {
-    this.manner = Manner.of(number);
-    this.exchanger = MailExchanger.open(RelayLetter.domain(number), this, record);
+  ScriptedDestination(int number, RelayHistoryRecorder record) throws IOException {
+    this.manner = DestinationBehavior.of(number);
+    this.exchanger = MailExchanger.open(RelayTestMessage.domain(number), this, record);
   }
 
   /** The line of a node's settings by which its mail comes here. */
@@ -36,58 +36,63 @@ final class ScriptedDestination implements Conduct, AutoCloseable {
     return exchanger.domain();
   }
 
-  Manner manner() {
+  DestinationBehavior manner() {
     return manner;
   }
 
   /** If that is its manner. */
   void goAway() {
-    isBusy = manner == Manner.BUSY;
-    if (manner == Manner.AWAY) {
+    isBusy = manner == DestinationBehavior.BUSY;
+    if (manner == DestinationBehavior.AWAY) {
       exchanger.close();
     }
   }
 
   void comeBack() throws IOException {
     isBusy = false;
-    if (manner == Manner.AWAY) {
+    if (manner == DestinationBehavior.AWAY) {
       exchanger.reopen();
     }
   }
 
   @Override
   public String greeting() {
-    return isBusy ? "421 4.3.2 too busy, come back later" : Conduct.super.greeting();
+    return isBusy ? "421 4.3.2 too busy, come back later" : ExchangerBehavior.super.greeting();
   }
 
   @Override
   public String mail() {
-    boolean breaksOff = manner == Manner.BREAKS_OFF && transactions.incrementAndGet() % 5 == 0;
-    return breaksOff ? "421 4.3.0 have to go" : Conduct.super.mail();
+    boolean breaksOff =
+        manner == DestinationBehavior.BREAKS_OFF && transactions.incrementAndGet() % 5 == 0;
+    return breaksOff ? "421 4.3.0 have to go" : ExchangerBehavior.super.mail();
   }
 
   @Override
   public String recipient(String address) {
-    if (manner == Manner.KNOWS_SOME && RelayLetter.isUnknown(address)) {
+    if (manner == DestinationBehavior.KNOWS_SOME && RelayTestMessage.isUnknown(address)) {
       return "550 5.1.1 nobody of that name";
     }
-    boolean isNew = manner == Manner.GREYLISTS && seen.add(address);
-    return isNew ? "450 4.7.1 greylisted, come back later" : Conduct.super.recipient(address);
+    boolean isNew = manner == DestinationBehavior.GREYLISTS && seen.add(address);
+    return isNew
+        ? "450 4.7.1 greylisted, come back later"
+        : ExchangerBehavior.super.recipient(address);
   }
 
   @Override
-  public Ending end(List<String> recipients) {
+  public EndOfDataOutcome end(List<String> recipients) {
     return switch (manner) {
       case DROPS, KEEPS_AND_DROPS -> {
         boolean drops = transactions.incrementAndGet() % 4 == 0;
-        yield drops ? new Ending(manner == Manner.KEEPS_AND_DROPS, "") : Ending.TAKEN;
+        yield drops
+            ? new EndOfDataOutcome(manner == DestinationBehavior.KEEPS_AND_DROPS, "")
+            : EndOfDataOutcome.TAKEN;
       }
       case SLOW -> {
         LockSupport.parkNanos(SLOWNESS_NANOS);
-        yield Ending.TAKEN;
+        yield EndOfDataOutcome.TAKEN;
       }
-      case FULL -> new Ending(false, "552 5.2.2 mailbox full");
-      default -> Ending.TAKEN;
+      case FULL -> new EndOfDataOutcome(false, "552 5.2.2 mailbox full");
+      default -> EndOfDataOutcome.TAKEN;
     };
   }
 

@@ -7,4 +7,4 @@ package dev.staffetta.nemesis.relay;
  * @param openEnds how often its end was answered by something else, or not at all: each may have
  *     left a copy
  */
-record Submission(RelayLetter letter, boolean isAccepted, int openEnds) {}
+record Submission(RelayTestMessage letter, boolean isAccepted, int openEnds) {}

@@ -2,7 +2,7 @@ package dev.staffetta.web.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.config.Service;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestNode;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class DiscoveryTest {
   }
 
   private static PlainRequest secured(String method, String path) {
-    return new PlainRequest(node.port(Service.WEB), true, method, path);
+    return new PlainRequest(node.port(ListenerService.WEB), true, method, path);
   }
 
   private static Document xml(String text) throws Exception {
@@ -62,7 +62,7 @@ class DiscoveryTest {
     PlainRequest byHost = secured("GET", "/mail/config-v1.1.xml").host("autoconfig.example.com");
     PlainRequest byAddress =
         new PlainRequest(
-                node.port(Service.HTTP),
+                node.port(ListenerService.HTTP),
                 false,
                 "GET",
                 "/.well-known/autoconfig/mail/config-v1.1.xml?emailaddress=bob%40example.com")

@@ -25,10 +25,10 @@ final class Browser implements AutoCloseable {
   private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
 
   /** Nothing waits so long but a machine that has other things to do. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** A script may open a hundred frames, on a machine that has other things to do. */
-  private static final Duration SCRIPT_PATIENCE = Duration.ofMinutes(2);
+  private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(2);
 
   /** One question to the browser, however many elements there are. */
   private static final String FIND_VISIBLE =
@@ -43,7 +43,7 @@ final class Browser implements AutoCloseable {
 
   private Browser(ChromeDriver driver) {
     this.driver = driver;
-    driver.manage().timeouts().scriptTimeout(SCRIPT_PATIENCE);
+    driver.manage().timeouts().scriptTimeout(SCRIPT_TIMEOUT);
   }
 
   /** Whether there is one; its packages are {@code chromium} and {@code chromium-driver}. */
@@ -219,7 +219,7 @@ final class Browser implements AutoCloseable {
   private <T> T soon(String what, Callable<Optional<T>> look) {
     try {
       return Awaitility.await(what)
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInSameThread()
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(50))

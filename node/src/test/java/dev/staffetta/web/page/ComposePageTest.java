@@ -2,8 +2,8 @@ package dev.staffetta.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.ports.AccountId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.openqa.selenium.Keys;
 /** Webmail sends and deletes what the user means, and leaves nothing for the next user. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class ComposePageTest {
-  @RegisterExtension static final Pages PAGES = new Pages(1);
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 
   private static Browser browser() {
     return PAGES.browser();
@@ -188,10 +188,14 @@ class ComposePageTest {
     PAGES.write("secret@posta.example", "Private", "Half");
 
     // The session ends without a logout, and somebody else logs in to the same tab.
-    TestNode.await(PAGES.node(1).directory().setPassword(new AccountId(first), Pages.PASSWORD));
+    TestNode.await(
+        PAGES
+            .node(1)
+            .directory()
+            .setPassword(new AccountId(first), BrowserClusterFixture.PASSWORD));
     browser().see(".door");
     browser().write("input[name=address]", next);
-    browser().write("input[name=password]", Pages.PASSWORD);
+    browser().write("input[name=password]", BrowserClusterFixture.PASSWORD);
     browser().click("button.first");
     browser().see(".user", "following");
     assertThat((String) browser().run("return JSON.stringify(localStorage)"))

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Links and attachments are written by anybody: webmail shows them, and they do nothing. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class HostileLinksPageTest {
-  @RegisterExtension static final Pages PAGES = new Pages(1);
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 
   private static Browser browser() {
     return PAGES.browser();

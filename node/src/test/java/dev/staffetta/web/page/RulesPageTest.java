@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Filters and absence, as people set them in the page. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class RulesPageTest {
-  @RegisterExtension static final Pages PAGES = new Pages(1);
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 
   private static Browser browser() {
     return PAGES.browser();

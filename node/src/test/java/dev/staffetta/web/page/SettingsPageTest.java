@@ -2,8 +2,8 @@ package dev.staffetta.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.ports.AccountId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SettingsPageTest {
   private static final String NEXT = "another-horse-battery";
 
-  @RegisterExtension static final Pages PAGES = new Pages(1);
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 
   private static Browser browser() {
     return PAGES.browser();
@@ -35,7 +35,7 @@ class SettingsPageTest {
     browser().click("dialog button[aria-pressed=false]");
     assertThat(browser().see("dialog input[type=text]").getDomProperty("value"))
         .isEqualTo("not-this-one");
-    browser().write("dialog input[autocomplete=current-password]", Pages.PASSWORD);
+    browser().write("dialog input[autocomplete=current-password]", BrowserClusterFixture.PASSWORD);
     browser().click("dialog .first");
     browser().see(".notice", "Changed.");
     browser().run("location.reload()");
@@ -76,7 +76,7 @@ class SettingsPageTest {
   private static void addProgram() {
     browser().click(".settings .card button", "Make");
     browser().write("dialog input[type=text]", "tablet");
-    browser().write("dialog input[type=password]", Pages.PASSWORD);
+    browser().write("dialog input[type=password]", BrowserClusterFixture.PASSWORD);
     browser().click("dialog .first");
   }
 }

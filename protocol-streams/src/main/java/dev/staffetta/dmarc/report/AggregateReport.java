@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param omitted messages of rows that were too many to keep
  */
-public record AggregateReport(ReportHeader header, List<ReportRow> rows, long omitted) {
+public record AggregateReport(DmarcReportMetadata header, List<DmarcReportRow> rows, long omitted) {
   public AggregateReport {
     rows = List.copyOf(rows);
   }

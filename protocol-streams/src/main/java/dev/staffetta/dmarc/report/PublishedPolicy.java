@@ -23,7 +23,7 @@ public record PublishedPolicy(
     boolean isTest,
     String failureOptions) {
   /** As a check found it. */
-  public static PublishedPolicy of(DmarcResult.Published published) {
+  public static PublishedPolicy of(DmarcResult.PublishedRecord published) {
     DmarcRecord record = published.record();
     return new PublishedPolicy(
         published.domain(),

@@ -4,8 +4,8 @@ import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.BodyPart.EmbeddedMessage;
 import dev.staffetta.mime.ContentDisposition;
 import dev.staffetta.mime.ContentType;
-import dev.staffetta.mime.Parameter;
-import dev.staffetta.mime.ParameterValues;
+import dev.staffetta.mime.MimeParameter;
+import dev.staffetta.mime.MimeParameterDecoder;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +15,7 @@ import java.util.Optional;
  * as in the RFC's examples.
  */
 final class BodyStructureWriter {
-  private final ResponseWriter out;
+  private final ImapResponseWriter out;
   private final boolean hasExtensions;
   private final boolean isRev2;
 
@@ -23,7 +23,7 @@ final class BodyStructureWriter {
    * @param hasExtensions for BODYSTRUCTURE, not for BODY
    * @param isRev2 whether the client speaks IMAP4rev2
    */
-  BodyStructureWriter(ResponseWriter out, boolean hasExtensions, boolean isRev2) {
+  BodyStructureWriter(ImapResponseWriter out, boolean hasExtensions, boolean isRev2) {
     this.out = out;
     this.hasExtensions = hasExtensions;
     this.isRev2 = isRev2;
@@ -44,7 +44,7 @@ final class BodyStructureWriter {
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        new BodyPart.Nothing());
+        new BodyPart.Leaf());
   }
 
   /** Writes a part and all that it contains. */
@@ -98,15 +98,15 @@ final class BodyStructureWriter {
     }
   }
 
-  private void parameters(List<Parameter> sent) {
-    List<Parameter> parameters =
-        isRev2 ? ParameterValues.decoded(sent) : ParameterValues.joined(sent);
+  private void parameters(List<MimeParameter> sent) {
+    List<MimeParameter> parameters =
+        isRev2 ? MimeParameterDecoder.decoded(sent) : MimeParameterDecoder.joined(sent);
     if (parameters.isEmpty()) {
       out.ascii(" NIL");
       return;
     }
     String separator = " (";
-    for (Parameter parameter : parameters) {
+    for (MimeParameter parameter : parameters) {
       upper(separator, parameter.name());
       out.ascii(" ").string(parameter.value());
       separator = " ";

@@ -22,7 +22,7 @@ interface ByteTransform {
 
   /** One that leaves the bytes as they are. */
   static ByteTransform none() {
-    return new PartDecoder(TransferDecoder.of(Optional.empty()));
+    return new TransferEncodingDecoder(TransferDecoder.of(Optional.empty()));
   }
 
   /** A stage that carries a transform out, made for each stream anew. */

@@ -1,6 +1,6 @@
 package dev.staffetta.imap.fetch;
 
-import dev.staffetta.mime.Address;
+import dev.staffetta.mime.HeaderAddress;
 import dev.staffetta.mime.MessageEnvelope;
 import java.util.List;
 
@@ -8,7 +8,7 @@ import java.util.List;
 final class EnvelopeWriter {
   private EnvelopeWriter() {}
 
-  static void write(ResponseWriter out, MessageEnvelope envelope) {
+  static void write(ImapResponseWriter out, MessageEnvelope envelope) {
     out.ascii("(").nstring(envelope.date()).ascii(" ").nstring(envelope.subject());
     addresses(out, envelope.from());
     addresses(out, envelope.effectiveSender());
@@ -20,13 +20,13 @@ final class EnvelopeWriter {
     out.ascii(")");
   }
 
-  private static void addresses(ResponseWriter out, List<Address> addresses) {
+  private static void addresses(ImapResponseWriter out, List<HeaderAddress> addresses) {
     if (addresses.isEmpty()) {
       out.ascii(" NIL");
       return;
     }
     out.ascii(" (");
-    for (Address address : addresses) {
+    for (HeaderAddress address : addresses) {
       out.ascii("(").nstring(address.name()).ascii(" ").nstring(address.route());
       out.ascii(" ").nstring(address.mailbox()).ascii(" ").nstring(address.host()).ascii(")");
     }

@@ -12,7 +12,7 @@ public sealed interface FetchItem {
   boolean isFromTable();
 
   /** Which bytes of the message it shows; empty: it shows none, but what is known of it. */
-  Optional<Shown> shown();
+  Optional<FetchContentSelector> contentSelector();
 
   /** The items that have no parameters. */
   enum Attribute implements FetchItem {
@@ -60,12 +60,12 @@ public sealed interface FetchItem {
     }
 
     @Override
-    public Optional<Shown> shown() {
+    public Optional<FetchContentSelector> contentSelector() {
       return switch (this) {
-        case PREVIEW -> Optional.of(new ShownPreview());
-        case RFC822 -> ShownSection.ofMessage(Section.Text.ALL);
-        case RFC822_HEADER -> ShownSection.ofMessage(Section.Text.HEADER);
-        case RFC822_TEXT -> ShownSection.ofMessage(Section.Text.TEXT);
+        case PREVIEW -> Optional.of(new PreviewSelector());
+        case RFC822 -> SectionSelector.ofMessage(MessageSection.Specifier.ALL);
+        case RFC822_HEADER -> SectionSelector.ofMessage(MessageSection.Specifier.HEADER);
+        case RFC822_TEXT -> SectionSelector.ofMessage(MessageSection.Specifier.TEXT);
         default -> Optional.empty();
       };
     }
@@ -82,7 +82,7 @@ public sealed interface FetchItem {
    *
    * @param peek leave \Seen alone
    */
-  record BodySection(Section section, Optional<Partial> partial, boolean peek)
+  record BodySection(MessageSection section, Optional<Partial> partial, boolean peek)
       implements FetchItem {
     @Override
     public boolean setsSeen() {
@@ -95,8 +95,8 @@ public sealed interface FetchItem {
     }
 
     @Override
-    public Optional<Shown> shown() {
-      return Optional.of(new ShownSection(section, partial, Form.TEXT));
+    public Optional<FetchContentSelector> contentSelector() {
+      return Optional.of(new SectionSelector(section, partial, FetchDataFormat.TEXT));
     }
 
     /** As the response writes it (RFC 9051 9, msg-att-static). */
@@ -130,14 +130,17 @@ public sealed interface FetchItem {
     }
 
     @Override
-    public Optional<Shown> shown() {
-      return ShownSection.decoded(part, partial, Form.BINARY);
+    public Optional<FetchContentSelector> contentSelector() {
+      return SectionSelector.decoded(part, partial, FetchDataFormat.BINARY);
     }
 
     /** As the response writes it (RFC 9051 7.5.2). */
     @Override
     public String toString() {
-      return "BINARY[" + Section.of(part, Section.Text.ALL) + "]" + origin(partial);
+      return "BINARY["
+          + MessageSection.of(part, MessageSection.Specifier.ALL)
+          + "]"
+          + origin(partial);
     }
   }
 
@@ -162,13 +165,13 @@ public sealed interface FetchItem {
     }
 
     @Override
-    public Optional<Shown> shown() {
-      return ShownSection.decoded(part, Optional.empty(), Form.SIZE);
+    public Optional<FetchContentSelector> contentSelector() {
+      return SectionSelector.decoded(part, Optional.empty(), FetchDataFormat.SIZE);
     }
 
     @Override
     public String toString() {
-      return "BINARY.SIZE[" + Section.of(part, Section.Text.ALL) + "]";
+      return "BINARY.SIZE[" + MessageSection.of(part, MessageSection.Specifier.ALL) + "]";
     }
   }
 

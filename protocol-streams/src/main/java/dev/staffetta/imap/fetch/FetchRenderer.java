@@ -1,11 +1,11 @@
 package dev.staffetta.imap.fetch;
 
 import dev.staffetta.imap.RecentMessages;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageCursor;
-import dev.staffetta.ports.MessageRow;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageCursor;
+import dev.staffetta.model.MessageRow;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.EmailIndex;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -23,8 +23,8 @@ public final class FetchRenderer {
   /** Responses that need no content go out in chunks of about this size, in bytes. */
   private static final int CHUNK = 32 * 1024;
 
-  private final Contents contents;
-  private final Mails mails;
+  private final ContentStore contents;
+  private final EmailIndex mails;
 
   /**
    * A renderer.
@@ -32,7 +32,7 @@ public final class FetchRenderer {
    * @param contents where messages are read
    * @param mails who knows their threads
    */
-  public FetchRenderer(Contents contents, Mails mails) {
+  public FetchRenderer(ContentStore contents, EmailIndex mails) {
     this.contents = contents;
     this.mails = mails;
   }
@@ -52,7 +52,7 @@ public final class FetchRenderer {
     if (request.items().stream().allMatch(FetchItem::isFromTable)) {
       return Source.fromIterator(() -> new TableResponses(request));
     }
-    return new ContentResponses(contents, mails, request, missing, undecodable).source();
+    return new ContentFetchResponder(contents, mails, request, missing, undecodable).source();
   }
 
   /**
@@ -63,21 +63,25 @@ public final class FetchRenderer {
    */
   public static ByteString response(
       int sequenceNumber, Message message, List<FetchItem.Attribute> items, RecentMessages recent) {
-    ResponseWriter out = new ResponseWriter(128);
+    ImapResponseWriter out = new ImapResponseWriter(128);
     writeTableResponse(
-        out, sequenceNumber, message, RequestedItem.of(items), new TableItems(recent));
+        out,
+        sequenceNumber,
+        message,
+        PreparedFetchItem.of(items),
+        new FetchAttributeWriter(recent));
     return ByteString.fromArrayUnsafe(out.take());
   }
 
   private static void writeTableResponse(
-      ResponseWriter out,
+      ImapResponseWriter out,
       int sequenceNumber,
       MessageRow message,
-      List<RequestedItem> items,
-      TableItems table) {
+      List<PreparedFetchItem> items,
+      FetchAttributeWriter table) {
     out.ascii("* ").number(sequenceNumber).ascii(" FETCH (");
     for (int i = 0; i < items.size(); i++) {
-      RequestedItem item = items.get(i);
+      PreparedFetchItem item = items.get(i);
       out.ascii(item.label());
       table.write(out, (FetchItem.Attribute) item.item(), message);
     }
@@ -87,16 +91,16 @@ public final class FetchRenderer {
   /** Chunks of responses that need nothing but the table. */
   private static final class TableResponses implements Iterator<ByteString> {
     private final FetchRequest request;
-    private final List<RequestedItem> items;
-    private final TableItems table;
+    private final List<PreparedFetchItem> items;
+    private final FetchAttributeWriter table;
     private final MessageCursor message;
-    private final ResponseWriter out = new ResponseWriter(CHUNK + 1024);
+    private final ImapResponseWriter out = new ImapResponseWriter(CHUNK + 1024);
     private int next;
 
     TableResponses(FetchRequest request) {
       this.request = request;
-      this.items = RequestedItem.of(request.items());
-      this.table = new TableItems(request.recent());
+      this.items = PreparedFetchItem.of(request.items());
+      this.table = new FetchAttributeWriter(request.recent());
       this.message = new MessageCursor(request.table());
     }
 

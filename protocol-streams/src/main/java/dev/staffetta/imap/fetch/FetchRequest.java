@@ -1,8 +1,8 @@
 package dev.staffetta.imap.fetch;
 
 import dev.staffetta.imap.RecentMessages;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MessageTable;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MessageTable;
 import java.util.List;
 
 /**

@@ -14,11 +14,11 @@ public sealed interface ImapFrame {
 
   /**
    * The rest of a line that ends with the announcement of a literal. No further frame comes until
-   * the session has told the framer by an {@link ImapMode} what is to become of the literal.
+   * the session has told the framer by an {@link ImapFramingMode} what is to become of the literal.
    *
    * @param text without its line end, the announcement included
    */
-  record LiteralAhead(ByteString text, Literal literal) implements ImapFrame {}
+  record LineWithLiteral(ByteString text, Literal literal) implements ImapFrame {}
 
   /** A stretch of a literal: as many bytes as fit in a frame, but for the last. */
   record Chunk(ByteString bytes) implements ImapFrame {}
@@ -27,10 +27,10 @@ public sealed interface ImapFrame {
    * A line that was longer than allowed; all of it was dropped but its start.
    *
    * @param start enough to find the tag
-   * @param literal what the line announced at its end; as for {@link LiteralAhead}, the framer
+   * @param literal what the line announced at its end; as for {@link LineWithLiteral}, the framer
    *     waits for a mode when there is one
    */
-  record Overlong(ByteString start, Optional<Literal> literal) implements ImapFrame {}
+  record OverlongLine(ByteString start, Optional<Literal> literal) implements ImapFrame {}
 
   /**
    * A literal that is announced, {@code {310}} or {@code {310+}}.

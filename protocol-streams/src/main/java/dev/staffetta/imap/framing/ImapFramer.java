@@ -23,7 +23,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
   /** How much of the end of a line can be the announcement of a literal, line end included. */
   private static final int KEPT_END = 64;
 
-  private enum Cutting {
+  private enum FramerState {
     LINES,
     /** A literal was announced; the session has yet to say what becomes of it. */
     WAITING,
@@ -31,7 +31,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
     SKIP
   }
 
-  private Cutting cutting = Cutting.LINES;
+  private FramerState cutting = FramerState.LINES;
   private int maxLine;
 
   /** Bytes of the literal or of what is skipped that are still to come. */
@@ -66,7 +66,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
 
   @Override
   public Optional<ImapFrame> poll() {
-    if (cutting == Cutting.SKIP) {
+    if (cutting == FramerState.SKIP) {
       skip();
     }
     return switch (cutting) {
@@ -78,15 +78,15 @@ public final class ImapFramer implements Framer<ImapFrame> {
 
   @Override
   public void mode(Mode mode) {
-    if (mode instanceof ImapMode.Lines lines) {
+    if (mode instanceof ImapFramingMode.Lines lines) {
       maxLine = lines.maxLineInBytes();
-      cutting = Cutting.LINES;
-    } else if (mode instanceof ImapMode.Literal literal) {
+      cutting = FramerState.LINES;
+    } else if (mode instanceof ImapFramingMode.Literal literal) {
       remaining = literal.sizeInBytes();
-      cutting = remaining == 0 ? Cutting.LINES : Cutting.LITERAL;
-    } else if (mode instanceof ImapMode.Skip skip) {
+      cutting = remaining == 0 ? FramerState.LINES : FramerState.LITERAL;
+    } else if (mode instanceof ImapFramingMode.Skip skip) {
       remaining = skip.sizeInBytes();
-      cutting = remaining == 0 ? Cutting.LINES : Cutting.SKIP;
+      cutting = remaining == 0 ? FramerState.LINES : FramerState.SKIP;
     } else {
       throw new IllegalArgumentException("not a mode of IMAP: " + mode);
     }
@@ -98,7 +98,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
     end = 0;
     scanned = 0;
     overlong = ByteString.emptyByteString();
-    cutting = Cutting.LINES;
+    cutting = FramerState.LINES;
   }
 
   private void skip() {
@@ -106,7 +106,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
     consume((int) dropped);
     remaining -= dropped;
     if (remaining == 0) {
-      cutting = Cutting.LINES;
+      cutting = FramerState.LINES;
     }
   }
 
@@ -118,7 +118,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
     ByteString bytes = take(size);
     remaining -= size;
     if (remaining == 0) {
-      cutting = Cutting.LINES;
+      cutting = FramerState.LINES;
     }
     return Optional.of(new ImapFrame.Chunk(bytes));
   }
@@ -142,16 +142,16 @@ public final class ImapFramer implements Framer<ImapFrame> {
     ByteString text = ByteString.fromArray(buffer, start, length);
     consume(scanned + 1 - start);
     if (literal.isPresent()) {
-      cutting = Cutting.WAITING;
+      cutting = FramerState.WAITING;
     }
     if (overlong.nonEmpty()) {
       ByteString lineStart = overlong;
       overlong = ByteString.emptyByteString();
-      return Optional.of(new ImapFrame.Overlong(lineStart, literal));
+      return Optional.of(new ImapFrame.OverlongLine(lineStart, literal));
     }
     return Optional.of(
         literal
-            .<ImapFrame>map(l -> new ImapFrame.LiteralAhead(text, l))
+            .<ImapFrame>map(l -> new ImapFrame.LineWithLiteral(text, l))
             .orElseGet(() -> new ImapFrame.Line(text)));
   }
 
@@ -197,7 +197,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
     if (start == end) {
       start = 0;
       end = 0;
-      if (cutting == Cutting.LINES && buffer.length > CHUNK / 8) {
+      if (cutting == FramerState.LINES && buffer.length > CHUNK / 8) {
         // An idle session keeps no large buffer.
         buffer = new byte[512];
       }

@@ -7,11 +7,12 @@ import java.util.Optional;
  *
  * @param partial applies before {@code changedSince} (RFC 9394 3.4)
  */
-public record FetchModifiers(Optional<PartialRange> partial, Optional<ChangedSince> changedSince) {
+public record FetchModifiers(
+    Optional<PartialRange> partial, Optional<ChangedSinceModifier> changedSince) {
   public static final FetchModifiers NONE = new FetchModifiers(Optional.empty(), Optional.empty());
 
   /** They stand behind a space and in parentheses, if there are any. */
-  static FetchModifiers read(ImapReader reader, boolean byUid) throws SyntaxException {
+  static FetchModifiers read(ImapTokenizer reader, boolean byUid) throws ImapSyntaxException {
     if (!reader.take(' ')) {
       return NONE;
     }
@@ -31,14 +32,15 @@ public record FetchModifiers(Optional<PartialRange> partial, Optional<ChangedSin
           modseq = Optional.of(reader.number());
         }
         case "VANISHED" -> vanished = true;
-        default -> throw new SyntaxException("FETCH has no modifier " + name);
+        default -> throw new ImapSyntaxException("FETCH has no modifier " + name);
       }
     } while (reader.take(' '));
     reader.expect(')');
     if (vanished && (modseq.isEmpty() || !byUid)) {
-      throw new SyntaxException("VANISHED is for UID FETCH with CHANGEDSINCE (RFC 7162 3.2.6)");
+      throw new ImapSyntaxException("VANISHED is for UID FETCH with CHANGEDSINCE (RFC 7162 3.2.6)");
     }
     boolean tellsVanished = vanished;
-    return new FetchModifiers(partial, modseq.map(since -> new ChangedSince(since, tellsVanished)));
+    return new FetchModifiers(
+        partial, modseq.map(since -> new ChangedSinceModifier(since, tellsVanished)));
   }
 }

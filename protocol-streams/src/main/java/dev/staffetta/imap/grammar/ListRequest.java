@@ -12,13 +12,13 @@ import java.util.Set;
  */
 public record ListRequest(
     boolean isExtended,
-    Set<Selection> selection,
+    Set<SelectionOption> selection,
     String reference,
     List<String> patterns,
-    Set<Return> returned,
+    Set<ListReturnOption> returned,
     Set<StatusItem> status) {
   /** Which names are wanted. */
-  public enum Selection {
+  public enum SelectionOption {
     SUBSCRIBED,
     /** There are no remote mailboxes here, so it changes nothing. */
     REMOTE,
@@ -28,7 +28,7 @@ public record ListRequest(
   }
 
   /** What is to be said of each name. */
-  public enum Return {
+  public enum ListReturnOption {
     SUBSCRIBED,
     CHILDREN,
     SPECIAL_USE

@@ -9,7 +9,7 @@ package dev.staffetta.imap.grammar;
  * @param far not below {@code near}
  */
 public record PartialRange(boolean isFromLast, long near, long far) {
-  static PartialRange read(ImapReader reader) throws SyntaxException {
+  static PartialRange read(ImapTokenizer reader) throws ImapSyntaxException {
     boolean isFromLast = reader.take('-');
     long one = reader.number32(1);
     reader.expect(':');

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param condstore whether modseqs are to be told from now on
  * @param known what the client knows of the mailbox and wants to be brought up to date (QRESYNC)
  */
-public record SelectParameters(boolean condstore, Optional<Known> known) {
+public record SelectParameters(boolean condstore, Optional<QresyncState> known) {
   /** Nothing. */
   public static final SelectParameters NONE = new SelectParameters(false, Optional.empty());
 
@@ -19,5 +19,5 @@ public record SelectParameters(boolean condstore, Optional<Known> known) {
    * @param modseq all changes up to this one
    * @param uids of messages that it knows; empty: any
    */
-  public record Known(long uidValidity, long modseq, Optional<SequenceSet> uids) {}
+  public record QresyncState(long uidValidity, long modseq, Optional<SequenceSet> uids) {}
 }

@@ -21,18 +21,18 @@ public sealed interface MetadataRequest {
    * @param depth how many levels below each name are wanted too
    * @param longest value that is wanted, in octets
    */
-  record Read(String mailbox, List<String> names, long depth, long longest)
+  record GetMetadata(String mailbox, List<String> names, long depth, long longest)
       implements MetadataRequest {
-    public Read {
+    public GetMetadata {
       names = List.copyOf(names);
     }
 
     /** What is wanted of what there is, by name; an entry asked for by itself may have no value. */
-    public SortedMap<String, Optional<ByteString>> among(Map<String, ByteString> entries) {
+    public SortedMap<String, Optional<ByteString>> selectFrom(Map<String, ByteString> entries) {
       SortedMap<String, Optional<ByteString>> wanted = new TreeMap<>();
       if (depth == 0) {
         names.stream()
-            .filter(EntryNames::isEntry)
+            .filter(MetadataEntryNames::isEntry)
             .forEach(name -> wanted.put(name, Optional.empty()));
       }
       entries.forEach(
@@ -58,9 +58,9 @@ public sealed interface MetadataRequest {
    *
    * @param values by the names of their entries; an entry without one is to go
    */
-  record Change(String mailbox, Map<String, Optional<ByteString>> values)
+  record SetMetadata(String mailbox, Map<String, Optional<ByteString>> values)
       implements MetadataRequest {
-    public Change {
+    public SetMetadata {
       values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
     }
   }

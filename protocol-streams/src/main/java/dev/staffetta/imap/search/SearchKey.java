@@ -1,7 +1,7 @@
 package dev.staffetta.imap.search;
 
 import dev.staffetta.imap.SequenceSet;
-import dev.staffetta.ports.Flags;
+import dev.staffetta.model.SystemFlags;
 import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,11 +14,11 @@ import java.util.List;
  */
 public sealed interface SearchKey {
   SearchKey ALL = new All();
-  SearchKey ANSWERED = new Flag(Flags.ANSWERED);
-  SearchKey DELETED = new Flag(Flags.DELETED);
-  SearchKey DRAFT = new Flag(Flags.DRAFT);
-  SearchKey FLAGGED = new Flag(Flags.FLAGGED);
-  SearchKey SEEN = new Flag(Flags.SEEN);
+  SearchKey ANSWERED = new Flag(SystemFlags.ANSWERED);
+  SearchKey DELETED = new Flag(SystemFlags.DELETED);
+  SearchKey DRAFT = new Flag(SystemFlags.DRAFT);
+  SearchKey FLAGGED = new Flag(SystemFlags.FLAGGED);
+  SearchKey SEEN = new Flag(SystemFlags.SEEN);
   SearchKey UNANSWERED = new Not(ANSWERED);
   SearchKey UNDELETED = new Not(DELETED);
   SearchKey UNDRAFT = new Not(DRAFT);
@@ -32,7 +32,7 @@ public sealed interface SearchKey {
   <R> R accept(Visitor<R> visitor);
 
   /** The keys that one is made of, but for those that only combine others; however deep it is. */
-  static List<SearchKey> simple(SearchKey key) {
+  static List<SearchKey> leafKeys(SearchKey key) {
     List<SearchKey> simple = new ArrayList<>();
     Deque<SearchKey> left = new ArrayDeque<>(List.of(key));
     while (!left.isEmpty()) {
@@ -52,7 +52,7 @@ public sealed interface SearchKey {
   }
 
   /** How a date is compared: by the day alone, without time and zone. */
-  enum When {
+  enum DateComparison {
     BEFORE,
     ON,
     /** On that day or later. */
@@ -112,7 +112,7 @@ public sealed interface SearchKey {
     }
   }
 
-  /** Has a system flag, a bit of {@link Flags}. */
+  /** Has a system flag, a bit of {@link SystemFlags}. */
   record Flag(long bit) implements SearchKey {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -201,7 +201,7 @@ public sealed interface SearchKey {
   }
 
   /** {@code BEFORE}, {@code ON}, {@code SINCE}: the internal date, in UTC as FETCH shows it. */
-  record InternalDate(When when, LocalDate day) implements SearchKey {
+  record InternalDate(DateComparison when, LocalDate day) implements SearchKey {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.internalDate(this);
@@ -220,7 +220,7 @@ public sealed interface SearchKey {
   }
 
   /** {@code SENTBEFORE}, {@code SENTON}, {@code SENTSINCE}: the day that the Date field names. */
-  record SentDate(When when, LocalDate day) implements SearchKey {
+  record SentDate(DateComparison when, LocalDate day) implements SearchKey {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.sentDate(this);

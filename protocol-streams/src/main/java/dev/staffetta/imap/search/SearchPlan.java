@@ -1,23 +1,23 @@
 package dev.staffetta.imap.search;
 
 import dev.staffetta.config.Unicode;
-import dev.staffetta.imap.ObjectIds;
-import dev.staffetta.imap.search.ContentText.Where;
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.imap.search.ContentSearchString.Scope;
 import dev.staffetta.imap.search.SearchKey.AddressField;
-import dev.staffetta.imap.search.SearchKey.When;
-import dev.staffetta.mime.Address;
+import dev.staffetta.imap.search.SearchKey.DateComparison;
+import dev.staffetta.mime.DateFieldParser;
 import dev.staffetta.mime.EncodedWords;
-import dev.staffetta.mime.MessageDate;
+import dev.staffetta.mime.HeaderAddress;
 import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.TextIndex;
-import dev.staffetta.ports.TextIndex.Found;
-import dev.staffetta.ports.TextIndex.Has;
-import dev.staffetta.ports.TextIndex.Sought;
-import dev.staffetta.ports.UidSet;
+import dev.staffetta.ports.TextIndex.IndexMatches;
+import dev.staffetta.ports.TextIndex.MatchResult;
+import dev.staffetta.ports.TextIndex.SearchTerm;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -31,44 +31,44 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A compiled SEARCH: its keys as one {@link Term}, and the strings that must be searched for in
- * message contents. Each key reads no more than it needs: the message table, the summary, or the
- * content.
+ * A compiled SEARCH: its keys as one {@link CompiledSearchTerm}, and the strings that must be
+ * searched for in message contents. Each key reads no more than it needs: the message table, the
+ * summary, or the content.
  */
 final class SearchPlan {
   private static final int FEW_KEYS = 16;
-  private static final Set<TextIndex.Where> HEADERS = Set.of(TextIndex.Where.HEADER);
+  private static final Set<TextIndex.TextField> HEADERS = Set.of(TextIndex.TextField.HEADER);
 
   private final SearchRequest request;
-  private final List<ContentText> texts = new ArrayList<>();
+  private final List<ContentSearchString> texts = new ArrayList<>();
 
   /** What an index may know before anything is read. */
-  private final List<Sought> sought = new ArrayList<>();
+  private final List<SearchTerm> sought = new ArrayList<>();
 
   /** What it knows, once it was asked. */
-  private List<Found> found = List.of();
+  private List<IndexMatches> found = List.of();
 
-  private final Term term;
+  private final CompiledSearchTerm term;
   private final int weight;
 
   SearchPlan(SearchRequest request) {
     this.request = request;
     this.term = request.key().accept(new Compiler());
-    this.weight = 1 + SearchKey.simple(request.key()).size() / FEW_KEYS;
+    this.weight = 1 + SearchKey.leafKeys(request.key()).size() / FEW_KEYS;
   }
 
   /** Whether an index may know something. */
-  boolean mayAsk() {
+  boolean canUseIndex() {
     return !sought.isEmpty();
   }
 
   /** Asks an index for all that it may know. */
-  CompletionStage<Void> ask(TextIndex index) {
+  CompletionStage<Void> queryIndex(TextIndex index) {
     return index.find(request.account(), sought).thenAccept(known -> found = known);
   }
 
   /** Texts to be looked for in contents. */
-  List<ContentText> texts() {
+  List<ContentSearchString> texts() {
     return texts;
   }
 
@@ -81,32 +81,33 @@ final class SearchPlan {
   }
 
   /** A message of the table, of which nothing but its row and its summary is known yet. */
-  Candidate candidate(int sequenceNumber, Optional<MessageSummary> summary) {
-    return new Candidate(
+  SearchCandidate candidate(int sequenceNumber, Optional<MessageSummary> summary) {
+    return new SearchCandidate(
         sequenceNumber, request.table().get(sequenceNumber), summary, texts.size());
   }
 
   /** Whether a message matches, by what is known of it. */
-  SearchAnswer answer(Candidate candidate) {
-    return term.of(candidate);
+  MatchOutcome evaluate(SearchCandidate candidate) {
+    return term.evaluate(candidate);
   }
 
-  private static Term ofTable(Predicate<Message> matches) {
-    return candidate -> SearchAnswer.of(matches.test(candidate.message()));
+  private static CompiledSearchTerm ofTable(Predicate<Message> matches) {
+    return candidate -> MatchOutcome.of(matches.test(candidate.message()));
   }
 
-  private static Term ofEnvelope(Predicate<MessageEnvelope> matches) {
+  private static CompiledSearchTerm ofEnvelope(Predicate<MessageEnvelope> matches) {
     return candidate ->
         candidate
             .summary()
-            .map(summary -> SearchAnswer.of(matches.test(summary.envelope())))
-            .orElse(SearchAnswer.UNKNOWN);
+            .map(summary -> MatchOutcome.of(matches.test(summary.envelope())))
+            .orElse(MatchOutcome.UNKNOWN);
   }
 
-  private Term ofContent(Where where, String field, String text) {
-    ContentText wanted = new ContentText(texts.size(), where, field, new Needle(text));
+  private CompiledSearchTerm ofContent(Scope where, String field, String text) {
+    ContentSearchString wanted =
+        new ContentSearchString(texts.size(), where, field, new SubstringMatcher(text));
     texts.add(wanted);
-    return candidate -> candidate.answer(wanted);
+    return candidate -> candidate.match(wanted);
   }
 
   /**
@@ -114,22 +115,26 @@ final class SearchPlan {
    *
    * @param isProof whether who has the text there surely matches
    */
-  private Term known(Set<TextIndex.Where> where, String text, boolean isProof, Term otherwise) {
+  private CompiledSearchTerm known(
+      Set<TextIndex.TextField> where, String text, boolean isProof, CompiledSearchTerm otherwise) {
     int number = sought.size();
-    sought.add(new Sought(where, text));
+    sought.add(new SearchTerm(where, text));
     return candidate -> {
-      Has has = found.isEmpty() ? Has.UNKNOWN : found.get(number).of(candidate.message().content());
-      return has == Has.UNKNOWN || (has == Has.YES && !isProof)
-          ? otherwise.of(candidate)
-          : SearchAnswer.of(has == Has.YES);
+      MatchResult has =
+          found.isEmpty()
+              ? MatchResult.UNKNOWN
+              : found.get(number).of(candidate.message().content());
+      return has == MatchResult.UNKNOWN || (has == MatchResult.YES && !isProof)
+          ? otherwise.evaluate(candidate)
+          : MatchOutcome.of(has == MatchResult.YES);
     };
   }
 
-  private static String shown(List<Address> addresses) {
+  private static String shown(List<HeaderAddress> addresses) {
     return addresses.stream().map(SearchPlan::shown).collect(Collectors.joining(", "));
   }
 
-  private static String shown(Address address) {
+  private static String shown(HeaderAddress address) {
     String name = address.name().map(EncodedWords::decode).orElse("");
     String mailbox = EncodedWords.decode(address.mailbox().orElse(""));
     return address.isGroupMark()
@@ -137,48 +142,48 @@ final class SearchPlan {
         : name + " <" + mailbox + "@" + EncodedWords.decode(address.host().orElse("")) + ">";
   }
 
-  private final class Compiler implements SearchKey.Visitor<Term> {
+  private final class Compiler implements SearchKey.Visitor<CompiledSearchTerm> {
     @Override
-    public Term all(SearchKey.All key) {
-      return candidate -> SearchAnswer.YES;
+    public CompiledSearchTerm all(SearchKey.All key) {
+      return candidate -> MatchOutcome.YES;
     }
 
     @Override
-    public Term and(SearchKey.And key) {
+    public CompiledSearchTerm and(SearchKey.And key) {
       return combined(key);
     }
 
     @Override
-    public Term or(SearchKey.Or key) {
+    public CompiledSearchTerm or(SearchKey.Or key) {
       return combined(key);
     }
 
     @Override
-    public Term not(SearchKey.Not key) {
+    public CompiledSearchTerm not(SearchKey.Not key) {
       return combined(key);
     }
 
-    private Term combined(SearchKey key) {
-      return new CombinedTerm(key, simple -> simple.accept(this));
+    private CompiledSearchTerm combined(SearchKey key) {
+      return new CompositeSearchTerm(key, simple -> simple.accept(this));
     }
 
     @Override
-    public Term flag(SearchKey.Flag key) {
+    public CompiledSearchTerm flag(SearchKey.Flag key) {
       return ofTable(message -> (message.flags() & key.bit()) != 0);
     }
 
     @Override
-    public Term keyword(SearchKey.Keyword key) {
+    public CompiledSearchTerm keyword(SearchKey.Keyword key) {
       return ofTable(message -> message.keywords().contains(key.name()));
     }
 
     @Override
-    public Term recent(SearchKey.Recent key) {
+    public CompiledSearchTerm recent(SearchKey.Recent key) {
       return ofTable(message -> request.recent().contains(message.uid()));
     }
 
     @Override
-    public Term numbers(SearchKey.Numbers key) {
+    public CompiledSearchTerm numbers(SearchKey.Numbers key) {
       MessageTable numbered = request.numbered();
       if (numbered != request.table()) {
         UidSet uids =
@@ -186,48 +191,48 @@ final class SearchPlan {
         return ofTable(message -> uids.contains(message.uid()));
       }
       UidSet numbers = key.numbers().resolve(request.table().size());
-      return candidate -> SearchAnswer.of(numbers.contains(candidate.sequenceNumber()));
+      return candidate -> MatchOutcome.of(numbers.contains(candidate.sequenceNumber()));
     }
 
     @Override
-    public Term uids(SearchKey.Uids key) {
+    public CompiledSearchTerm uids(SearchKey.Uids key) {
       UidSet uids = key.uids().uids(request.table());
       return ofTable(message -> uids.contains(message.uid()));
     }
 
     @Override
-    public Term saved(SearchKey.Saved key) {
+    public CompiledSearchTerm saved(SearchKey.Saved key) {
       return ofTable(message -> request.saved().contains(message.uid()));
     }
 
     @Override
-    public Term modseq(SearchKey.Modseq key) {
+    public CompiledSearchTerm modseq(SearchKey.Modseq key) {
       return ofTable(message -> message.modseq() >= key.atLeast());
     }
 
     @Override
-    public Term emailId(SearchKey.EmailId key) {
-      return ofTable(message -> ObjectIds.of(message.content()).equals(key.id()));
+    public CompiledSearchTerm emailId(SearchKey.EmailId key) {
+      return ofTable(message -> ImapObjectIds.of(message.content()).equals(key.id()));
     }
 
     @Override
-    public Term threadId(SearchKey.ThreadId key) {
+    public CompiledSearchTerm threadId(SearchKey.ThreadId key) {
       Set<ContentId> messages = request.threads().getOrDefault(key.id(), Set.of());
       return ofTable(message -> messages.contains(message.content()));
     }
 
     @Override
-    public Term larger(SearchKey.Larger key) {
+    public CompiledSearchTerm larger(SearchKey.Larger key) {
       return ofTable(message -> message.size() > key.size());
     }
 
     @Override
-    public Term smaller(SearchKey.Smaller key) {
+    public CompiledSearchTerm smaller(SearchKey.Smaller key) {
       return ofTable(message -> message.size() < key.size());
     }
 
     @Override
-    public Term internalDate(SearchKey.InternalDate key) {
+    public CompiledSearchTerm internalDate(SearchKey.InternalDate key) {
       return ofTable(
           message -> {
             LocalDate date = LocalDate.ofInstant(message.internalDate(), ZoneOffset.UTC);
@@ -236,7 +241,7 @@ final class SearchPlan {
     }
 
     @Override
-    public Term age(SearchKey.Age key) {
+    public CompiledSearchTerm age(SearchKey.Age key) {
       Instant then = request.now().minusSeconds(key.seconds());
       return ofTable(
           message ->
@@ -246,29 +251,29 @@ final class SearchPlan {
     }
 
     @Override
-    public Term sentDate(SearchKey.SentDate key) {
-      When when = key.when();
+    public CompiledSearchTerm sentDate(SearchKey.SentDate key) {
+      DateComparison when = key.when();
       return ofEnvelope(
           envelope ->
               envelope
                   .date()
-                  .flatMap(MessageDate::day)
+                  .flatMap(DateFieldParser::day)
                   .filter(d -> when.holds(d, key.day()))
                   .isPresent());
     }
 
     @Override
-    public Term address(SearchKey.Address key) {
-      Needle needle = new Needle(key.text());
-      Function<MessageEnvelope, List<Address>> field = field(key.field());
+    public CompiledSearchTerm address(SearchKey.Address key) {
+      SubstringMatcher needle = new SubstringMatcher(key.text());
+      Function<MessageEnvelope, List<HeaderAddress>> field = field(key.field());
       return ofEnvelope(
           envelope -> {
-            List<Address> addresses = field.apply(envelope);
+            List<HeaderAddress> addresses = field.apply(envelope);
             return !addresses.isEmpty() && needle.isIn(shown(addresses));
           });
     }
 
-    private static Function<MessageEnvelope, List<Address>> field(AddressField field) {
+    private static Function<MessageEnvelope, List<HeaderAddress>> field(AddressField field) {
       return switch (field) {
         case FROM -> MessageEnvelope::from;
         case TO -> MessageEnvelope::to;
@@ -278,21 +283,21 @@ final class SearchPlan {
     }
 
     @Override
-    public Term subject(SearchKey.Subject key) {
-      Needle needle = new Needle(key.text());
-      Term read =
+    public CompiledSearchTerm subject(SearchKey.Subject key) {
+      SubstringMatcher needle = new SubstringMatcher(key.text());
+      CompiledSearchTerm read =
           ofEnvelope(
               envelope ->
                   envelope.subject().map(EncodedWords::decode).filter(needle::isIn).isPresent());
       return needle.isEmpty()
           ? read
-          : known(Set.of(TextIndex.Where.SUBJECT), key.text(), true, read);
+          : known(Set.of(TextIndex.TextField.SUBJECT), key.text(), true, read);
     }
 
     @Override
-    public Term header(SearchKey.Header key) {
+    public CompiledSearchTerm header(SearchKey.Header key) {
       String name = Unicode.toLowerCase(key.name());
-      Needle needle = new Needle(key.text());
+      SubstringMatcher needle = new SubstringMatcher(key.text());
       // What clients look for most is in the summary (RFC 5322 3.6: at most one of each).
       return switch (name) {
         case "message-id" ->
@@ -304,30 +309,30 @@ final class SearchPlan {
                 HEADERS,
                 name,
                 false,
-                known(HEADERS, key.text(), false, ofContent(Where.FIELD, name, key.text())));
+                known(HEADERS, key.text(), false, ofContent(Scope.FIELD, name, key.text())));
       };
     }
 
     @Override
-    public Term body(SearchKey.Body key) {
+    public CompiledSearchTerm body(SearchKey.Body key) {
       return key.text().isEmpty()
           ? all(new SearchKey.All())
           : known(
-              Set.of(TextIndex.Where.BODY),
+              Set.of(TextIndex.TextField.BODY),
               key.text(),
               true,
-              ofContent(Where.BODY, "", key.text()));
+              ofContent(Scope.BODY, "", key.text()));
     }
 
     @Override
-    public Term text(SearchKey.Text key) {
+    public CompiledSearchTerm text(SearchKey.Text key) {
       return key.text().isEmpty()
           ? all(new SearchKey.All())
           : known(
-              Set.of(TextIndex.Where.HEADER, TextIndex.Where.BODY),
+              Set.of(TextIndex.TextField.HEADER, TextIndex.TextField.BODY),
               key.text(),
               true,
-              ofContent(Where.ANYWHERE, "", key.text()));
+              ofContent(Scope.ANYWHERE, "", key.text()));
     }
   }
 }

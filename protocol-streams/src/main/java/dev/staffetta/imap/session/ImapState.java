@@ -1,9 +1,9 @@
 package dev.staffetta.imap.session;
 
-import dev.staffetta.imap.grammar.NameEncoding;
+import dev.staffetta.imap.grammar.MailboxNameEncoding;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.wire.Connection;
-import dev.staffetta.wire.Login;
+import dev.staffetta.wire.ConnectionInfo;
+import dev.staffetta.wire.ConnectionLogin;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -25,15 +25,15 @@ import java.util.function.Consumer;
  * @param isClosing whether the farewell was said
  */
 public record ImapState(
-    Connection connection,
+    ConnectionInfo connection,
     Instant since,
     boolean isTls,
     boolean isCompressed,
-    Optional<Login> login,
-    Set<Extension> enabled,
-    Optional<Selection> selection,
-    Reading reading,
-    Optional<UnderWay> underWay,
+    Optional<ConnectionLogin> login,
+    Set<ImapExtension> enabled,
+    Optional<SelectedMailbox> selection,
+    ImapInputHandler reading,
+    Optional<RunningCommand> underWay,
     int badCommands,
     int failedLogins,
     long lastNumber,
@@ -44,10 +44,10 @@ public record ImapState(
    * @param expunges whether other sessions' expunges may be told at its end
    * @param byUid whether it names messages by UID
    */
-  record UnderWay(String tag, Updates.Expunges expunges, boolean byUid) {}
+  record RunningCommand(String tag, MailboxUpdates.ExpungePolicy expunges, boolean byUid) {}
 
   /** The state of a new connection. */
-  static ImapState of(Connection connection, Instant now) {
+  static ImapState of(ConnectionInfo connection, Instant now) {
     return new ImapState(
         connection,
         now,
@@ -56,7 +56,7 @@ public record ImapState(
         Optional.empty(),
         Set.of(),
         Optional.empty(),
-        Reading.COMMAND,
+        ImapInputHandler.COMMAND,
         Optional.empty(),
         0,
         0,
@@ -65,46 +65,46 @@ public record ImapState(
   }
 
   /** Whether a password may be said: it is secret, or never leaves this machine. */
-  boolean mayTellPassword() {
+  boolean allowsPassword() {
     return isTls || connection.isLoopback();
   }
 
   /** The mailbox that must be closed when the session ends. */
   public Optional<OpenMailbox> openMailbox() {
-    return selection.map(Selection::open);
+    return selection.map(SelectedMailbox::open);
   }
 
   /** Whether the client idles (RFC 2177). */
   public boolean isIdling() {
-    return reading instanceof Idling;
+    return reading instanceof IdleHandler;
   }
 
   public boolean isAuthenticated() {
     return login.isPresent();
   }
 
-  boolean hasEnabled(Extension extension) {
+  boolean hasEnabled(ImapExtension extension) {
     return enabled.contains(extension);
   }
 
   /** Whether the client speaks IMAP4rev2; otherwise it must see no difference (RFC 9051 A). */
   boolean isRev2() {
-    return hasEnabled(Extension.IMAP4REV2);
+    return hasEnabled(ImapExtension.IMAP4REV2);
   }
 
   /** Whether the client takes UTF-8 in strings (RFC 9051 4.3, RFC 6855 3). */
-  boolean readsUtf8() {
-    return isRev2() || hasEnabled(Extension.UTF8);
+  boolean acceptsUtf8() {
+    return isRev2() || hasEnabled(ImapExtension.UTF8);
   }
 
   /** How the names of mailboxes are written, both ways. */
-  NameEncoding names() {
-    return readsUtf8() ? NameEncoding.UTF8 : NameEncoding.MODIFIED_UTF7;
+  MailboxNameEncoding nameEncoding() {
+    return acceptsUtf8() ? MailboxNameEncoding.UTF8 : MailboxNameEncoding.MODIFIED_UTF7;
   }
 
   /** Whether a FETCH response that nobody asked for names the UID (RFC 7162 3.2.4, RFC 9051 E). */
-  boolean namesUidUnasked() {
-    return isRev2() || hasEnabled(Extension.QRESYNC);
+  boolean includesUidInUpdates() {
+    return isRev2() || hasEnabled(ImapExtension.QRESYNC);
   }
 
   ImapState withTls() {
@@ -115,7 +115,7 @@ public record ImapState(
     return with(next -> next.isCompressed = true);
   }
 
-  ImapState with(Login newLogin) {
+  ImapState with(ConnectionLogin newLogin) {
     return with(next -> next.login = Optional.of(newLogin));
   }
 
@@ -130,19 +130,19 @@ public record ImapState(
         });
   }
 
-  ImapState withEnabled(Set<Extension> newEnabled) {
+  ImapState withEnabled(Set<ImapExtension> newEnabled) {
     return with(next -> next.enabled = Set.copyOf(newEnabled));
   }
 
-  ImapState withSelection(Optional<Selection> newSelection) {
+  ImapState withSelection(Optional<SelectedMailbox> newSelection) {
     return with(next -> next.selection = newSelection);
   }
 
-  ImapState with(Reading newReading) {
+  ImapState with(ImapInputHandler newReading) {
     return with(next -> next.reading = newReading);
   }
 
-  ImapState withUnderWay(Optional<UnderWay> newUnderWay) {
+  ImapState withRunningCommand(Optional<RunningCommand> newUnderWay) {
     return with(next -> next.underWay = newUnderWay);
   }
 
@@ -162,8 +162,8 @@ public record ImapState(
     return with(next -> next.isClosing = true);
   }
 
-  private ImapState with(Consumer<Next> change) {
-    Next next = new Next(this);
+  private ImapState with(Consumer<Builder> change) {
+    Builder next = new Builder(this);
     change.accept(next);
     return new ImapState(
         connection,
@@ -184,21 +184,21 @@ public record ImapState(
   /**
    * A state in the making: changed by one call of {@link #with(Consumer)} only, and gone with it.
    */
-  private static final class Next {
+  private static final class Builder {
     private Instant since;
     private boolean isTls;
     private boolean isCompressed;
-    private Optional<Login> login;
-    private Set<Extension> enabled;
-    private Optional<Selection> selection;
-    private Reading reading;
-    private Optional<UnderWay> underWay;
+    private Optional<ConnectionLogin> login;
+    private Set<ImapExtension> enabled;
+    private Optional<SelectedMailbox> selection;
+    private ImapInputHandler reading;
+    private Optional<RunningCommand> underWay;
     private int badCommands;
     private int failedLogins;
     private long lastNumber;
     private boolean isClosing;
 
-    private Next(ImapState before) {
+    private Builder(ImapState before) {
       since = before.since;
       isTls = before.isTls;
       isCompressed = before.isCompressed;

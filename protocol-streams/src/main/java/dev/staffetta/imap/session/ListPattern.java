@@ -1,6 +1,6 @@
 package dev.staffetta.imap.session;
 
-import dev.staffetta.ports.FolderTree;
+import dev.staffetta.model.FolderTree;
 import dev.staffetta.ports.Folders;
 import java.util.Collection;
 import java.util.List;
@@ -13,13 +13,13 @@ import java.util.List;
  */
 record ListPattern(String pattern, int shortest) {
   /** Steps that one command may take, in some tenths of a second: others wait for the thread. */
-  private static final long MOST_STEPS = 200_000_000;
+  private static final long MAX_STEPS = 200_000_000;
 
   /** The pattern that a reference and a mailbox argument make together. */
   static ListPattern of(String reference, String mailbox) {
     StringBuilder pattern = new StringBuilder();
     int shortest = 0;
-    for (char c : FolderTree.composed(FolderTree.canonical(reference + mailbox)).toCharArray()) {
+    for (char c : FolderTree.toNfc(FolderTree.canonical(reference + mailbox)).toCharArray()) {
       int last = pattern.length() - 1;
       if (!isWildcard(c)) {
         shortest++;
@@ -40,14 +40,14 @@ record ListPattern(String pattern, int shortest) {
   }
 
   /** Whether it takes too long to match all these names with all these patterns. */
-  static boolean takeTooLong(List<ListPattern> patterns, Collection<String> names) {
+  static boolean isTooExpensive(List<ListPattern> patterns, Collection<String> names) {
     long steps = 0;
     for (ListPattern pattern : patterns) {
       for (String name : names) {
         steps += pattern.steps(name);
       }
     }
-    return steps > MOST_STEPS;
+    return steps > MAX_STEPS;
   }
 
   private long steps(String name) {
@@ -56,7 +56,7 @@ record ListPattern(String pattern, int shortest) {
 
   /** Whether a name is meant, however it is composed. */
   boolean matches(String name) {
-    return matchesComposed(FolderTree.composed(name));
+    return matchesComposed(FolderTree.toNfc(name));
   }
 
   /** Takes at most the product of the two lengths. */

@@ -5,9 +5,9 @@ package dev.staffetta.imap.sort;
  *
  * @param isReversed highest first; messages that are the same stay in the mailbox's order
  */
-public record SortKey(By by, boolean isReversed) {
+public record SortKey(Criterion by, boolean isReversed) {
   /** What is compared. */
-  public enum By {
+  public enum Criterion {
     /** The internal date, with its time. */
     ARRIVAL,
     /** The local part of the first address; likewise FROM and TO. */

@@ -2,16 +2,16 @@ package dev.staffetta.jmap.blob;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
 import java.util.List;
 
 /** The blob management capability (RFC 9404 3). */
-public enum BlobCapability implements Capability {
+public enum BlobCapability implements JmapCapability {
   BLOB;
 
   /** Pieces that one blob may be made of. */
-  static final int MOST_SOURCES = 64;
+  static final int MAX_SOURCES = 64;
 
   static final List<String> TYPES = List.of("Email", "Mailbox", "Thread");
 
@@ -21,13 +21,13 @@ public enum BlobCapability implements Capability {
   }
 
   @Override
-  public ObjectNode ofAccount(JmapSettings settings) {
+  public ObjectNode accountProperties(JmapSettings settings) {
     ObjectNode json =
-        Json.object()
+        JmapJson.object()
             .put("maxSizeBlobSet", settings.maxUploadSizeInBytes())
-            .put("maxDataSources", MOST_SOURCES);
-    json.set("supportedTypeNames", Json.strings(TYPES));
-    json.set("supportedDigestAlgorithms", Json.strings(Digests.NAMES));
+            .put("maxDataSources", MAX_SOURCES);
+    json.set("supportedTypeNames", JmapJson.strings(TYPES));
+    json.set("supportedDigestAlgorithms", JmapJson.strings(BlobDigester.NAMES));
     return json;
   }
 }

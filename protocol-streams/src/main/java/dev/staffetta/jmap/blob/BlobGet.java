@@ -1,14 +1,14 @@
 package dev.staffetta.jmap.blob;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Blob/get} (RFC 9404 4.2): returns the bytes of blobs in the response. */
-final class BlobGet implements Method {
+final class BlobGet implements JmapMethod {
   private static final String DIGEST = "digest:";
   private static final Set<String> DATA = Set.of("data", "data:asText", "data:asBase64");
 
@@ -31,26 +31,28 @@ final class BlobGet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return BlobCapability.BLOB;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    GetCall call = GetCall.read(arguments, context, List.of("data", "size"), BlobGet::isProperty);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call =
+        GetArguments.read(arguments, context, List.of("data", "size"), BlobGet::isProperty);
     List<String> ids =
-        call.ids().orElseThrow(() -> MethodError.invalidArgument("ids", "is missing"));
-    BlobRange.Wanted wanted =
-        new BlobRange.Wanted(
+        call.ids().orElseThrow(() -> JmapMethodException.invalidArgument("ids", "is missing"));
+    BlobRange.RangeRequest wanted =
+        new BlobRange.RangeRequest(
             arguments.optionalUnsignedInt("offset").orElse(0L),
             arguments.optionalUnsignedInt("length"),
             call.properties().stream().anyMatch(DATA::contains),
             digests(call.properties()));
-    Found found = new Found(context.settings().maxResponseSizeInBytes());
+    ResultCollector found = new ResultCollector(context.settings().maxResponseSizeInBytes());
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (String id : ids) {
       all =
-          all.thenCompose(before -> BlobStretches.open(context, id))
+          all.thenCompose(before -> BlobSlicer.open(context, id))
               .thenCompose(
                   blob -> {
                     if (blob.isEmpty()) {
@@ -68,9 +70,9 @@ final class BlobGet implements Method {
     }
     return all.thenApply(
         done -> {
-          ObjectNode response = GetCall.response(context, "", found.list, found.notFound);
+          ObjectNode response = GetArguments.response(context, "", found.list, found.notFound);
           response.remove("state");
-          return Answer.of(response);
+          return JmapMethodResult.of(response);
         });
   }
 
@@ -82,14 +84,14 @@ final class BlobGet implements Method {
   }
 
   /** What was read so far; changed by one step after the other. */
-  private static final class Found {
+  private static final class ResultCollector {
     private final List<ObjectNode> list = new ArrayList<>();
     private final List<String> notFound = new ArrayList<>();
 
     /** Bytes that may still go into the response. */
     private long left;
 
-    Found(long left) {
+    ResultCollector(long left) {
       this.left = left;
     }
   }
@@ -98,12 +100,13 @@ final class BlobGet implements Method {
     return name.equals("id")
         || name.equals("size")
         || DATA.contains(name)
-        || (name.startsWith(DIGEST) && Digests.NAMES.contains(name.substring(DIGEST.length())));
+        || (name.startsWith(DIGEST)
+            && BlobDigester.NAMES.contains(name.substring(DIGEST.length())));
   }
 
   private static ObjectNode json(String id, BlobRange range, Set<String> properties) {
     byte[] bytes = range.bytes().toArray();
-    ObjectNode json = Json.object().put("id", id);
+    ObjectNode json = JmapJson.object().put("id", id);
     Optional<String> text = text(bytes);
     boolean isText = properties.contains("data:asText") || properties.contains("data");
     if (isText && text.isPresent()) {

@@ -1,20 +1,20 @@
 package dev.staffetta.jmap.blob;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.imap.ObjectIds;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.mail.MailBlob;
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.mail.EmailBlob;
 import dev.staffetta.jmap.mail.MailCapability;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Mails.Mail;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.EmailIndex.Email;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,52 +24,54 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** {@code Blob/lookup} (RFC 9404 4.3): finds the objects that contain a blob. */
-final class BlobLookup implements Method {
+final class BlobLookup implements JmapMethod {
   @Override
   public String name() {
     return "Blob/lookup";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return BlobCapability.BLOB;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
     List<String> types = arguments.optionalStrings("typeNames").orElse(List.of());
     if (!BlobCapability.TYPES.containsAll(types)) {
-      throw new MethodError("unknownDataType", "only " + BlobCapability.TYPES);
+      throw new JmapMethodException("unknownDataType", "only " + BlobCapability.TYPES);
     }
     // All of them are of mail, which is not there for who does not use it (RFC 9404 4.3).
     if (!types.isEmpty() && !context.uses(MailCapability.MAIL)) {
-      throw new MethodError("unknownDataType", types + " are of " + MailCapability.MAIL.uri());
+      throw new JmapMethodException(
+          "unknownDataType", types + " are of " + MailCapability.MAIL.uri());
     }
     List<String> ids =
         arguments.optionalStrings("ids").orElse(List.of()).stream()
-            .map(context.created()::orAsWritten)
+            .map(context.created()::resolveOrKeep)
             .distinct()
             .toList();
-    GetCall.checkCount(ids.size(), context);
+    GetArguments.checkCount(ids.size(), context);
     List<ContentId> contents =
         ids.stream()
-            .flatMap(id -> MailBlob.of(id).stream())
-            .map(MailBlob::mail)
+            .flatMap(id -> EmailBlob.of(id).stream())
+            .map(EmailBlob::mail)
             .distinct()
             .toList();
     return context
         .ports()
         .mails()
-        .mails(context.account(), contents)
+        .emails(context.account(), contents)
         .thenApply(
             found -> {
-              Map<ContentId, Mail> mails =
-                  found.mails().stream().collect(Collectors.toMap(Mail::id, Function.identity()));
+              Map<ContentId, Email> mails =
+                  found.mails().stream().collect(Collectors.toMap(Email::id, Function.identity()));
               List<ObjectNode> list = new ArrayList<>();
               List<String> notFound = new ArrayList<>();
               for (String id : ids) {
-                MailBlob.of(id)
+                EmailBlob.of(id)
                     .ifPresentOrElse(
                         blob ->
                             list.add(
@@ -80,30 +82,30 @@ final class BlobLookup implements Method {
                                     context)),
                         () -> notFound.add(id));
               }
-              ObjectNode response = GetCall.response(context, "", list, notFound);
+              ObjectNode response = GetArguments.response(context, "", list, notFound);
               response.remove("state");
-              return Answer.of(response);
+              return JmapMethodResult.of(response);
             });
   }
 
   private static ObjectNode json(
-      String id, Optional<Mail> mail, List<String> types, CallContext context) {
-    ObjectNode json = Json.object().put("id", id);
+      String id, Optional<Email> mail, List<String> types, JmapCallContext context) {
+    ObjectNode json = JmapJson.object().put("id", id);
     ObjectNode matched = json.putObject("matchedIds");
     for (String type : types) {
       matched.set(
           type,
-          Json.strings(
+          JmapJson.strings(
               mail.map(
                       there ->
                           switch (type) {
-                            case "Email" -> List.of(ObjectIds.of(there.id()));
-                            case "Thread" -> List.of(ObjectIds.ofThread(there.thread()));
+                            case "Email" -> List.of(ImapObjectIds.of(there.id()));
+                            case "Thread" -> List.of(ImapObjectIds.ofThread(there.thread()));
                             default ->
                                 there.places().stream()
                                     .map(
                                         place ->
-                                            ObjectIds.of(
+                                            ImapObjectIds.of(
                                                 new MailboxId(context.account(), place.mailbox())))
                                     .distinct()
                                     .toList();

@@ -1,7 +1,7 @@
 package dev.staffetta.jmap.blob;
 
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.mail.MailBlob;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.mail.EmailBlob;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +25,10 @@ record BlobRange(
    * What is asked of each blob.
    *
    * @param length empty: up to the end
-   * @param digests names of {@link Digests#NAMES}
+   * @param digests names of {@link BlobDigester#NAMES}
    */
-  record Wanted(long offset, Optional<Long> length, boolean isDataWanted, List<String> digests) {
+  record RangeRequest(
+      long offset, Optional<Long> length, boolean isDataWanted, List<String> digests) {
     long end() {
       return length.map(wanted -> offset + wanted).orElse(Long.MAX_VALUE);
     }
@@ -39,8 +40,8 @@ record BlobRange(
    * @param most bytes that there is room for
    */
   static CompletionStage<BlobRange> read(
-      Wanted wanted, MailBlob.Opened blob, long most, Materializer materializer) {
-    Reading reading = new Reading(wanted, most);
+      RangeRequest wanted, EmailBlob.OpenBlob blob, long most, Materializer materializer) {
+    RangeCollector reading = new RangeCollector(wanted, most);
     return blob.bytes()
         // How large a blob is without its encoding, only its end tells.
         .takeWhile(chunk -> blob.size().isEmpty() || reading.size < wanted.end())
@@ -49,17 +50,17 @@ record BlobRange(
   }
 
   /** What was read so far; used by one stream. */
-  private static final class Reading {
-    private final Wanted wanted;
+  private static final class RangeCollector {
+    private final RangeRequest wanted;
     private final long most;
-    private final Digests digests;
+    private final BlobDigester digests;
     private final ByteStringBuilder bytes = new ByteStringBuilder();
     private long size;
 
-    Reading(Wanted wanted, long most) {
+    RangeCollector(RangeRequest wanted, long most) {
       this.wanted = wanted;
       this.most = most;
-      this.digests = new Digests(wanted.digests());
+      this.digests = new BlobDigester(wanted.digests());
     }
 
     void offer(ByteString chunk) {
@@ -70,7 +71,8 @@ record BlobRange(
       digests.update(some.toArrayUnsafe());
       if (wanted.isDataWanted()) {
         if (bytes.length() + some.size() > most) {
-          throw new MethodError("requestTooLarge", "ask for less of it at a time, or download it");
+          throw new JmapMethodException(
+              "requestTooLarge", "ask for less of it at a time, or download it");
         }
         bytes.append(some);
       }

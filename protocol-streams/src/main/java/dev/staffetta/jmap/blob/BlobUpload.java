@@ -2,17 +2,17 @@ package dev.staffetta.jmap.blob;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.RequestError;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** {@code Blob/upload} (RFC 9404 4.1): creates blobs from text and from ranges of other blobs. */
-final class BlobUpload implements Method {
+final class BlobUpload implements JmapMethod {
   private static final String TEXT = "data:asText";
   private static final String BASE64 = "data:asBase64";
   private static final String BLOB = "blobId";
@@ -38,13 +38,14 @@ final class BlobUpload implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return BlobCapability.BLOB;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.read(arguments, context);
     SetResponse response = new SetResponse(context);
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (Map.Entry<String, ObjectNode> each : call.create().entrySet()) {
@@ -61,12 +62,14 @@ final class BlobUpload implements Method {
                   });
     }
     return all.thenApply(
-        done -> Answer.of(response.json("", "").retain("accountId", "created", "notCreated")));
+        done ->
+            JmapMethodResult.of(
+                response.json("", "").retain("accountId", "created", "notCreated")));
   }
 
   private static SetError error(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof RequestError tooLarge) {
+      if (t instanceof JmapRequestException tooLarge) {
         return new SetError("tooLarge", tooLarge.getMessage());
       }
       if (t instanceof IllegalArgumentException wrong) {
@@ -76,12 +79,12 @@ final class BlobUpload implements Method {
     return SetError.of(failure);
   }
 
-  private static CompletionStage<ObjectNode> create(ObjectNode wanted, CallContext context) {
+  private static CompletionStage<ObjectNode> create(ObjectNode wanted, JmapCallContext context) {
     JsonNode sources = wanted.path("data");
-    if (!sources.isArray() || sources.size() > BlobCapability.MOST_SOURCES) {
+    if (!sources.isArray() || sources.size() > BlobCapability.MAX_SOURCES) {
       return CompletableFuture.failedStage(
           new IllegalArgumentException(
-              "data is a list of at most " + BlobCapability.MOST_SOURCES + " sources"));
+              "data is a list of at most " + BlobCapability.MAX_SOURCES + " sources"));
     }
     CompletionStage<Source<ByteString, ?>> bytes =
         CompletableFuture.completedStage(Source.<ByteString>empty());
@@ -91,17 +94,17 @@ final class BlobUpload implements Method {
               before -> source(source, context).thenApply(next -> before.concat(next)));
     }
     return bytes
-        .thenCompose(all -> context.uploads().keep(context.account(), all))
+        .thenCompose(all -> context.uploads().store(context.account(), all))
         .thenApply(
             upload ->
-                Json.object()
+                JmapJson.object()
                     .put("id", upload.blobId())
                     .put("type", wanted.path("type").asText("application/octet-stream"))
                     .put("size", upload.size()));
   }
 
   private static CompletionStage<Source<ByteString, ?>> source(
-      JsonNode source, CallContext context) {
+      JsonNode source, JmapCallContext context) {
     try {
       if (SOURCES.stream().filter(source::hasNonNull).count() != 1) {
         throw new IllegalArgumentException("a source is one of " + SOURCES);
@@ -114,10 +117,10 @@ final class BlobUpload implements Method {
       }
       long offset = number(source, "offset").orElse(0L);
       Optional<Long> length = number(source, "length");
-      return BlobStretches.open(context, text(source, BLOB))
+      return BlobSlicer.open(context, text(source, BLOB))
           .thenApply(
               blob ->
-                  BlobStretches.stretch(
+                  BlobSlicer.slice(
                       blob.orElseThrow(
                               () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no such blob"))
                           .bytes(),
@@ -147,7 +150,7 @@ final class BlobUpload implements Method {
     if (!number.isIntegralNumber()
         || !number.canConvertToLong()
         || number.longValue() < 0
-        || number.longValue() > Arguments.MAX_INT) {
+        || number.longValue() > MethodArguments.MAX_INT) {
       throw new IllegalArgumentException(name + " must be a whole number from 0");
     }
     return Optional.of(number.longValue());

@@ -1,43 +1,45 @@
 package dev.staffetta.jmap.mail;
 
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.ChangesCall;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.ports.Mails;
+import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.ports.EmailIndex;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Email/changes} (RFC 8621 4.3). */
-final class EmailChanges implements Method {
+final class EmailChanges implements JmapMethod {
   @Override
   public String name() {
     return "Email/changes";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    ChangesCall call = ChangesCall.read(arguments, context);
-    return ChangesCall.orCannotCalculate(
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    ChangesArguments call = ChangesArguments.read(arguments, context);
+    return ChangesArguments.orCannotCalculate(
             context
                 .ports()
                 .mails()
-                .changes(context.account(), call.sinceState(), call.most(Mails.MOST_AT_ONCE)))
+                .changes(
+                    context.account(), call.sinceState(), call.limit(EmailIndex.MAX_BATCH_SIZE)))
         .thenApply(
             changes ->
-                Answer.of(
+                JmapMethodResult.of(
                     call.response(
                         context,
                         changes.state(),
                         changes.hasMore(),
-                        MailIds.all(changes.created(), MailIds::of),
-                        MailIds.all(changes.updated(), MailIds::of),
-                        MailIds.all(changes.destroyed(), MailIds::of))));
+                        JmapMailIds.all(changes.created(), JmapMailIds::of),
+                        JmapMailIds.all(changes.updated(), JmapMailIds::of),
+                        JmapMailIds.all(changes.destroyed(), JmapMailIds::of))));
   }
 }

@@ -2,14 +2,14 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.SetRefused;
-import dev.staffetta.jmap.mail.Composed.Blob;
-import dev.staffetta.jmap.mail.Composed.Piece;
-import dev.staffetta.jmap.mail.Composed.Text;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.jmap.mail.ComposedMessage.Blob;
+import dev.staffetta.jmap.mail.ComposedMessage.Segment;
+import dev.staffetta.jmap.mail.ComposedMessage.Text;
 import dev.staffetta.mime.MimeLimits;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -32,7 +32,7 @@ final class EmailComposer {
   private static final Set<String> BODY =
       Set.of("bodyStructure", "bodyValues", "textBody", "htmlBody", "attachments");
 
-  private static final Set<String> OF_PARTS =
+  private static final Set<String> PART_PROPERTIES =
       Set.of(
           "partId",
           "blobId",
@@ -58,9 +58,9 @@ final class EmailComposer {
           "location", "content-location");
 
   /** RFC 5322 2.1.1, without the line end. */
-  private static final int LONGEST_LINE = 998;
+  private static final int MAX_LINE_LENGTH = 998;
 
-  private static final int DEEPEST = 20;
+  private static final int MAX_DEPTH = 20;
 
   private final ObjectNode email;
   private final ContentId id;
@@ -68,7 +68,7 @@ final class EmailComposer {
   private final String domain;
   private final StringBuilder header = new StringBuilder();
   private final Set<String> fields = new HashSet<>();
-  private final List<Piece> pieces = new ArrayList<>();
+  private final List<Segment> pieces = new ArrayList<>();
 
   /** Where the client gave each part, for what is said of it. */
   private final IdentityHashMap<JsonNode, String> paths = new IdentityHashMap<>();
@@ -91,8 +91,8 @@ final class EmailComposer {
     this.domain = domain;
   }
 
-  /** The message; throws {@link SetRefused}. */
-  Composed compose() {
+  /** The message; throws {@link SetErrorException}. */
+  ComposedMessage compose() {
     for (Map.Entry<String, JsonNode> entry : email.properties()) {
       String name = entry.getKey();
       if (METADATA.contains(name) || BODY.contains(name) || entry.getValue().isNull()) {
@@ -113,7 +113,7 @@ final class EmailComposer {
       header.append("MIME-Version: 1.0\r\n");
     }
     part(structure(), header, new HashSet<>(fields), 0);
-    return new Composed(pieces);
+    return new ComposedMessage(pieces);
   }
 
   /**
@@ -125,22 +125,22 @@ final class EmailComposer {
     Optional<HeaderProperty> field;
     try {
       field = HeaderProperty.of(name);
-    } catch (MethodError e) {
-      throw SetRefused.invalid(e.getMessage(), part + name);
+    } catch (JmapMethodException e) {
+      throw SetErrorException.invalid(e.getMessage(), part + name);
     }
     boolean isOfPart = !part.isEmpty();
     if (field.isEmpty() || (isOfPart && !name.startsWith("header:"))) {
-      throw SetRefused.invalid(
+      throw SetErrorException.invalid(
           "there is no such property, or it is the server's to set", part + name);
     }
     String fieldName = field.get().field().toLowerCase(Locale.ROOT);
     boolean isContent = fieldName.startsWith("content-");
     boolean isMisplaced = isOfPart ? fieldName.equals("mime-version") : isContent;
     if (isMisplaced || fieldName.equals("content-transfer-encoding")) {
-      throw SetRefused.invalid("this field is not to be given here", part + name);
+      throw SetErrorException.invalid("this field is not to be given here", part + name);
     }
     if (!met.add(fieldName)) {
-      throw SetRefused.invalid("a header field is given twice", part + name);
+      throw SetErrorException.invalid("a header field is given twice", part + name);
     }
     reserve((long) fieldName.length() * (field.get().isAll() ? value.size() : 1));
     to.append(HeaderComposer.compose(part + name, field.get(), value));
@@ -150,7 +150,7 @@ final class EmailComposer {
   private void reserve(long characters) {
     length += characters;
     if (length > maxLength) {
-      throw new SetRefused(
+      throw new SetErrorException(
           "tooLarge", "the message repeats its texts to more than " + maxLength + " characters");
     }
   }
@@ -163,13 +163,13 @@ final class EmailComposer {
               .filter(email::hasNonNull)
               .toArray(String[]::new);
       if (others.length > 0) {
-        throw SetRefused.invalid("bodyStructure has the whole body", others);
+        throw SetErrorException.invalid("bodyStructure has the whole body", others);
       }
       paths.put(email.get("bodyStructure"), "bodyStructure");
       return email.get("bodyStructure");
     }
     if (email.hasNonNull("attachments") && !email.get("attachments").isArray()) {
-      throw SetRefused.invalid("it must be a list of parts", "attachments");
+      throw SetErrorException.invalid("it must be a list of parts", "attachments");
     }
     List<JsonNode> texts = new ArrayList<>();
     only("textBody", "text/plain").ifPresent(texts::add);
@@ -192,7 +192,7 @@ final class EmailComposer {
     attached.add(
         0,
         texts.isEmpty()
-            ? Json.object().put("type", "text/plain")
+            ? JmapJson.object().put("type", "text/plain")
             : multipart("alternative", texts));
     return multipart("mixed", attached);
   }
@@ -217,7 +217,7 @@ final class EmailComposer {
         || parts.size() != 1
         || !parts.get(0).isObject()
         || !parts.get(0).path("type").asText(type).equalsIgnoreCase(type)) {
-      throw SetRefused.invalid("it must be one part of type " + type, list);
+      throw SetErrorException.invalid("it must be one part of type " + type, list);
     }
     ObjectNode part = parts.get(0).deepCopy();
     paths.put(part, list + "/0");
@@ -231,7 +231,7 @@ final class EmailComposer {
     if (parts.size() == 1) {
       return parts.get(0);
     }
-    ObjectNode multipart = Json.object().put("type", "multipart/" + subtype);
+    ObjectNode multipart = JmapJson.object().put("type", "multipart/" + subtype);
     parts.forEach(multipart.putArray("subParts")::add);
     return multipart;
   }
@@ -252,34 +252,35 @@ final class EmailComposer {
   /** Writes a part with its header, which may have begun. */
   private void part(JsonNode part, StringBuilder begun, Set<String> met, int depth) {
     String path = pathOf(part);
-    if (!part.isObject() || depth > DEEPEST) {
-      throw SetRefused.invalid("a part is an object, not too deep in others", "bodyStructure");
+    if (!part.isObject() || depth > MAX_DEPTH) {
+      throw SetErrorException.invalid(
+          "a part is an object, not too deep in others", "bodyStructure");
     }
     if (++partCount > MimeLimits.DEFAULT.parts()) {
-      throw new SetRefused(
+      throw new SetErrorException(
           "tooLarge", "a message has at most " + MimeLimits.DEFAULT.parts() + " parts");
     }
     StringBuilder typeField = new StringBuilder();
     for (Map.Entry<String, JsonNode> entry : part.properties()) {
       String name = entry.getKey();
-      if (!OF_PARTS.contains(name) && !entry.getValue().isNull()) {
+      if (!PART_PROPERTIES.contains(name) && !entry.getValue().isNull()) {
         field(name, entry.getValue(), isContentType(name) ? typeField : begun, met, path);
       }
     }
     FIELD_OF.forEach(
         (name, field) -> {
           if (part.hasNonNull(name) && met.contains(field)) {
-            throw SetRefused.invalid("a header field is given twice", path + name);
+            throw SetErrorException.invalid("a header field is given twice", path + name);
           }
         });
     boolean isMultipart = part.hasNonNull("subParts");
-    PartType type =
+    PartContentType type =
         typeField.isEmpty()
-            ? PartType.named(
+            ? PartContentType.named(
                 part.path("type").asText(isMultipart ? "multipart/mixed" : "text/plain"))
-            : PartType.of(typeField.toString());
-    if (!type.isValid() || isMultipart != type.isOf("multipart")) {
-      throw SetRefused.invalid("no part has the type " + type.name(), path + "type");
+            : PartContentType.of(typeField.toString());
+    if (!type.isValid() || isMultipart != type.hasType("multipart")) {
+      throw SetErrorException.invalid("no part has the type " + type.name(), path + "type");
     }
     if (isMultipart) {
       int number = 0;
@@ -290,14 +291,14 @@ final class EmailComposer {
       return;
     }
     if (part.hasNonNull("partId") && (part.hasNonNull("blobId") || part.hasNonNull("size"))) {
-      throw SetRefused.invalid(
+      throw SetErrorException.invalid(
           "a part has a text of its own, or is a blob",
           Stream.of("partId", "blobId", "size")
               .filter(part::hasNonNull)
               .map(name -> path + name)
               .toArray(String[]::new));
     }
-    PartHeader.describe(part, path, begun);
+    PartHeaderComposer.describe(part, path, begun);
     if (part.hasNonNull("blobId")) {
       blob(part, type, begun);
     } else {
@@ -305,7 +306,7 @@ final class EmailComposer {
     }
   }
 
-  private void parts(JsonNode parts, PartType type, StringBuilder begun, int depth) {
+  private void parts(JsonNode parts, PartContentType type, StringBuilder begun, int depth) {
     String boundary = "=_" + id + "_" + boundaries++;
     begun
         .append("Content-Type: ")
@@ -324,16 +325,17 @@ final class EmailComposer {
     pieces.add(new Text(ByteString.fromString(text, StandardCharsets.UTF_8)));
   }
 
-  private void blob(JsonNode part, PartType type, StringBuilder begun) {
+  private void blob(JsonNode part, PartContentType type, StringBuilder begun) {
     begun.append("Content-Type: ").append(type.without("boundary"));
     if (part.hasNonNull("charset")) {
       begun
           .append("; charset=")
           .append(
-              PartHeader.plain(part, pathOf(part), "charset").replaceAll("[^A-Za-z0-9_.:-]", ""));
+              PartHeaderComposer.plain(part, pathOf(part), "charset")
+                  .replaceAll("[^A-Za-z0-9_.:-]", ""));
     }
     // A message within another is never encoded (RFC 2046 5.2.1).
-    boolean isMessage = type.isOf("message");
+    boolean isMessage = type.hasType("message");
     begun.append("\r\nContent-Transfer-Encoding: ").append(isMessage ? "8bit" : "base64");
     add(begun.append("\r\n\r\n").toString());
     pieces.add(new Blob(part.get("blobId").asText(), !isMessage));
@@ -344,12 +346,12 @@ final class EmailComposer {
    *
    * @param isWithin whether a delimiter follows, to which the last line end belongs
    */
-  private void text(JsonNode part, PartType type, StringBuilder begun, boolean isWithin) {
+  private void text(JsonNode part, PartContentType type, StringBuilder begun, boolean isWithin) {
     String value = "";
     if (part.hasNonNull("partId")) {
       value = value(part.get("partId").asText(), pathOf(part));
       if (part.hasNonNull("charset")) {
-        throw SetRefused.invalid("a text of its own is in UTF-8", pathOf(part) + "charset");
+        throw SetErrorException.invalid("a text of its own is in UTF-8", pathOf(part) + "charset");
       }
     }
     reserve(value.length());
@@ -358,7 +360,7 @@ final class EmailComposer {
     boolean isPlain = isPlain(bytes);
     boolean isAscii = lines.chars().allMatch(c -> c < 0x80);
     begun.append("Content-Type: ").append(type.without("charset"));
-    if (type.isOf("text")) {
+    if (type.hasType("text")) {
       begun.append("; charset=").append(isAscii ? "us-ascii" : "utf-8");
     }
     begun.append("\r\nContent-Transfer-Encoding: ");
@@ -378,7 +380,7 @@ final class EmailComposer {
   private String value(String partId, String path) {
     JsonNode given = email.path("bodyValues").path(partId);
     if (!given.path("value").isTextual()) {
-      throw SetRefused.invalid("there is no text for the part " + partId, path + "partId");
+      throw SetErrorException.invalid("there is no text for the part " + partId, path + "partId");
     }
     String[] faults =
         Stream.of("isEncodingProblem", "isTruncated")
@@ -386,7 +388,7 @@ final class EmailComposer {
             .map(name -> "bodyValues/" + partId + "/" + name)
             .toArray(String[]::new);
     if (faults.length > 0) {
-      throw SetRefused.invalid("only a whole text can be sent", faults);
+      throw SetErrorException.invalid("only a whole text can be sent", faults);
     }
     return given.get("value").textValue();
   }
@@ -396,7 +398,7 @@ final class EmailComposer {
     int line = 0;
     for (byte b : bytes) {
       line = b == '\n' ? 0 : line + 1;
-      if (line > LONGEST_LINE + 1 || b == 0) {
+      if (line > MAX_LINE_LENGTH + 1 || b == 0) {
         return false;
       }
     }

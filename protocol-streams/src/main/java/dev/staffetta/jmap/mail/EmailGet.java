@@ -1,16 +1,16 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Mails.Mail;
-import dev.staffetta.ports.Mails.MailList;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.EmailList;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,42 +23,49 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** {@code Email/get} (RFC 8621 4.2). */
-final class EmailGet implements Method {
+final class EmailGet implements JmapMethod {
   @Override
   public String name() {
     return "Email/get";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    GetCall call = GetCall.read(arguments, context, EmailRequest.OF_GET, EmailRequest::isProperty);
-    EmailRequest request = EmailRequest.of(arguments, EmailRequest.OF_GET);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call =
+        GetArguments.read(
+            arguments,
+            context,
+            EmailPropertySelection.GET_DEFAULTS,
+            EmailPropertySelection::isProperty);
+    EmailPropertySelection request =
+        EmailPropertySelection.of(arguments, EmailPropertySelection.GET_DEFAULTS);
     return ids(call, context)
-        .thenCompose(ids -> context.ports().mails().mails(context.account(), ids))
+        .thenCompose(ids -> context.ports().mails().emails(context.account(), ids))
         .thenCompose(
             found ->
                 write(found, request, context)
                     .thenApply(
                         list ->
-                            Answer.of(
-                                GetCall.response(
+                            JmapMethodResult.of(
+                                GetArguments.response(
                                     context, found.state(), list, notFound(call, list)))));
   }
 
-  private static CompletionStage<List<ContentId>> ids(GetCall call, CallContext context) {
+  private static CompletionStage<List<ContentId>> ids(GetArguments call, JmapCallContext context) {
     if (call.ids().isPresent()) {
       return CompletableFuture.completedStage(
-          call.ids().get().stream().flatMap(id -> MailIds.mail(id).stream()).toList());
+          call.ids().get().stream().flatMap(id -> JmapMailIds.parseEmailId(id).stream()).toList());
     }
-    return EveryMail.of(context);
+    return AllEmailsLister.listEmails(context);
   }
 
-  private static List<String> notFound(GetCall call, List<ObjectNode> list) {
+  private static List<String> notFound(GetArguments call, List<ObjectNode> list) {
     Set<String> found = new HashSet<>();
     list.forEach(mail -> found.add(mail.get("id").textValue()));
     return call.ids().orElse(List.of()).stream().filter(id -> !found.contains(id)).toList();
@@ -66,25 +73,26 @@ final class EmailGet implements Method {
 
   /** A mail whose content is gone is gone itself. */
   static CompletionStage<List<ObjectNode>> write(
-      MailList found, EmailRequest request, CallContext context) {
-    EmailWriter writer = new EmailWriter(request, new ResponseRoom(context));
-    if (request.isOfIndex()) {
-      return CompletableFuture.completedStage(found.mails().stream().map(writer::ofIndex).toList());
+      EmailList found, EmailPropertySelection request, JmapCallContext context) {
+    EmailJsonWriter writer = new EmailJsonWriter(request, new ResponseSizeLimiter(context));
+    if (request.needsOnlyIndex()) {
+      return CompletableFuture.completedStage(
+          found.mails().stream().map(writer::writeIndexProperties).toList());
     }
-    Map<ContentId, Mail> mails =
-        found.mails().stream().collect(Collectors.toMap(Mail::id, Function.identity()));
-    return new MailSummaries(context.ports().contents(), context.account())
+    Map<ContentId, Email> mails =
+        found.mails().stream().collect(Collectors.toMap(Email::id, Function.identity()));
+    return new EmailSummaryReader(context.ports().contents(), context.account())
         .read(
-            found.mails().stream().map(Mail::id).toList(),
+            found.mails().stream().map(Email::id).toList(),
             (some, summaries) -> write(some, summaries, mails, writer, context));
   }
 
   private static CompletionStage<List<ObjectNode>> write(
       List<ContentId> some,
       List<Optional<MessageSummary>> summaries,
-      Map<ContentId, Mail> mails,
-      EmailWriter writer,
-      CallContext context) {
+      Map<ContentId, Email> mails,
+      EmailJsonWriter writer,
+      JmapCallContext context) {
     List<ContentId> there = new ArrayList<>();
     List<MessageSummary> read = new ArrayList<>();
     for (int i = 0; i < some.size(); i++) {
@@ -94,13 +102,13 @@ final class EmailGet implements Method {
       }
     }
     CompletionStage<List<ObjectNode>> all = CompletableFuture.completedStage(new ArrayList<>());
-    for (int from = 0; from < there.size(); from += ReadAhead.AT_ONCE) {
+    for (int from = 0; from < there.size(); from += PrefetchedMessageBytes.BATCH_SIZE) {
       int start = from;
-      int end = Math.min(there.size(), from + ReadAhead.AT_ONCE);
+      int end = Math.min(there.size(), from + PrefetchedMessageBytes.BATCH_SIZE);
       all =
           all.thenCompose(
               list ->
-                  ReadAhead.of(
+                  PrefetchedMessageBytes.of(
                           there.subList(start, end),
                           read.subList(start, end),
                           writer.request(),
@@ -110,14 +118,15 @@ final class EmailGet implements Method {
                             CompletionStage<List<ObjectNode>> written =
                                 CompletableFuture.completedStage(list);
                             for (int i = 0; i < bytes.size(); i++) {
-                              ObjectNode json = writer.ofIndex(mails.get(there.get(start + i)));
+                              ObjectNode json =
+                                  writer.writeIndexProperties(mails.get(there.get(start + i)));
                               MessageSummary summary = read.get(start + i);
-                              MessageBytes message = bytes.get(i);
+                              MessageByteSource message = bytes.get(i);
                               written =
                                   written.thenCompose(
                                       before ->
                                           writer
-                                              .withMessage(json, summary, message)
+                                              .addMessageProperties(json, summary, message)
                                               .thenApply(mail -> with(before, mail)));
                             }
                             return written;

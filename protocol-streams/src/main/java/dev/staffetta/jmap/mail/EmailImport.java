@@ -1,13 +1,13 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.SetCall;
-import dev.staffetta.jmap.SetRefused;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.SetArguments;
+import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.jmap.SetResponse;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -19,32 +19,34 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** {@code Email/import} (RFC 8621 4.8). */
-final class EmailImport implements Method {
+final class EmailImport implements JmapMethod {
   @Override
   public String name() {
     return "Email/import";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.readCreations(arguments, context, "emails");
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.readCreations(arguments, context, "emails");
     SetResponse response = new SetResponse(context);
     return context
         .ports()
         .mails()
-        .mails(context.account(), List.of())
+        .emails(context.account(), List.of())
         .thenCompose(
             before -> {
               call.checkState(before.state());
-              return MailboxesThere.of(call, context)
+              return ExistingMailboxes.of(call, context)
                   .thenCompose(there -> importAll(call, response, there, context))
-                  .thenCompose(created -> EmailSet.tellCreated(created, response, context))
-                  .thenApply(state -> Answer.of(created(response.json(before.state(), state))));
+                  .thenCompose(created -> EmailSet.reportCreated(created, response, context))
+                  .thenApply(
+                      state -> JmapMethodResult.of(created(response.json(before.state(), state))));
             });
   }
 
@@ -54,9 +56,9 @@ final class EmailImport implements Method {
     return json;
   }
 
-  private static CompletionStage<Map<String, MailSaver.Saved>> importAll(
-      SetCall call, SetResponse response, MailboxesThere there, CallContext context) {
-    Map<String, MailSaver.Saved> created = new LinkedHashMap<>();
+  private static CompletionStage<Map<String, EmailSaver.SavedEmail>> importAll(
+      SetArguments call, SetResponse response, ExistingMailboxes there, JmapCallContext context) {
+    Map<String, EmailSaver.SavedEmail> created = new LinkedHashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (Map.Entry<String, ObjectNode> entry : call.create().entrySet()) {
       all =
@@ -75,36 +77,36 @@ final class EmailImport implements Method {
     return all.thenApply(done -> created);
   }
 
-  private static Instant receivedAt(ObjectNode email, MessageHead head) {
+  private static Instant receivedAt(ObjectNode email, MessageHeaderProbe head) {
     if (!head.hasFields()) {
-      throw new SetRefused("invalidEmail", "a message begins with a header");
+      throw new SetErrorException("invalidEmail", "a message begins with a header");
     }
     return EmailSet.receivedAt(
         email.path("receivedAt"), head.lastReceived().orElseGet(Instant::now));
   }
 
-  private static CompletionStage<MailSaver.Saved> importOne(
-      ObjectNode email, MailboxesThere there, CallContext context) {
+  private static CompletionStage<EmailSaver.SavedEmail> importOne(
+      ObjectNode email, ExistingMailboxes there, JmapCallContext context) {
     List<String> missing =
         Stream.of("blobId", "mailboxIds").filter(name -> !email.hasNonNull(name)).toList();
     if (!missing.isEmpty()) {
-      throw SetRefused.invalid("a mail needs them", missing.toArray(String[]::new));
+      throw SetErrorException.invalid("a mail needs them", missing.toArray(String[]::new));
     }
-    Set<Long> mailboxes = EmailChange.mailboxes(email.path("mailboxIds"), context);
+    Set<Long> mailboxes = EmailPatch.mailboxes(email.path("mailboxIds"), context);
     there.require(mailboxes);
     Set<String> keywords =
-        email.hasNonNull("keywords") ? EmailChange.keywords(email.get("keywords")) : Set.of();
-    return MailBlobs.open(context, email.path("blobId").asText())
+        email.hasNonNull("keywords") ? EmailPatch.keywords(email.get("keywords")) : Set.of();
+    return EmailBlobReader.open(context, email.path("blobId").asText())
         .thenApply(
             blob ->
-                blob.orElseThrow(() -> SetRefused.invalid("there is no such blob", "blobId"))
+                blob.orElseThrow(() -> SetErrorException.invalid("there is no such blob", "blobId"))
                     .bytes())
         .thenCompose(
             bytes ->
-                MessageHead.of(bytes, context.ports().materializer())
+                MessageHeaderProbe.of(bytes, context.ports().materializer())
                     .thenApply(head -> receivedAt(email, head))
                     .thenCompose(
                         receivedAt ->
-                            new MailSaver(context).save(bytes, mailboxes, keywords, receivedAt)));
+                            new EmailSaver(context).save(bytes, mailboxes, keywords, receivedAt)));
   }
 }

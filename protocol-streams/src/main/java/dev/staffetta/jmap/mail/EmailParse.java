@@ -3,14 +3,14 @@ package dev.staffetta.jmap.mail;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
 import java.util.List;
@@ -24,15 +24,21 @@ import org.apache.pekko.util.ByteString;
  * {@code Email/parse} (RFC 8621 4.9): parses blobs as messages, such as messages attached to
  * others.
  */
-final class EmailParse implements Method {
+final class EmailParse implements JmapMethod {
   /** Held in memory, one at a time. */
-  private static final long LARGEST = 16L * 1024 * 1024;
+  private static final long MAX_MESSAGE_BYTES = 16L * 1024 * 1024;
 
   private static final ByteString MBOX = ByteString.fromString("From ");
 
   /** What only a mail in a mailbox has. */
   private static final Set<String> NONE =
-      Set.of("id", "mailboxIds", "keywords", "receivedAt", "threadId", EmailRequest.SENDER_VERDICT);
+      Set.of(
+          "id",
+          "mailboxIds",
+          "keywords",
+          "receivedAt",
+          "threadId",
+          EmailPropertySelection.SENDER_VERDICT);
 
   @Override
   public String name() {
@@ -40,34 +46,36 @@ final class EmailParse implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
     List<String> blobIds =
         arguments
             .optionalStrings("blobIds")
-            .orElseThrow(() -> MethodError.invalidArgument("blobIds", "is missing"));
-    GetCall.checkCount(blobIds.size(), context);
-    EmailRequest request = EmailRequest.of(arguments, EmailRequest.OF_PARSE);
-    EmailWriter writer = new EmailWriter(request, new ResponseRoom(context));
-    ObjectNode parsed = Json.object();
-    ArrayNode notFound = Json.array();
-    ArrayNode notParsable = Json.array();
+            .orElseThrow(() -> JmapMethodException.invalidArgument("blobIds", "is missing"));
+    GetArguments.checkCount(blobIds.size(), context);
+    EmailPropertySelection request =
+        EmailPropertySelection.of(arguments, EmailPropertySelection.PARSE_DEFAULTS);
+    EmailJsonWriter writer = new EmailJsonWriter(request, new ResponseSizeLimiter(context));
+    ObjectNode parsed = JmapJson.object();
+    ArrayNode notFound = JmapJson.array();
+    ArrayNode notParsable = JmapJson.array();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (String blobId : blobIds) {
       all =
-          all.thenCompose(done -> MailBlobs.open(context, blobId))
+          all.thenCompose(done -> EmailBlobReader.open(context, blobId))
               .thenCompose(
                   blob -> {
                     if (blob.isEmpty()) {
                       notFound.add(blobId);
                       return CompletableFuture.completedStage(null);
                     }
-                    return MailBlobs.read(context, blob.get(), LARGEST)
+                    return EmailBlobReader.read(context, blob.get(), MAX_MESSAGE_BYTES)
                         .thenCompose(
                             bytes -> {
                               if (bytes.filter(EmailParse::isMessage).isEmpty()) {
@@ -81,11 +89,11 @@ final class EmailParse implements Method {
     }
     return all.thenApply(
         done -> {
-          ObjectNode json = Json.object().put("accountId", context.accountId());
+          ObjectNode json = JmapJson.object().put("accountId", context.accountId());
           json.set("parsed", parsed.isEmpty() ? NullNode.instance : parsed);
           json.set("notParsable", notParsable.isEmpty() ? NullNode.instance : notParsable);
           json.set("notFound", notFound.isEmpty() ? NullNode.instance : notFound);
-          return Answer.of(json);
+          return JmapMethodResult.of(json);
         });
   }
 
@@ -95,13 +103,13 @@ final class EmailParse implements Method {
     ByteString start = bytes.take(Math.max(0, colon));
     return start.indexOf((byte) '\n') < 0
         && (start.take(MBOX.size()).equals(MBOX)
-            || !HeaderList.of(bytes.take(colon + 1).toArrayUnsafe()).fields().isEmpty());
+            || !RawHeaderFields.of(bytes.take(colon + 1).toArrayUnsafe()).fields().isEmpty());
   }
 
   private static CompletionStage<ObjectNode> parse(
-      String blobId, ByteString bytes, EmailRequest request, EmailWriter writer) {
+      String blobId, ByteString bytes, EmailPropertySelection request, EmailJsonWriter writer) {
     MessageSummary summary = MessageParser.parse(bytes);
-    ObjectNode json = Json.object();
+    ObjectNode json = JmapJson.object();
     NONE.stream().filter(request::wants).sorted().forEach(json::putNull);
     if (request.wants("blobId")) {
       json.put("blobId", blobId);
@@ -109,11 +117,11 @@ final class EmailParse implements Method {
     if (request.wants("size")) {
       json.put("size", bytes.size());
     }
-    return writer.withMessage(json, summary, within(blobId, bytes));
+    return writer.addMessageProperties(json, summary, within(blobId, bytes));
   }
 
-  private static MessageBytes within(String blobId, ByteString bytes) {
-    return new MessageBytes() {
+  private static MessageByteSource within(String blobId, ByteString bytes) {
+    return new MessageByteSource() {
       @Override
       public CompletionStage<ByteString> read(long offset, long length) {
         int from = (int) Math.min(offset, bytes.size());
@@ -123,7 +131,7 @@ final class EmailParse implements Method {
 
       @Override
       public Optional<String> blobId(String partId) {
-        return MailBlob.of(blobId).map(message -> message.within(partId));
+        return EmailBlob.of(blobId).map(message -> message.nestedPartId(partId));
       }
     };
   }

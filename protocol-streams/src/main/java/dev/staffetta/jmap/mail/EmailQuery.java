@@ -1,40 +1,42 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.QueryCall;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailQuery;
-import dev.staffetta.ports.MailQuery.Window;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryArguments;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.model.EmailSearchQuery.Window;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.EmailIndex;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Email/query} (RFC 8621 4.4). */
-final class EmailQuery implements Method {
+final class EmailQuery implements JmapMethod {
   @Override
   public String name() {
     return "Email/query";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    QueryCall call = QueryCall.read(arguments, context);
-    MailQuery query = EmailFilter.query(arguments);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryArguments call = QueryArguments.read(arguments, context);
+    EmailSearchQuery query = EmailQueryParser.query(arguments);
     Optional<ContentId> anchor =
-        call.anchor().map(id -> MailIds.mail(id).orElseThrow(EmailQuery::anchorNotFound));
+        call.anchor()
+            .map(id -> JmapMailIds.parseEmailId(id).orElseThrow(EmailQuery::anchorNotFound));
     long limit = call.limit().orElse(Long.MAX_VALUE);
     return context
         .ports()
@@ -46,7 +48,7 @@ final class EmailQuery implements Method {
                 call.position(),
                 anchor,
                 call.anchorOffset(),
-                (int) Math.min(limit, Mails.MOST_AT_ONCE)))
+                (int) Math.min(limit, EmailIndex.MAX_BATCH_SIZE)))
         .thenApply(
             found -> {
               ObjectNode json =
@@ -54,11 +56,13 @@ final class EmailQuery implements Method {
                       context,
                       found.state(),
                       true,
-                      new QueryCall.Window(
-                          found.position(), MailIds.all(found.mails(), MailIds::of)),
+                      new QueryArguments.Window(
+                          found.position(), JmapMailIds.all(found.mails(), JmapMailIds::of)),
                       found.total());
-              return Answer.of(
-                  limit > Mails.MOST_AT_ONCE ? json.put("limit", Mails.MOST_AT_ONCE) : json);
+              return JmapMethodResult.of(
+                  limit > EmailIndex.MAX_BATCH_SIZE
+                      ? json.put("limit", EmailIndex.MAX_BATCH_SIZE)
+                      : json);
             })
         .exceptionally(
             failure -> {
@@ -69,7 +73,7 @@ final class EmailQuery implements Method {
             });
   }
 
-  private static MethodError anchorNotFound() {
-    return new MethodError("anchorNotFound", "the anchor is not in the list");
+  private static JmapMethodException anchorNotFound() {
+    return new JmapMethodException("anchorNotFound", "the anchor is not in the list");
   }
 }

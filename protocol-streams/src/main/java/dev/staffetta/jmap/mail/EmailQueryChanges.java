@@ -2,40 +2,41 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.ChangesCall;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.QueryChangesCall;
-import dev.staffetta.ports.MailQuery;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.Mails.FoundChanges;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryChangesArguments;
+import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.EmailIndex.QueryDelta;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Email/queryChanges} (RFC 8621 4.5). */
-final class EmailQueryChanges implements Method {
+final class EmailQueryChanges implements JmapMethod {
   @Override
   public String name() {
     return "Email/queryChanges";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    QueryChangesCall call = QueryChangesCall.read(arguments, context);
-    MailQuery query = EmailFilter.query(arguments);
-    long most = call.maxChanges().orElse((long) Mails.MOST_AT_ONCE);
-    return ChangesCall.orCannotCalculate(
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryChangesArguments call = QueryChangesArguments.read(arguments, context);
+    EmailSearchQuery query = EmailQueryParser.query(arguments);
+    long most = call.maxChanges().orElse((long) EmailIndex.MAX_BATCH_SIZE);
+    return ChangesArguments.orCannotCalculate(
             context
                 .ports()
                 .mails()
@@ -43,29 +44,29 @@ final class EmailQueryChanges implements Method {
                     context.account(),
                     query,
                     call.sinceQueryState(),
-                    call.upToId().flatMap(MailIds::mail),
-                    (int) Math.min(most, Mails.MOST_AT_ONCE)))
-        .thenApply(changes -> Answer.of(response(changes, call, context)))
+                    call.upToId().flatMap(JmapMailIds::parseEmailId),
+                    (int) Math.min(most, EmailIndex.MAX_BATCH_SIZE)))
+        .thenApply(changes -> JmapMethodResult.of(response(changes, call, context)))
         .exceptionally(
             failure -> {
               if (Refusal.of(failure).code() == Refusal.Code.LIMIT) {
-                throw new MethodError("tooManyChanges", "load the list anew");
+                throw new JmapMethodException("tooManyChanges", "load the list anew");
               }
               throw new CompletionException(failure);
             });
   }
 
   private static ObjectNode response(
-      FoundChanges changes, QueryChangesCall call, CallContext context) {
-    ArrayNode added = Json.array();
+      QueryDelta changes, QueryChangesArguments call, JmapCallContext context) {
+    ArrayNode added = JmapJson.array();
     changes
         .added()
         .forEach(
-            one -> added.addObject().put("id", MailIds.of(one.id())).put("index", one.index()));
+            one -> added.addObject().put("id", JmapMailIds.of(one.id())).put("index", one.index()));
     return call.response(
         context,
         changes.state(),
-        Json.strings(MailIds.all(changes.removed(), MailIds::of)),
+        JmapJson.strings(JmapMailIds.all(changes.removed(), JmapMailIds::of)),
         added,
         changes.total());
   }

@@ -2,21 +2,21 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
-import dev.staffetta.jmap.SetRefused;
+import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.jmap.SetResponse;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Mails.Mail;
-import dev.staffetta.ports.Mails.MailList;
-import dev.staffetta.ports.Mails.Place;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.EmailList;
+import dev.staffetta.ports.EmailIndex.MessageLocation;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code Email/set} (RFC 8621 4.6). */
-final class EmailSet implements Method {
+final class EmailSet implements JmapMethod {
   /** To destroy mails that other clients move about. */
-  private static final int MOST_TRIES = 5;
+  private static final int MAX_TRIES = 5;
 
   @Override
   public String name() {
@@ -43,47 +43,48 @@ final class EmailSet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.read(arguments, context);
     List<ContentId> named =
         Stream.concat(call.update().keySet().stream(), call.destroy().stream())
-            .flatMap(id -> MailIds.mail(id).stream())
+            .flatMap(id -> JmapMailIds.parseEmailId(id).stream())
             .toList();
     return context
         .ports()
         .mails()
-        .mails(context.account(), named)
+        .emails(context.account(), named)
         .thenCompose(
             before -> {
               call.checkState(before.state());
               SetResponse response = new SetResponse(context);
-              return SentBack.leftOut(call, before, context)
+              return ImmutablePropertyFilter.removeUnchanged(call, before, context)
                   .thenCompose(
                       changes ->
-                          MailboxesThere.of(changes, context)
+                          ExistingMailboxes.of(changes, context)
                               .thenCompose(there -> run(changes, response, before, there, context)))
-                  .thenApply(state -> Answer.of(response.json(before.state(), state)));
+                  .thenApply(state -> JmapMethodResult.of(response.json(before.state(), state)));
             });
   }
 
   /** Gives the state after it all. */
   private static CompletionStage<String> run(
-      SetCall call,
+      SetArguments call,
       SetResponse response,
-      MailList before,
-      MailboxesThere there,
-      CallContext context) {
+      EmailList before,
+      ExistingMailboxes there,
+      JmapCallContext context) {
     return create(call, response, there, context)
         .thenCompose(
             created ->
                 update(call, response, before, there, context)
                     .thenCompose(done -> destroy(call, response, before, context))
-                    .thenCompose(done -> tellCreated(created, response, context)));
+                    .thenCompose(done -> reportCreated(created, response, context)));
   }
 
   /**
@@ -91,26 +92,27 @@ final class EmailSet implements Method {
    *
    * @return the state with them
    */
-  static CompletionStage<String> tellCreated(
-      Map<String, MailSaver.Saved> created, SetResponse response, CallContext context) {
+  static CompletionStage<String> reportCreated(
+      Map<String, EmailSaver.SavedEmail> created, SetResponse response, JmapCallContext context) {
     return context
         .ports()
         .mails()
-        .mails(context.account(), created.values().stream().map(MailSaver.Saved::id).toList())
+        .emails(
+            context.account(), created.values().stream().map(EmailSaver.SavedEmail::id).toList())
         .thenApply(
             after -> {
               Map<ContentId, Long> threads =
-                  after.mails().stream().collect(Collectors.toMap(Mail::id, Mail::thread));
+                  after.mails().stream().collect(Collectors.toMap(Email::id, Email::thread));
               created.forEach(
                   (creationId, saved) ->
                       response.created(
                           creationId,
-                          Json.object()
-                              .put("id", MailIds.of(saved.id()))
-                              .put("blobId", MailBlob.idOf(saved.id()))
+                          JmapJson.object()
+                              .put("id", JmapMailIds.of(saved.id()))
+                              .put("blobId", EmailBlob.idOf(saved.id()))
                               .put(
                                   "threadId",
-                                  MailIds.ofThread(threads.getOrDefault(saved.id(), 0L)))
+                                  JmapMailIds.ofThread(threads.getOrDefault(saved.id(), 0L)))
                               .put("size", saved.size())));
               return after.state();
             });
@@ -118,9 +120,9 @@ final class EmailSet implements Method {
 
   // Creation.
 
-  private static CompletionStage<Map<String, MailSaver.Saved>> create(
-      SetCall call, SetResponse response, MailboxesThere there, CallContext context) {
-    Map<String, MailSaver.Saved> created = new LinkedHashMap<>();
+  private static CompletionStage<Map<String, EmailSaver.SavedEmail>> create(
+      SetArguments call, SetResponse response, ExistingMailboxes there, JmapCallContext context) {
+    Map<String, EmailSaver.SavedEmail> created = new LinkedHashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (Map.Entry<String, ObjectNode> entry : call.create().entrySet()) {
       all =
@@ -143,14 +145,14 @@ final class EmailSet implements Method {
     return CompletableFuture.completedStage(null).thenCompose(start -> step.get());
   }
 
-  private static CompletionStage<MailSaver.Saved> create(
-      ObjectNode email, MailboxesThere there, CallContext context) {
-    Set<Long> mailboxes = EmailChange.mailboxes(email.path("mailboxIds"), context);
+  private static CompletionStage<EmailSaver.SavedEmail> create(
+      ObjectNode email, ExistingMailboxes there, JmapCallContext context) {
+    Set<Long> mailboxes = EmailPatch.mailboxes(email.path("mailboxIds"), context);
     there.require(mailboxes);
     Set<String> keywords =
-        email.hasNonNull("keywords") ? EmailChange.keywords(email.get("keywords")) : Set.of();
+        email.hasNonNull("keywords") ? EmailPatch.keywords(email.get("keywords")) : Set.of();
     Instant now = Instant.now();
-    Composed composed =
+    ComposedMessage composed =
         new EmailComposer(
                 email,
                 ContentId.random(),
@@ -162,7 +164,7 @@ final class EmailSet implements Method {
         .bytes(context)
         .thenCompose(
             bytes ->
-                new MailSaver(context)
+                new EmailSaver(context)
                     .save(bytes, mailboxes, keywords, receivedAt(email.path("receivedAt"), now)));
   }
 
@@ -173,66 +175,68 @@ final class EmailSet implements Method {
     try {
       return Instant.parse(given.asText());
     } catch (DateTimeParseException e) {
-      throw SetRefused.invalid("it must be a time such as 2026-01-02T03:04:05Z", "receivedAt");
+      throw SetErrorException.invalid(
+          "it must be a time such as 2026-01-02T03:04:05Z", "receivedAt");
     }
   }
 
   // Changes: mails that are to be changed alike are changed together.
 
   /** What mails have in common that are filed together. */
-  private record Filing(Set<Long> from, Set<Long> to) {}
+  private record MailboxMove(Set<Long> from, Set<Long> to) {}
 
   private static CompletionStage<Void> update(
-      SetCall call,
+      SetArguments call,
       SetResponse response,
-      MailList before,
-      MailboxesThere mailboxes,
-      CallContext context) {
-    Map<String, Mail> there = byId(before);
-    Map<EmailChange, List<Mail>> marks = new LinkedHashMap<>();
-    Map<Filing, List<Mail>> filings = new LinkedHashMap<>();
+      EmailList before,
+      ExistingMailboxes mailboxes,
+      JmapCallContext context) {
+    Map<String, Email> there = byId(before);
+    Map<EmailPatch, List<Email>> marks = new LinkedHashMap<>();
+    Map<MailboxMove, List<Email>> filings = new LinkedHashMap<>();
     for (Map.Entry<String, ObjectNode> entry : call.update().entrySet()) {
       String id = entry.getKey();
-      Mail mail = there.get(id);
+      Email mail = there.get(id);
       try {
         if (mail == null) {
-          throw SetRefused.notFound();
+          throw SetErrorException.notFound();
         } else if (call.destroy().contains(id)) {
-          throw new SetRefused("willDestroy", "the same call destroys it");
+          throw new SetErrorException("willDestroy", "the same call destroys it");
         }
-        EmailChange change = EmailChange.of(entry.getValue(), context);
-        Set<Long> from = new TreeSet<>(mail.places().stream().map(Place::mailbox).toList());
+        EmailPatch change = EmailPatch.of(entry.getValue(), context);
+        Set<Long> from =
+            new TreeSet<>(mail.places().stream().map(MessageLocation::mailbox).toList());
         Set<Long> to = change.mailboxesOf(mail);
         if (!from.equals(to)) {
           mailboxes.require(to);
         }
         marks.computeIfAbsent(change, unmet -> new ArrayList<>()).add(mail);
         if (!from.equals(to)) {
-          filings.computeIfAbsent(new Filing(from, to), unmet -> new ArrayList<>()).add(mail);
+          filings.computeIfAbsent(new MailboxMove(from, to), unmet -> new ArrayList<>()).add(mail);
         }
-      } catch (SetRefused e) {
+      } catch (SetErrorException e) {
         response.notUpdated(id, e.error());
       }
     }
-    MailMover mover = new MailMover(context);
+    EmailUpdater mover = new EmailUpdater(context);
     Map<ContentId, SetError> failed = new HashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (Map.Entry<EmailChange, List<Mail>> some : marks.entrySet()) {
+    for (Map.Entry<EmailPatch, List<Email>> some : marks.entrySet()) {
       all =
-          all.thenCompose(done -> mover.mark(some.getValue(), some.getKey()))
+          all.thenCompose(done -> mover.updateKeywords(some.getValue(), some.getKey()))
               .exceptionally(
                   failure -> note(errorOf(failure, "tooManyKeywords"), some.getValue(), failed));
     }
-    for (Map.Entry<Filing, List<Mail>> some : filings.entrySet()) {
+    for (Map.Entry<MailboxMove, List<Email>> some : filings.entrySet()) {
       all =
           all.thenCompose(
                   done -> {
                     // One change is made as a whole, or refused (RFC 8620 5.3).
-                    List<Mail> left =
+                    List<Email> left =
                         some.getValue().stream().filter(m -> !failed.containsKey(m.id())).toList();
                     return left.isEmpty()
                         ? CompletableFuture.completedStage(null)
-                        : mover.file(left, some.getKey().to());
+                        : mover.setMailboxes(left, some.getKey().to());
                   })
               .exceptionally(
                   failure -> note(errorOf(failure, "overQuota"), some.getValue(), failed));
@@ -244,14 +248,14 @@ final class EmailSet implements Method {
                 .forEach(
                     mail -> {
                       if (failed.containsKey(mail.id())) {
-                        response.notUpdated(MailIds.of(mail.id()), failed.get(mail.id()));
+                        response.notUpdated(JmapMailIds.of(mail.id()), failed.get(mail.id()));
                       } else {
-                        response.updated(MailIds.of(mail.id()));
+                        response.updated(JmapMailIds.of(mail.id()));
                       }
                     }));
   }
 
-  private static Void note(SetError error, List<Mail> mails, Map<ContentId, SetError> failed) {
+  private static Void note(SetError error, List<Email> mails, Map<ContentId, SetError> failed) {
     mails.forEach(mail -> failed.putIfAbsent(mail.id(), error));
     return null;
   }
@@ -268,17 +272,18 @@ final class EmailSet implements Method {
         : SetError.of(failure);
   }
 
-  private static Map<String, Mail> byId(MailList mails) {
+  private static Map<String, Email> byId(EmailList mails) {
     return mails.mails().stream()
-        .collect(Collectors.toMap(mail -> MailIds.of(mail.id()), mail -> mail, (one, same) -> one));
+        .collect(
+            Collectors.toMap(mail -> JmapMailIds.of(mail.id()), mail -> mail, (one, same) -> one));
   }
 
   // Destruction.
 
   private static CompletionStage<Void> destroy(
-      SetCall call, SetResponse response, MailList before, CallContext context) {
-    Map<String, Mail> there = byId(before);
-    List<Mail> mails = new ArrayList<>();
+      SetArguments call, SetResponse response, EmailList before, JmapCallContext context) {
+    Map<String, Email> there = byId(before);
+    List<Email> mails = new ArrayList<>();
     for (String id : call.destroy()) {
       if (there.containsKey(id)) {
         mails.add(there.get(id));
@@ -286,14 +291,14 @@ final class EmailSet implements Method {
         response.notDestroyed(id, SetError.notFound());
       }
     }
-    return destroy(mails, MOST_TRIES, context)
+    return destroy(mails, MAX_TRIES, context)
         .handle(
             (done, failure) -> {
-              for (Mail mail : mails) {
+              for (Email mail : mails) {
                 if (failure == null) {
-                  response.destroyed(MailIds.of(mail.id()));
+                  response.destroyed(JmapMailIds.of(mail.id()));
                 } else {
-                  response.notDestroyed(MailIds.of(mail.id()), SetError.of(failure));
+                  response.notDestroyed(JmapMailIds.of(mail.id()), SetError.of(failure));
                 }
               }
               return null;
@@ -301,15 +306,16 @@ final class EmailSet implements Method {
   }
 
   /** Again where another client has moved or copied some meanwhile. */
-  private static CompletionStage<Void> destroy(List<Mail> mails, int tries, CallContext context) {
-    return new MailMover(context)
+  private static CompletionStage<Void> destroy(
+      List<Email> mails, int tries, JmapCallContext context) {
+    return new EmailUpdater(context)
         .destroy(mails)
         .thenCompose(
             done ->
                 context
                     .ports()
                     .mails()
-                    .mails(context.account(), mails.stream().map(Mail::id).toList()))
+                    .emails(context.account(), mails.stream().map(Email::id).toList()))
         .thenCompose(
             left -> {
               if (left.mails().isEmpty()) {

@@ -2,7 +2,7 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
-import dev.staffetta.jmap.SetRefused;
+import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.mime.EncodedWords;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
@@ -19,7 +19,7 @@ final class HeaderComposer {
       DateTimeFormatter.ofPattern("EEE, d MMM yyyy HH:mm:ss xx", Locale.ENGLISH);
 
   /** So that no line is longer than one may be (RFC 5322 2.1.1). */
-  private static final int LONGEST_WORD = 900;
+  private static final int MAX_WORD_LENGTH = 900;
 
   private static final String FOLD = "\r\n ";
 
@@ -39,7 +39,7 @@ final class HeaderComposer {
     StringBuilder fields = new StringBuilder();
     if (field.isAll()) {
       if (!value.isArray()) {
-        throw SetRefused.invalid("it must be a list", property);
+        throw SetErrorException.invalid("it must be a list", property);
       }
       value.forEach(one -> fields.append(field(property, field, one)));
     } else {
@@ -64,7 +64,7 @@ final class HeaderComposer {
 
   private static String text(String property, JsonNode value) {
     if (!value.isTextual()) {
-      throw SetRefused.invalid("it must be a text", property);
+      throw SetErrorException.invalid("it must be a text", property);
     }
     return value.textValue();
   }
@@ -72,7 +72,7 @@ final class HeaderComposer {
   /** Whoever writes a field himself may fold it, and leave out the space behind the colon. */
   private static String raw(String property, String value) {
     if (UNFOLDED_BREAK.matcher(value).find()) {
-      throw SetRefused.invalid(
+      throw SetErrorException.invalid(
           "a header field has no NUL or bare CR, and its further lines begin with a space",
           property);
     }
@@ -89,7 +89,9 @@ final class HeaderComposer {
     boolean isWords =
         isAscii(text)
             && !text.contains("=?")
-            && Splitter.on(' ').splitToStream(text).allMatch(word -> word.length() < LONGEST_WORD);
+            && Splitter.on(' ')
+                .splitToStream(text)
+                .allMatch(word -> word.length() < MAX_WORD_LENGTH);
     return isWords ? folded(text) : EncodedWords.encode(text).replace(" ", FOLD);
   }
 
@@ -115,14 +117,14 @@ final class HeaderComposer {
 
   private static List<String> addresses(String property, JsonNode list) {
     if (!list.isArray()) {
-      throw SetRefused.invalid("it must be a list of addresses", property);
+      throw SetErrorException.invalid("it must be a list of addresses", property);
     }
     List<String> addresses = new ArrayList<>();
     for (JsonNode one : list) {
       String email = oneLine(one.path("email").asText(""));
       String name = oneLine(one.path("name").asText(""));
       if (!one.isObject() || email.indexOf('<') >= 0 || email.indexOf('>') >= 0) {
-        throw SetRefused.invalid("it must be a list of addresses", property);
+        throw SetErrorException.invalid("it must be a list of addresses", property);
       }
       addresses.add(name.isEmpty() ? email : phrase(name) + " <" + email + ">");
     }
@@ -143,7 +145,7 @@ final class HeaderComposer {
 
   private static String groups(String property, JsonNode list) {
     if (!list.isArray()) {
-      throw SetRefused.invalid("it must be a list of groups", property);
+      throw SetErrorException.invalid("it must be a list of groups", property);
     }
     List<String> groups = new ArrayList<>();
     for (JsonNode group : list) {
@@ -156,13 +158,13 @@ final class HeaderComposer {
 
   private static List<String> inAngles(String property, JsonNode list) {
     if (!list.isArray()) {
-      throw SetRefused.invalid("it must be a list of texts", property);
+      throw SetErrorException.invalid("it must be a list of texts", property);
     }
     List<String> all = new ArrayList<>();
     for (JsonNode one : list) {
       String text = text(property, one);
       if (text.chars().anyMatch(c -> c <= ' ' || c == '<' || c == '>' || c == 0x7F)) {
-        throw SetRefused.invalid("it has a character that it cannot have", property);
+        throw SetErrorException.invalid("it has a character that it cannot have", property);
       }
       all.add("<" + text + ">");
     }
@@ -173,7 +175,7 @@ final class HeaderComposer {
     try {
       return DATE.format(OffsetDateTime.parse(text));
     } catch (DateTimeParseException e) {
-      throw SetRefused.invalid("it must be a date such as 2026-01-02T03:04:05Z", property);
+      throw SetErrorException.invalid("it must be a date such as 2026-01-02T03:04:05Z", property);
     }
   }
 }

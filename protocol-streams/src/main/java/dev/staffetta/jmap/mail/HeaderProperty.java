@@ -3,8 +3,8 @@ package dev.staffetta.jmap.mail;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.MethodError;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethodException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * @param isAll whether all fields of the name are wanted, not the last alone
  */
-record HeaderProperty(String field, HeaderForm form, boolean isAll) {
+record HeaderProperty(String field, HeaderParsedForm form, boolean isAll) {
   private static final String PREFIX = "header:";
 
   /** A field name fits into a line (RFC 5322 2.1.1). */
@@ -28,19 +28,19 @@ record HeaderProperty(String field, HeaderForm form, boolean isAll) {
   /** Those that have names of their own. */
   static final Map<String, HeaderProperty> NAMED =
       Map.ofEntries(
-          Map.entry("messageId", one("Message-ID", HeaderForm.MESSAGE_IDS)),
-          Map.entry("inReplyTo", one("In-Reply-To", HeaderForm.MESSAGE_IDS)),
-          Map.entry("references", one("References", HeaderForm.MESSAGE_IDS)),
-          Map.entry("sender", one("Sender", HeaderForm.ADDRESSES)),
-          Map.entry("from", one("From", HeaderForm.ADDRESSES)),
-          Map.entry("to", one("To", HeaderForm.ADDRESSES)),
-          Map.entry("cc", one("Cc", HeaderForm.ADDRESSES)),
-          Map.entry("bcc", one("Bcc", HeaderForm.ADDRESSES)),
-          Map.entry("replyTo", one("Reply-To", HeaderForm.ADDRESSES)),
-          Map.entry("subject", one("Subject", HeaderForm.TEXT)),
-          Map.entry("sentAt", one("Date", HeaderForm.DATE)));
+          Map.entry("messageId", one("Message-ID", HeaderParsedForm.MESSAGE_IDS)),
+          Map.entry("inReplyTo", one("In-Reply-To", HeaderParsedForm.MESSAGE_IDS)),
+          Map.entry("references", one("References", HeaderParsedForm.MESSAGE_IDS)),
+          Map.entry("sender", one("Sender", HeaderParsedForm.ADDRESSES)),
+          Map.entry("from", one("From", HeaderParsedForm.ADDRESSES)),
+          Map.entry("to", one("To", HeaderParsedForm.ADDRESSES)),
+          Map.entry("cc", one("Cc", HeaderParsedForm.ADDRESSES)),
+          Map.entry("bcc", one("Bcc", HeaderParsedForm.ADDRESSES)),
+          Map.entry("replyTo", one("Reply-To", HeaderParsedForm.ADDRESSES)),
+          Map.entry("subject", one("Subject", HeaderParsedForm.TEXT)),
+          Map.entry("sentAt", one("Date", HeaderParsedForm.DATE)));
 
-  private static HeaderProperty one(String field, HeaderForm form) {
+  private static HeaderProperty one(String field, HeaderParsedForm form) {
     return new HeaderProperty(field, form, false);
   }
 
@@ -50,15 +50,17 @@ record HeaderProperty(String field, HeaderForm form, boolean isAll) {
       return Optional.ofNullable(NAMED.get(property));
     }
     if (property.length() > MAX_LENGTH) {
-      throw MethodError.invalidArguments("a property has at most " + MAX_LENGTH + " characters");
+      throw JmapMethodException.invalidArguments(
+          "a property has at most " + MAX_LENGTH + " characters");
     }
     String[] pieces = property.substring(PREFIX.length()).split(":", -1);
     boolean isAll = pieces.length > 1 && pieces[pieces.length - 1].equals("all");
     int count = isAll ? pieces.length - 1 : pieces.length;
-    Optional<HeaderForm> form = count == 1 ? Optional.of(HeaderForm.RAW) : HeaderForm.of(pieces[1]);
+    Optional<HeaderParsedForm> form =
+        count == 1 ? Optional.of(HeaderParsedForm.RAW) : HeaderParsedForm.of(pieces[1]);
     boolean isName = !pieces[0].isEmpty() && pieces[0].chars().allMatch(c -> c > ' ' && c < 0x7F);
-    if (count > 2 || form.isEmpty() || !isName || !form.get().isFor(pieces[0])) {
-      throw MethodError.invalidArguments("no header field can be had as " + property);
+    if (count > 2 || form.isEmpty() || !isName || !form.get().appliesTo(pieces[0])) {
+      throw JmapMethodException.invalidArguments("no header field can be had as " + property);
     }
     return Optional.of(new HeaderProperty(pieces[0], form.get(), isAll));
   }
@@ -67,24 +69,25 @@ record HeaderProperty(String field, HeaderForm form, boolean isAll) {
   static void checkCount(Set<String> properties) {
     if (properties.stream().filter(property -> property.startsWith(PREFIX)).count()
         > MAX_PER_CALL) {
-      throw new MethodError("requestTooLarge", "at most " + MAX_PER_CALL + " header properties");
+      throw new JmapMethodException(
+          "requestTooLarge", "at most " + MAX_PER_CALL + " header properties");
     }
   }
 
   /** Whether a property stands for a field in a form that it can have. */
-  static boolean isOne(String property) {
+  static boolean isHeaderProperty(String property) {
     try {
       return of(property).isPresent();
-    } catch (MethodError e) {
+    } catch (JmapMethodException e) {
       return false;
     }
   }
 
   /** Its value in a header. */
-  JsonNode in(HeaderList header) {
-    List<HeaderList.Field> fields = header.named(field);
+  JsonNode valueIn(RawHeaderFields header) {
+    List<RawHeaderFields.Field> fields = header.named(field);
     if (isAll) {
-      ArrayNode all = Json.array();
+      ArrayNode all = JmapJson.array();
       fields.forEach(each -> all.add(form.of(each)));
       return all;
     }

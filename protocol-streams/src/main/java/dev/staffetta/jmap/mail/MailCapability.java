@@ -3,18 +3,18 @@ package dev.staffetta.jmap.mail;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
 
 /** The mail capability (RFC 8621 1.3.1). */
-public enum MailCapability implements Capability {
+public enum MailCapability implements JmapCapability {
   MAIL;
 
   /** Octets of a folder's own name. */
-  static final int LONGEST_NAME = 490;
+  static final int MAX_NAME_LENGTH = 490;
 
   /** A mail in more is no mail that somebody filed. */
-  static final int MOST_MAILBOXES = 100;
+  static final int MAX_MAILBOXES = 100;
 
   @Override
   public String uri() {
@@ -22,14 +22,14 @@ public enum MailCapability implements Capability {
   }
 
   @Override
-  public ObjectNode ofAccount(JmapSettings settings) {
-    ObjectNode json = Json.object();
-    json.put("maxMailboxesPerEmail", MOST_MAILBOXES);
+  public ObjectNode accountProperties(JmapSettings settings) {
+    ObjectNode json = JmapJson.object();
+    json.put("maxMailboxesPerEmail", MAX_MAILBOXES);
     json.put("maxMailboxDepth", settings.maxMailboxDepth());
-    json.put("maxSizeMailboxName", LONGEST_NAME);
+    json.put("maxSizeMailboxName", MAX_NAME_LENGTH);
     json.put("maxSizeAttachmentsPerEmail", settings.maxUploadSizeInBytes());
     ArrayNode orders = json.putArray("emailQuerySortOptions");
-    EmailFilter.ORDERS.keySet().stream().sorted().forEach(orders::add);
+    EmailQueryParser.ORDERS.keySet().stream().sorted().forEach(orders::add);
     return json.put("mayCreateTopLevelMailbox", true);
   }
 }

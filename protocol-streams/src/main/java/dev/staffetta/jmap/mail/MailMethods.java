@@ -1,11 +1,11 @@
 package dev.staffetta.jmap.mail;
 
-import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.JmapMethod;
 import java.util.List;
 
 /** All methods for mail. */
 public final class MailMethods {
-  public static final List<Method> ALL =
+  public static final List<JmapMethod> ALL =
       List.of(
           new MailboxGet(),
           new MailboxChanges(),

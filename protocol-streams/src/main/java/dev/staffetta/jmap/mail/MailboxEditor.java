@@ -2,17 +2,17 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
-import dev.staffetta.jmap.SetRefused;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.EmailIndex.Folder;
+import dev.staffetta.ports.EmailIndex.FolderList;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Mails.Folder;
-import dev.staffetta.ports.Mails.FolderList;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.SpecialUse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,21 +26,23 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Creates, updates and destroys one mailbox at a time (RFC 8621 2.5). An invalid change is rejected
- * with {@link SetRefused} before anything is done.
+ * with {@link SetErrorException} before anything is done.
  *
  * @param call that all these changes are part of
  */
-record MailboxEditor(CallContext context, SetCall call) {
+record MailboxEditor(JmapCallContext context, SetArguments call) {
   private static final String INBOX = "INBOX";
 
-  /** RFC 8621 2; what was made by IMAP has a place of its own ({@link FolderWriter#sortOrder}). */
+  /**
+   * RFC 8621 2; what was made by IMAP has a place of its own ({@link MailboxJsonWriter#sortOrder}).
+   */
   private static final OptionalInt DEFAULT_SORT_ORDER = OptionalInt.of(0);
 
   private static final Set<String> SETTABLE =
       Set.of("name", "parentId", "role", "sortOrder", "isSubscribed");
 
   static Optional<Folder> find(String id, FolderList folders) {
-    Optional<Long> number = MailIds.folder(id);
+    Optional<Long> number = JmapMailIds.parseMailboxId(id);
     return folders.folders().stream()
         .filter(folder -> number.equals(Optional.of(folder.id())))
         .findFirst();
@@ -56,11 +58,11 @@ record MailboxEditor(CallContext context, SetCall call) {
 
   /** What the client does not know of a new mailbox. */
   CompletionStage<ObjectNode> create(ObjectNode properties, FolderList now) {
-    checkServers(properties, FolderWriter.newMailbox());
+    checkServers(properties, MailboxJsonWriter.newMailbox());
     if (!properties.has("name")) {
-      throw SetRefused.invalid("a mailbox has a name", "name");
+      throw SetErrorException.invalid("a mailbox has a name", "name");
     }
-    FolderWriter writer = new FolderWriter(now);
+    MailboxJsonWriter writer = new MailboxJsonWriter(now);
     String name = name(properties, Optional.empty(), now, writer);
     writer.named(name).ifPresent(MailboxEditor::nameIsTaken);
     Optional<SpecialUse> use = use(properties, Optional.empty(), writer);
@@ -73,14 +75,15 @@ record MailboxEditor(CallContext context, SetCall call) {
                 (isSubscribed ? folders().subscribe(context.account(), name) : nothing())
                     .thenCompose(done -> arrangeNew(name, use, sortOrder))
                     .thenCompose(done -> context.ports().mails().folders(context.account()))
-                    .thenApply(after -> created(MailIds.ofFolder(id.number()), after, properties)));
+                    .thenApply(
+                        after -> created(JmapMailIds.ofFolder(id.number()), after, properties)));
   }
 
   /** The mailbox is there: where this has to wait, the client is told how it stands. */
   private CompletionStage<Void> arrangeNew(
       String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
     return folders()
-        .arrange(context.account(), name, use, sortOrder)
+        .setUseAndSortOrder(context.account(), name, use, sortOrder)
         .exceptionally(
             failure -> {
               if (Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE) {
@@ -92,9 +95,11 @@ record MailboxEditor(CallContext context, SetCall call) {
 
   private static ObjectNode created(String id, FolderList after, ObjectNode given) {
     ObjectNode all =
-        new FolderWriter(after)
-            .write(find(id, after).orElseThrow(SetRefused::notFound), FolderWriter.PROPERTIES);
-    ObjectNode json = Json.object();
+        new MailboxJsonWriter(after)
+            .write(
+                find(id, after).orElseThrow(SetErrorException::notFound),
+                MailboxJsonWriter.PROPERTIES);
+    ObjectNode json = JmapJson.object();
     all.properties()
         .forEach(
             entry -> {
@@ -107,12 +112,12 @@ record MailboxEditor(CallContext context, SetCall call) {
 
   /** Changes a mailbox as a patch says. */
   CompletionStage<ObjectNode> update(String id, ObjectNode patch, FolderList now) {
-    Folder folder = find(id, now).orElseThrow(SetRefused::notFound);
-    FolderWriter writer = new FolderWriter(now);
-    ObjectNode is = writer.write(folder, FolderWriter.PROPERTIES);
+    Folder folder = find(id, now).orElseThrow(SetErrorException::notFound);
+    MailboxJsonWriter writer = new MailboxJsonWriter(now);
+    ObjectNode is = writer.write(folder, MailboxJsonWriter.PROPERTIES);
     checkServers(patch, is);
     boolean isInbox = folder.name().equals(INBOX);
-    String before = isInbox ? FolderWriter.ownName(folder) : folder.name();
+    String before = isInbox ? MailboxJsonWriter.leafName(folder) : folder.name();
     String wanted = name(patch, Optional.of(folder), now, writer);
     boolean isRenamed = !wanted.equals(before);
     Optional<Folder> holder = writer.named(wanted).filter(there -> !there.equals(folder));
@@ -121,10 +126,10 @@ record MailboxEditor(CallContext context, SetCall call) {
       holder.ifPresent(MailboxEditor::nameIsTaken);
     }
     if (isRenamed && isInbox) {
-      throw new SetRefused("forbidden", "the inbox stays where it is");
+      throw new SetErrorException("forbidden", "the inbox stays where it is");
     }
     if (wanted.startsWith(folder.name() + Folders.DELIMITER)) {
-      throw SetRefused.invalid("a mailbox cannot be within itself", "parentId");
+      throw SetErrorException.invalid("a mailbox cannot be within itself", "parentId");
     }
     Optional<SpecialUse> use = use(patch, Optional.of(folder), writer);
     // With another role it stays where it is, though nobody put it there.
@@ -136,12 +141,12 @@ record MailboxEditor(CallContext context, SetCall call) {
     boolean isSubscribed = isSubscribed(patch, folder.isSubscribed());
     String after = isInbox ? INBOX : wanted;
     return (isArranged
-            ? folders().arrange(context.account(), folder.name(), use, sortOrder)
+            ? folders().setUseAndSortOrder(context.account(), folder.name(), use, sortOrder)
             : nothing())
         .thenCompose(
             done -> {
               if (isExchanged) {
-                return folders().exchange(context.account(), before, wanted);
+                return folders().swapNames(context.account(), before, wanted);
               }
               return isRenamed ? folders().rename(context.account(), before, wanted) : nothing();
             })
@@ -154,18 +159,18 @@ record MailboxEditor(CallContext context, SetCall call) {
                   ? folders().subscribe(context.account(), after)
                   : folders().unsubscribe(context.account(), after);
             })
-        .thenApply(done -> Json.object());
+        .thenApply(done -> JmapJson.object());
   }
 
   /** Destroys a mailbox in which no other is. */
   CompletionStage<ObjectNode> destroy(String id, boolean removesMails, FolderList now) {
-    Folder folder = find(id, now).orElseThrow(SetRefused::notFound);
+    Folder folder = find(id, now).orElseThrow(SetErrorException::notFound);
     if (folder.name().equals(INBOX)) {
-      throw new SetRefused("forbidden", "the inbox stays");
+      throw new SetErrorException("forbidden", "the inbox stays");
     }
     String below = folder.name() + Folders.DELIMITER;
     if (now.folders().stream().anyMatch(other -> other.name().startsWith(below))) {
-      throw new SetRefused("mailboxHasChild", "there are mailboxes within it");
+      throw new SetErrorException("mailboxHasChild", "there are mailboxes within it");
     }
     Optional<MailboxId> mailbox =
         Optional.of(folder.id())
@@ -177,24 +182,24 @@ record MailboxEditor(CallContext context, SetCall call) {
         .thenApply(
             isGone -> {
               if (!isGone) {
-                throw new SetRefused("mailboxHasEmail", "there are mails in it");
+                throw new SetErrorException("mailboxHasEmail", "there are mails in it");
               }
-              return Json.object();
+              return JmapJson.object();
             });
   }
 
   /** The whole name that properties give a mailbox, where they say nothing of it the old one. */
   private String name(
-      ObjectNode properties, Optional<Folder> old, FolderList now, FolderWriter writer) {
-    String own = old.map(FolderWriter::ownName).orElse("");
+      ObjectNode properties, Optional<Folder> old, FolderList now, MailboxJsonWriter writer) {
+    String own = old.map(MailboxJsonWriter::leafName).orElse("");
     if (properties.has("name")) {
       JsonNode given = properties.get("name");
       own = given.asText();
       if (!given.isTextual()
           || own.isBlank()
           || own.indexOf(Folders.DELIMITER) >= 0
-          || own.getBytes(StandardCharsets.UTF_8).length > MailCapability.LONGEST_NAME) {
-        throw SetRefused.invalid("no mailbox can be called so", "name");
+          || own.getBytes(StandardCharsets.UTF_8).length > MailCapability.MAX_NAME_LENGTH) {
+        throw SetErrorException.invalid("no mailbox can be called so", "name");
       }
     }
     Optional<Folder> parent = old.flatMap(writer::parent);
@@ -209,14 +214,14 @@ record MailboxEditor(CallContext context, SetCall call) {
                       .resolve(given.asText())
                       .flatMap(id -> find(id, now))
                       .orElseThrow(
-                          () -> SetRefused.invalid("there is no such parent", "parentId")));
+                          () -> SetErrorException.invalid("there is no such parent", "parentId")));
     }
     return parent.map(folder -> folder.name() + Folders.DELIMITER).orElse("") + own;
   }
 
   private static void nameIsTaken(Folder by) {
-    ObjectNode details = Json.object().put("existingId", MailIds.ofFolder(by.id()));
-    throw new SetRefused(
+    ObjectNode details = JmapJson.object().put("existingId", JmapMailIds.ofFolder(by.id()));
+    throw new SetErrorException(
         new SetError("alreadyExists", "there is a mailbox of this name already", details));
   }
 
@@ -237,21 +242,22 @@ record MailboxEditor(CallContext context, SetCall call) {
       }
     }
     if (!changed.isEmpty()) {
-      throw SetRefused.invalid("it is the server's to set", changed.toArray(String[]::new));
+      throw SetErrorException.invalid("it is the server's to set", changed.toArray(String[]::new));
     }
   }
 
   /** Whether the same call gives a mailbox the name that its sibling has. */
-  private boolean wants(Folder folder, Folder sibling, FolderWriter writer) {
-    ObjectNode patch = call.update().getOrDefault(MailIds.ofFolder(folder.id()), Json.object());
+  private boolean wants(Folder folder, Folder sibling, MailboxJsonWriter writer) {
+    ObjectNode patch =
+        call.update().getOrDefault(JmapMailIds.ofFolder(folder.id()), JmapJson.object());
     return !patch.has("parentId")
         && writer.parent(folder).equals(writer.parent(sibling))
-        && patch.path("name").asText().equals(FolderWriter.ownName(sibling));
+        && patch.path("name").asText().equals(MailboxJsonWriter.leafName(sibling));
   }
 
   /** What a mailbox is for: one role is one mailbox's, or the call takes it from the other. */
   private Optional<SpecialUse> use(
-      ObjectNode properties, Optional<Folder> old, FolderWriter writer) {
+      ObjectNode properties, Optional<Folder> old, MailboxJsonWriter writer) {
     if (!properties.has("role")) {
       return old.flatMap(Folder::use);
     }
@@ -260,7 +266,7 @@ record MailboxEditor(CallContext context, SetCall call) {
       return old.get().use();
     }
     if (old.filter(folder -> folder.name().equals(INBOX)).isPresent()) {
-      throw SetRefused.invalid("the inbox stays what it is", "role");
+      throw SetErrorException.invalid("the inbox stays what it is", "role");
     }
     if (given.isNull()) {
       return Optional.empty();
@@ -268,24 +274,26 @@ record MailboxEditor(CallContext context, SetCall call) {
     SpecialUse use =
         Optional.of(given)
             .filter(JsonNode::isTextual)
-            .flatMap(role -> FolderWriter.use(role.textValue()))
-            .orElseThrow(() -> SetRefused.invalid("no mailbox can be given this role", "role"));
+            .flatMap(role -> MailboxJsonWriter.specialUse(role.textValue()))
+            .orElseThrow(
+                () -> SetErrorException.invalid("no mailbox can be given this role", "role"));
     boolean isTaken =
         writer
             .of(use)
             .filter(
                 holder ->
-                    !old.equals(Optional.of(holder)) && !leaves(holder, FolderWriter.role(use)))
+                    !old.equals(Optional.of(holder))
+                        && !leaves(holder, MailboxJsonWriter.role(use)))
             .isPresent();
     if (isTaken) {
-      throw SetRefused.invalid("another mailbox has this role", "role");
+      throw SetErrorException.invalid("another mailbox has this role", "role");
     }
     return Optional.of(use);
   }
 
   /** Whether the same call gives a mailbox another role, or destroys it. */
   private boolean leaves(Folder holder, String role) {
-    String id = MailIds.ofFolder(holder.id());
+    String id = JmapMailIds.ofFolder(holder.id());
     return call.destroy().contains(id)
         || Optional.ofNullable(call.update().get(id))
             .filter(patch -> patch.has("role") && !patch.get("role").asText().equals(role))
@@ -302,7 +310,7 @@ record MailboxEditor(CallContext context, SetCall call) {
       return DEFAULT_SORT_ORDER;
     }
     if (!given.isIntegralNumber() || !given.canConvertToInt() || given.intValue() < 0) {
-      throw SetRefused.invalid("it must be a whole number from 0, below 2^31", "sortOrder");
+      throw SetErrorException.invalid("it must be a whole number from 0, below 2^31", "sortOrder");
     }
     return OptionalInt.of(given.intValue());
   }
@@ -312,7 +320,7 @@ record MailboxEditor(CallContext context, SetCall call) {
       return otherwise;
     }
     if (!properties.get("isSubscribed").isBoolean()) {
-      throw SetRefused.invalid("it must be true or false", "isSubscribed");
+      throw SetErrorException.invalid("it must be true or false", "isSubscribed");
     }
     return properties.get("isSubscribed").booleanValue();
   }

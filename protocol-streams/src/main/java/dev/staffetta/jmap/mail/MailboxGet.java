@@ -1,50 +1,55 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.ports.Mails.FolderList;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.ports.EmailIndex.FolderList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Mailbox/get} (RFC 8621 2.1). */
-final class MailboxGet implements Method {
+final class MailboxGet implements JmapMethod {
   @Override
   public String name() {
     return "Mailbox/get";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    GetCall call =
-        GetCall.read(
-            arguments, context, FolderWriter.PROPERTIES, FolderWriter.PROPERTIES::contains);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call =
+        GetArguments.read(
+            arguments,
+            context,
+            MailboxJsonWriter.PROPERTIES,
+            MailboxJsonWriter.PROPERTIES::contains);
     return context
         .ports()
         .mails()
         .folders(context.account())
-        .thenApply(all -> Answer.of(response(all, call, context)));
+        .thenApply(all -> JmapMethodResult.of(response(all, call, context)));
   }
 
-  private static ObjectNode response(FolderList all, GetCall call, CallContext context) {
-    FolderWriter writer = new FolderWriter(all);
+  private static ObjectNode response(FolderList all, GetArguments call, JmapCallContext context) {
+    MailboxJsonWriter writer = new MailboxJsonWriter(all);
     Set<String> missing = new LinkedHashSet<>(call.ids().orElse(List.of()));
     List<ObjectNode> list =
         all.folders().stream()
-            .filter(folder -> call.ids().isEmpty() || missing.remove(MailIds.ofFolder(folder.id())))
+            .filter(
+                folder -> call.ids().isEmpty() || missing.remove(JmapMailIds.ofFolder(folder.id())))
             .map(folder -> writer.write(folder, call.properties()))
             .toList();
-    return GetCall.response(context, all.state(), list, missing);
+    return GetArguments.response(context, all.state(), list, missing);
   }
 }

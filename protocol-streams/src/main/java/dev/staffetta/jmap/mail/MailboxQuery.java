@@ -2,18 +2,18 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.imap.search.CaseFold;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Filters;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.QueryCall;
+import dev.staffetta.imap.search.CaseFolder;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryArguments;
+import dev.staffetta.jmap.QueryFilterParser;
+import dev.staffetta.ports.EmailIndex.Folder;
+import dev.staffetta.ports.EmailIndex.FolderList;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.Mails.Folder;
-import dev.staffetta.ports.Mails.FolderList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,27 +25,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** {@code Mailbox/query} (RFC 8621 2.3). */
-final class MailboxQuery implements Method {
+final class MailboxQuery implements JmapMethod {
   @Override
   public String name() {
     return "Mailbox/query";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    QueryCall call = QueryCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryArguments call = QueryArguments.read(arguments, context);
     return context
         .ports()
         .mails()
         .folders(context.account())
         .thenApply(
             all ->
-                Answer.of(
+                JmapMethodResult.of(
                     call.response(
                         context,
                         all.state(),
@@ -55,16 +56,23 @@ final class MailboxQuery implements Method {
 
   /** The ids that a query finds. */
   static List<String> list(
-      FolderList all, Optional<ObjectNode> wanted, List<ObjectNode> sort, Arguments arguments) {
-    return MailIds.all(folders(all, wanted, sort, arguments), f -> MailIds.ofFolder(f.id()));
+      FolderList all,
+      Optional<ObjectNode> wanted,
+      List<ObjectNode> sort,
+      MethodArguments arguments) {
+    return JmapMailIds.all(
+        folders(all, wanted, sort, arguments), f -> JmapMailIds.ofFolder(f.id()));
   }
 
   private static List<Folder> folders(
-      FolderList all, Optional<ObjectNode> wanted, List<ObjectNode> sort, Arguments arguments) {
-    FolderWriter folders = new FolderWriter(all);
+      FolderList all,
+      Optional<ObjectNode> wanted,
+      List<ObjectNode> sort,
+      MethodArguments arguments) {
+    MailboxJsonWriter folders = new MailboxJsonWriter(all);
     Predicate<Folder> filter =
         wanted
-            .map(given -> Filters.<Folder>read(given, some -> condition(some, folders)))
+            .map(given -> QueryFilterParser.<Folder>read(given, some -> condition(some, folders)))
             .orElse(folder -> true);
     List<Folder> list = new ArrayList<>(all.folders().stream().filter(filter).toList());
     Comparator<Folder> order = Comparator.comparing(Folder::name);
@@ -123,19 +131,20 @@ final class MailboxQuery implements Method {
     }
   }
 
-  private static Comparator<Folder> by(String property, FolderWriter folders) {
+  private static Comparator<Folder> by(String property, MailboxJsonWriter folders) {
     return switch (property) {
       case "sortOrder" -> Comparator.comparingInt(folders::sortOrder);
-      case "name" -> Comparator.comparing(f -> CaseFold.fold(FolderWriter.ownName(f)));
+      case "name" -> Comparator.comparing(f -> CaseFolder.fold(MailboxJsonWriter.leafName(f)));
       // A name is before all others that begin with it, whatever follows there.
       case "parent/name" ->
-          Comparator.comparing(f -> CaseFold.fold(f.name()).replace(Folders.DELIMITER, '\0'));
+          Comparator.comparing(f -> CaseFolder.fold(f.name()).replace(Folders.DELIMITER, '\0'));
       default ->
-          throw new MethodError("unsupportedSort", "mailboxes cannot be sorted by " + property);
+          throw new JmapMethodException(
+              "unsupportedSort", "mailboxes cannot be sorted by " + property);
     };
   }
 
-  private static Predicate<Folder> condition(ObjectNode condition, FolderWriter folders) {
+  private static Predicate<Folder> condition(ObjectNode condition, MailboxJsonWriter folders) {
     Predicate<Folder> all = folder -> true;
     for (Map.Entry<String, JsonNode> entry : condition.properties()) {
       all = all.and(condition(entry.getKey(), entry.getValue(), folders));
@@ -143,16 +152,17 @@ final class MailboxQuery implements Method {
     return all;
   }
 
-  private static Predicate<Folder> condition(String name, JsonNode value, FolderWriter folders) {
+  private static Predicate<Folder> condition(
+      String name, JsonNode value, MailboxJsonWriter folders) {
     return switch (name) {
       case "parentId" -> {
         Optional<String> wanted = text(name, value);
         yield folder ->
-            folders.parent(folder).map(parent -> MailIds.ofFolder(parent.id())).equals(wanted);
+            folders.parent(folder).map(parent -> JmapMailIds.ofFolder(parent.id())).equals(wanted);
       }
       case "name" -> {
-        String part = CaseFold.fold(text(name, value).orElse(""));
-        yield folder -> CaseFold.fold(FolderWriter.ownName(folder)).contains(part);
+        String part = CaseFolder.fold(text(name, value).orElse(""));
+        yield folder -> CaseFolder.fold(MailboxJsonWriter.leafName(folder)).contains(part);
       }
       case "role" -> {
         Optional<String> wanted = text(name, value);
@@ -167,20 +177,21 @@ final class MailboxQuery implements Method {
         yield folder -> folder.isSubscribed() == wanted;
       }
       default ->
-          throw new MethodError("unsupportedFilter", "mailboxes cannot be filtered by " + name);
+          throw new JmapMethodException(
+              "unsupportedFilter", "mailboxes cannot be filtered by " + name);
     };
   }
 
   private static Optional<String> text(String name, JsonNode value) {
     if (!value.isNull() && !value.isTextual()) {
-      throw MethodError.invalidArguments(name + " must be a text");
+      throw JmapMethodException.invalidArguments(name + " must be a text");
     }
     return Optional.ofNullable(value.textValue());
   }
 
   private static boolean bool(String name, JsonNode value) {
     if (!value.isBoolean()) {
-      throw MethodError.invalidArguments(name + " must be true or false");
+      throw JmapMethodException.invalidArguments(name + " must be true or false");
     }
     return value.booleanValue();
   }

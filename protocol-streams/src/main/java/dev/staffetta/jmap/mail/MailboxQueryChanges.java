@@ -1,17 +1,17 @@
 package dev.staffetta.jmap.mail;
 
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.ChangesCall;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.QueryChangesCall;
+import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryChangesArguments;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.EmailIndex.Folder;
+import dev.staffetta.ports.EmailIndex.FolderChanges;
+import dev.staffetta.ports.EmailIndex.FolderList;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.Mails.Folder;
-import dev.staffetta.ports.Mails.FolderChanges;
-import dev.staffetta.ports.Mails.FolderList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,32 +20,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code Mailbox/queryChanges} (RFC 8621 2.4). */
-final class MailboxQueryChanges implements Method {
+final class MailboxQueryChanges implements JmapMethod {
   @Override
   public String name() {
     return "Mailbox/queryChanges";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    QueryChangesCall call = QueryChangesCall.read(arguments, context);
-    Mails mails = context.ports().mails();
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryChangesArguments call = QueryChangesArguments.read(arguments, context);
+    EmailIndex mails = context.ports().mails();
     // The list comes first: what changes after it is told here, and once more the next time.
     return mails
         .folders(context.account())
         .thenCompose(
             now ->
-                ChangesCall.orCannotCalculate(
+                ChangesArguments.orCannotCalculate(
                         mails.folderChanges(
-                            context.account(), call.sinceQueryState(), Mails.MOST_AT_ONCE))
+                            context.account(), call.sinceQueryState(), EmailIndex.MAX_BATCH_SIZE))
                     .thenApply(
                         changes ->
-                            Answer.of(
+                            JmapMethodResult.of(
                                 call.response(
                                     context,
                                     now.state(),
@@ -56,13 +57,13 @@ final class MailboxQueryChanges implements Method {
   }
 
   private static Set<String> ids(Stream<Long> folders) {
-    return folders.map(MailIds::ofFolder).collect(Collectors.toSet());
+    return folders.map(JmapMailIds::ofFolder).collect(Collectors.toSet());
   }
 
   /** Older mailboxes whose place may be another one; no query asks for what is in them. */
   private static Set<String> touched(FolderChanges changes, FolderList now) {
     if (changes.hasMore()) {
-      throw ChangesCall.cannotCalculate();
+      throw ChangesArguments.cannotCalculate();
     }
     Set<Long> touched = new HashSet<>(changes.created());
     if (!changes.isOnlyCounts()) {

@@ -1,17 +1,17 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
-import dev.staffetta.jmap.SetRefused;
+import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.jmap.SetResponse;
-import dev.staffetta.ports.Mails.FolderList;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.EmailIndex.FolderList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,12 +27,12 @@ import java.util.function.Function;
  * not order their changes: a rejected change is retried after the others, so only the combined
  * result has to be valid (RFC 8620 5.3).
  */
-final class MailboxSet implements Method {
+final class MailboxSet implements JmapMethod {
   /**
    * A change to one mailbox.
    *
-   * @param change gives what the client does not know; fails with {@link SetRefused} before it has
-   *     done anything
+   * @param change gives what the client does not know; fails with {@link SetErrorException} before
+   *     it has done anything
    */
   private record Step(
       Function<FolderList, CompletionStage<ObjectNode>> change,
@@ -47,13 +47,14 @@ final class MailboxSet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.read(arguments, context);
     boolean removesMails = arguments.bool("onDestroyRemoveEmails", false);
     return folders(context)
         .thenCompose(
@@ -64,20 +65,21 @@ final class MailboxSet implements Method {
               int rounds = context.settings().maxMailboxDepth() + 1;
               return run(steps(call, removesMails, before, response, context), rounds, context)
                   .thenCompose(done -> folders(context))
-                  .thenApply(after -> Answer.of(response.json(before.state(), after.state())));
+                  .thenApply(
+                      after -> JmapMethodResult.of(response.json(before.state(), after.state())));
             });
   }
 
-  private static CompletionStage<FolderList> folders(CallContext context) {
+  private static CompletionStage<FolderList> folders(JmapCallContext context) {
     return context.ports().mails().folders(context.account());
   }
 
   private static List<Step> steps(
-      SetCall call,
+      SetArguments call,
       boolean removesMails,
       FolderList before,
       SetResponse response,
-      CallContext context) {
+      JmapCallContext context) {
     MailboxEditor editor = new MailboxEditor(context, call);
     List<Step> steps = new ArrayList<>();
     call.create()
@@ -118,7 +120,7 @@ final class MailboxSet implements Method {
   }
 
   /** Takes all steps, and those that were refused again as long as others made a difference. */
-  private static CompletionStage<Void> run(List<Step> steps, int rounds, CallContext context) {
+  private static CompletionStage<Void> run(List<Step> steps, int rounds, JmapCallContext context) {
     List<RefusedStep> refused = new ArrayList<>();
     CompletionStage<FolderList> now = folders(context);
     for (Step step : steps) {
@@ -136,7 +138,7 @@ final class MailboxSet implements Method {
 
   /** The folders after it. */
   private static CompletionStage<FolderList> take(
-      Step step, FolderList there, List<RefusedStep> refused, CallContext context) {
+      Step step, FolderList there, List<RefusedStep> refused, JmapCallContext context) {
     return EmailSet.each(() -> step.change().apply(there))
         .handle(
             (answer, failure) -> {
@@ -145,7 +147,7 @@ final class MailboxSet implements Method {
                 return folders(context);
               }
               if (failure instanceof CompletionException wrapped
-                  && wrapped.getCause() instanceof SetRefused early) {
+                  && wrapped.getCause() instanceof SetErrorException early) {
                 refused.add(new RefusedStep(step, early.error()));
               } else {
                 step.refused().accept(errorOf(failure));

@@ -3,22 +3,22 @@ package dev.staffetta.jmap.mail;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailFilter;
-import dev.staffetta.ports.MailFilter.HasText;
-import dev.staffetta.ports.MailFilter.Where;
-import dev.staffetta.ports.Mails.Mail;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailQueryFilter;
+import dev.staffetta.model.EmailQueryFilter.HasText;
+import dev.staffetta.model.EmailQueryFilter.TextLocation;
+import dev.staffetta.ports.EmailIndex.Email;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -29,9 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code SearchSnippet/get} (RFC 8621 5.1). */
-final class SearchSnippetGet implements Method {
+final class SearchSnippetGet implements JmapMethod {
   /** Of a text, from its start: as much as is read for a preview. */
-  private static final int MOST_CHARACTERS = 100_000;
+  private static final int MAX_CHARACTERS = 100_000;
 
   @Override
   public String name() {
@@ -39,50 +39,56 @@ final class SearchSnippetGet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
     List<String> ids =
         arguments
             .optionalStrings("emailIds")
-            .orElseThrow(() -> MethodError.invalidArgument("emailIds", "is missing"));
-    GetCall.checkCount(ids.size(), context);
-    MailFilter filter = EmailFilter.query(arguments).filter();
-    Optional<Snippet> inSubject = snippet(filter, EnumSet.of(Where.ANYWHERE, Where.SUBJECT));
-    Optional<Snippet> inBody = snippet(filter, EnumSet.of(Where.ANYWHERE, Where.BODY));
+            .orElseThrow(() -> JmapMethodException.invalidArgument("emailIds", "is missing"));
+    GetArguments.checkCount(ids.size(), context);
+    EmailQueryFilter filter = EmailQueryParser.query(arguments).filter();
+    Optional<SnippetHighlighter> inSubject =
+        snippet(filter, EnumSet.of(TextLocation.ANYWHERE, TextLocation.SUBJECT));
+    Optional<SnippetHighlighter> inBody =
+        snippet(filter, EnumSet.of(TextLocation.ANYWHERE, TextLocation.BODY));
     return context
         .ports()
         .mails()
-        .mails(context.account(), ids.stream().flatMap(id -> MailIds.mail(id).stream()).toList())
+        .emails(
+            context.account(),
+            ids.stream().flatMap(id -> JmapMailIds.parseEmailId(id).stream()).toList())
         .thenCompose(
             found ->
-                new MailSummaries(context.ports().contents(), context.account())
+                new EmailSummaryReader(context.ports().contents(), context.account())
                     .read(
-                        found.mails().stream().map(Mail::id).toList(),
+                        found.mails().stream().map(Email::id).toList(),
                         (some, summaries) -> snippets(some, summaries, inSubject, inBody, context)))
-        .thenApply(list -> Answer.of(response(list, ids, arguments, context)));
+        .thenApply(list -> JmapMethodResult.of(response(list, ids, arguments, context)));
   }
 
-  private static Optional<Snippet> snippet(MailFilter filter, Set<Where> places) {
+  private static Optional<SnippetHighlighter> snippet(
+      EmailQueryFilter filter, Set<TextLocation> places) {
     List<String> words =
-        Snippet.shown(
-            EmailFilter.texts(filter).stream()
+        SnippetHighlighter.highlightableWords(
+            EmailQueryParser.texts(filter).stream()
                 .filter(text -> places.contains(text.where()))
                 .map(HasText::text)
                 .toList());
-    return words.isEmpty() ? Optional.empty() : Optional.of(new Snippet(words));
+    return words.isEmpty() ? Optional.empty() : Optional.of(new SnippetHighlighter(words));
   }
 
   private static CompletionStage<List<ObjectNode>> snippets(
       List<ContentId> mails,
       List<Optional<MessageSummary>> summaries,
-      Optional<Snippet> inSubject,
-      Optional<Snippet> inBody,
-      CallContext context) {
+      Optional<SnippetHighlighter> inSubject,
+      Optional<SnippetHighlighter> inBody,
+      JmapCallContext context) {
     CompletionStage<List<ObjectNode>> all = CompletableFuture.completedStage(new ArrayList<>());
     for (int i = 0; i < mails.size(); i++) {
       if (summaries.get(i).isEmpty()) {
@@ -91,19 +97,21 @@ final class SearchSnippetGet implements Method {
       ContentId mail = mails.get(i);
       MessageSummary summary = summaries.get(i).get();
       String subject = summary.envelope().subject().map(EncodedWords::decode).orElse("");
-      ObjectNode json = Json.object().put("emailId", MailIds.of(mail));
-      json.put("subject", inSubject.flatMap(snippet -> snippet.whole(subject)).orElse(null));
+      ObjectNode json = JmapJson.object().put("emailId", JmapMailIds.of(mail));
+      json.put("subject", inSubject.flatMap(snippet -> snippet.highlightAll(subject)).orElse(null));
       CompletionStage<String> text =
           inBody.isEmpty()
               ? CompletableFuture.completedStage("")
               : text(
                   summary.body(),
-                  MessageBytes.of(context.ports().contents(), context.account(), mail));
+                  MessageByteSource.of(context.ports().contents(), context.account(), mail));
       all =
           all.thenCombine(
               text,
               (list, body) -> {
-                json.put("preview", inBody.flatMap(snippet -> snippet.around(body)).orElse(null));
+                json.put(
+                    "preview",
+                    inBody.flatMap(snippet -> snippet.highlightExcerpt(body)).orElse(null));
                 list.add(json);
                 return list;
               });
@@ -111,18 +119,18 @@ final class SearchSnippetGet implements Method {
     return all;
   }
 
-  private static CompletionStage<String> text(BodyPart body, MessageBytes message) {
-    return EmailWriter.shown(body, message, MOST_CHARACTERS);
+  private static CompletionStage<String> text(BodyPart body, MessageByteSource message) {
+    return EmailJsonWriter.preview(body, message, MAX_CHARACTERS);
   }
 
   private static ObjectNode response(
-      List<ObjectNode> list, List<String> ids, Arguments arguments, CallContext context) {
-    ObjectNode json = Json.object().put("accountId", context.accountId());
+      List<ObjectNode> list, List<String> ids, MethodArguments arguments, JmapCallContext context) {
+    ObjectNode json = JmapJson.object().put("accountId", context.accountId());
     json.set("filter", arguments.optional("filter").orElse(NullNode.instance));
     json.putArray("list").addAll(list);
     Set<String> missing = new LinkedHashSet<>(ids);
     list.forEach(snippet -> missing.remove(snippet.get("emailId").textValue()));
-    ArrayNode notFound = Json.array();
+    ArrayNode notFound = JmapJson.array();
     missing.forEach(notFound::add);
     json.set("notFound", missing.isEmpty() ? NullNode.instance : notFound);
     return json;

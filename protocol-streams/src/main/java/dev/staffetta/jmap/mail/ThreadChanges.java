@@ -1,43 +1,45 @@
 package dev.staffetta.jmap.mail;
 
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.ChangesCall;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.ports.Mails;
+import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.ports.EmailIndex;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Thread/changes} (RFC 8621 3.2). */
-final class ThreadChanges implements Method {
+final class ThreadChanges implements JmapMethod {
   @Override
   public String name() {
     return "Thread/changes";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    ChangesCall call = ChangesCall.read(arguments, context);
-    return ChangesCall.orCannotCalculate(
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    ChangesArguments call = ChangesArguments.read(arguments, context);
+    return ChangesArguments.orCannotCalculate(
             context
                 .ports()
                 .mails()
-                .threadChanges(context.account(), call.sinceState(), call.most(Mails.MOST_AT_ONCE)))
+                .threadChanges(
+                    context.account(), call.sinceState(), call.limit(EmailIndex.MAX_BATCH_SIZE)))
         .thenApply(
             changes ->
-                Answer.of(
+                JmapMethodResult.of(
                     call.response(
                         context,
                         changes.state(),
                         changes.hasMore(),
-                        MailIds.all(changes.created(), MailIds::ofThread),
-                        MailIds.all(changes.updated(), MailIds::ofThread),
-                        MailIds.all(changes.destroyed(), MailIds::ofThread))));
+                        JmapMailIds.all(changes.created(), JmapMailIds::ofThread),
+                        JmapMailIds.all(changes.updated(), JmapMailIds::ofThread),
+                        JmapMailIds.all(changes.destroyed(), JmapMailIds::ofThread))));
   }
 }

@@ -2,16 +2,16 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.ports.Mails.Mail;
-import dev.staffetta.ports.Mails.MailThread;
-import dev.staffetta.ports.Mails.ThreadList;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.EmailThread;
+import dev.staffetta.ports.EmailIndex.ThreadList;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Thread/get} (RFC 8621 3.1). */
-final class ThreadGet implements Method {
+final class ThreadGet implements JmapMethod {
   private static final Set<String> PROPERTIES = Set.of("id", "emailIds");
 
   @Override
@@ -29,45 +29,46 @@ final class ThreadGet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return MailCapability.MAIL;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    GetCall call = GetCall.read(arguments, context, PROPERTIES, PROPERTIES::contains);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call = GetArguments.read(arguments, context, PROPERTIES, PROPERTIES::contains);
     return threads(call, context)
         .thenCompose(ids -> context.ports().mails().threads(context.account(), ids))
         .thenApply(
             found ->
-                Answer.of(
+                JmapMethodResult.of(
                     response(found, call.ids().orElse(List.of()), call.properties(), context)));
   }
 
-  private static CompletionStage<List<Long>> threads(GetCall call, CallContext context) {
+  private static CompletionStage<List<Long>> threads(GetArguments call, JmapCallContext context) {
     if (call.ids().isPresent()) {
       return CompletableFuture.completedStage(
-          call.ids().get().stream().flatMap(id -> MailIds.thread(id).stream()).toList());
+          call.ids().get().stream().flatMap(id -> JmapMailIds.parseThreadId(id).stream()).toList());
     }
-    return EveryMail.ofThreads(context)
-        .thenCompose(mails -> context.ports().mails().mails(context.account(), mails))
-        .thenApply(found -> found.mails().stream().map(Mail::thread).distinct().toList());
+    return AllEmailsLister.listOnePerThread(context)
+        .thenCompose(mails -> context.ports().mails().emails(context.account(), mails))
+        .thenApply(found -> found.mails().stream().map(Email::thread).distinct().toList());
   }
 
   private static ObjectNode response(
-      ThreadList found, List<String> ids, Set<String> wanted, CallContext context) {
+      ThreadList found, List<String> ids, Set<String> wanted, JmapCallContext context) {
     Set<String> missing = new LinkedHashSet<>(ids);
     List<ObjectNode> list = new ArrayList<>();
-    for (MailThread thread : found.threads()) {
-      String id = MailIds.ofThread(thread.id());
+    for (EmailThread thread : found.threads()) {
+      String id = JmapMailIds.ofThread(thread.id());
       missing.remove(id);
-      ObjectNode json = Json.object().put("id", id);
+      ObjectNode json = JmapJson.object().put("id", id);
       if (wanted.contains("emailIds")) {
         ArrayNode mails = json.putArray("emailIds");
-        thread.mails().forEach(mail -> mails.add(MailIds.of(mail)));
+        thread.mails().forEach(mail -> mails.add(JmapMailIds.of(mail)));
       }
       list.add(json);
     }
-    return GetCall.response(context, found.state(), list, missing);
+    return GetArguments.response(context, found.state(), list, missing);
   }
 }

@@ -34,7 +34,7 @@ public final class PushEncryption {
   private static final int RECORD = 4096;
 
   /** What a push service has to take (RFC 8030 7.2), less what the coding adds. */
-  static final int LONGEST = RECORD - 16 - 1 - SALT - 4 - 1 - POINT;
+  static final int MAX_PLAINTEXT_BYTES = RECORD - 16 - 1 - SALT - 4 - 1 - POINT;
 
   private PushEncryption() {}
 
@@ -44,9 +44,9 @@ public final class PushEncryption {
    * @param publicKey a point of P-256, not compressed
    * @param secret of 16 bytes
    */
-  public static boolean areKeys(byte[] publicKey, byte[] secret) {
+  public static boolean areValidKeys(byte[] publicKey, byte[] secret) {
     try {
-      point(publicKey);
+      decodePublicKey(publicKey);
       return secret.length == SALT;
     } catch (GeneralSecurityException e) {
       return false;
@@ -67,8 +67,8 @@ public final class PushEncryption {
       throws GeneralSecurityException {
     KeyAgreement agreement = KeyAgreement.getInstance("ECDH");
     agreement.init(own.getPrivate());
-    agreement.doPhase(point(publicKey), true);
-    byte[] ownPublic = bytes((ECPublicKey) own.getPublic());
+    agreement.doPhase(decodePublicKey(publicKey), true);
+    byte[] ownPublic = encodePublicKey((ECPublicKey) own.getPublic());
     // RFC 8291 3.4: both keys are mixed in.
     byte[] input =
         derived(
@@ -118,7 +118,7 @@ public final class PushEncryption {
   }
 
   /** The key of an uncompressed point; fails when it is not on the curve. */
-  static ECPublicKey point(byte[] bytes) throws GeneralSecurityException {
+  static ECPublicKey decodePublicKey(byte[] bytes) throws GeneralSecurityException {
     if (bytes.length != POINT || bytes[0] != 4) {
       throw new GeneralSecurityException("not an uncompressed point of P-256");
     }
@@ -137,7 +137,7 @@ public final class PushEncryption {
         KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(new ECPoint(x, y), curve));
   }
 
-  static byte[] bytes(ECPublicKey key) {
+  static byte[] encodePublicKey(ECPublicKey key) {
     byte[] bytes = new byte[POINT];
     bytes[0] = 4;
     put(key.getW().getAffineX(), bytes, 1);

@@ -1,14 +1,14 @@
 package dev.staffetta.jmap.push;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
 import dev.staffetta.jmap.CoreCapability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * {@code PushSubscription/get} (RFC 8620 7.2.1). Subscriptions belong to the caller, not to an
  * account.
  */
-public final class PushSubscriptionGet implements Method {
+public final class PushSubscriptionGet implements JmapMethod {
   private static final List<String> PROPERTIES =
       List.of("id", "deviceClientId", "verificationCode", "expires", "types");
 
@@ -33,33 +33,36 @@ public final class PushSubscriptionGet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return CoreCapability.CORE;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
     if (arguments.optionalStrings("properties").orElse(List.of()).stream()
         .anyMatch(SECRET::contains)) {
-      throw new MethodError("forbidden", "url and keys are told to nobody");
+      throw new JmapMethodException("forbidden", "url and keys are told to nobody");
     }
-    GetCall call =
-        GetCall.read(ofUser(arguments, context), context, PROPERTIES, PROPERTIES::contains);
-    return Subscriptions.of(context.account(), context.ports().notes())
+    GetArguments call =
+        GetArguments.read(
+            withAccountId(arguments, context), context, PROPERTIES, PROPERTIES::contains);
+    return PushSubscriptions.of(context.account(), context.ports().notes())
         .thenApply(
             all -> {
-              all.forgetExpired(Instant.now());
+              all.removeExpired(Instant.now());
               Map<String, ObjectNode> byId = new LinkedHashMap<>();
               all.all().forEach((id, each) -> byId.put(id, (ObjectNode) each));
-              byId.values().removeIf(each -> !Subscriptions.belongsTo(each, context.credential()));
+              byId.values()
+                  .removeIf(each -> !PushSubscriptions.belongsTo(each, context.credential()));
               ObjectNode response = call.response(context, "", byId);
               response.remove(List.of("accountId", "state"));
-              return Answer.of(response);
+              return JmapMethodResult.of(response);
             });
   }
 
   /** The same arguments, for what reads those of accounts. */
-  static Arguments ofUser(Arguments arguments, CallContext context) {
-    return new Arguments(arguments.json().deepCopy().put("accountId", context.accountId()));
+  static MethodArguments withAccountId(MethodArguments arguments, JmapCallContext context) {
+    return new MethodArguments(arguments.json().deepCopy().put("accountId", context.accountId()));
   }
 }

@@ -3,18 +3,18 @@ package dev.staffetta.jmap.push;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
 import dev.staffetta.jmap.CoreCapability;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.Patch;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.PatchObject;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.security.SecureRandom;
@@ -37,11 +37,11 @@ import java.util.stream.StreamSupport;
  * code, and nothing else until the client returns that code, so nobody can make this server send to
  * third parties.
  */
-public final class PushSubscriptionSet implements Method {
+public final class PushSubscriptionSet implements JmapMethod {
   /** A client renews its subscription, or it was lost with the device (RFC 8620 7.2). */
-  private static final Duration LONGEST = Duration.ofDays(7);
+  private static final Duration MAX_LIFETIME = Duration.ofDays(7);
 
-  private static final int LONGEST_URL = 2000;
+  private static final int MAX_URL_LENGTH = 2000;
   private static final Set<String> CREATED =
       Set.of("deviceClientId", "url", "keys", "expires", "types", "verificationCode");
   private static final Set<String> CHANGED = Set.of("verificationCode", "expires", "types");
@@ -56,26 +56,29 @@ public final class PushSubscriptionSet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return CoreCapability.CORE;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.read(PushSubscriptionGet.ofUser(arguments, context), context);
-    return Subscriptions.withoutRevoked(context.account(), context.ports())
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call =
+        SetArguments.read(PushSubscriptionGet.withAccountId(arguments, context), context);
+    return PushSubscriptions.withoutRevoked(context.account(), context.ports())
         .thenCompose(valid -> apply(call, context));
   }
 
-  private static CompletionStage<Answer> apply(SetCall call, CallContext context) {
+  private static CompletionStage<JmapMethodResult> apply(
+      SetArguments call, JmapCallContext context) {
     String credential = context.credential();
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    return Subscriptions.change(
+    return PushSubscriptions.change(
             context.account(),
             context.ports().notes(),
             call.create().isEmpty() ? Optional.empty() : Optional.of(now),
             all -> {
-              all.forgetExpired(now);
+              all.removeExpired(now);
               // Made anew when somebody else was quicker.
               SetResponse response = new SetResponse(context);
               call.create()
@@ -83,7 +86,7 @@ public final class PushSubscriptionSet implements Method {
               call.update()
                   .forEach((id, patch) -> update(id, patch, credential, all, now, response));
               for (String id : call.destroy()) {
-                if (Subscriptions.belongsTo(all.byId().path(id), credential)
+                if (PushSubscriptions.belongsTo(all.byId().path(id), credential)
                     && all.byId().remove(id) != null) {
                   response.destroyed(id);
                 } else {
@@ -96,7 +99,7 @@ public final class PushSubscriptionSet implements Method {
             response -> {
               ObjectNode json = response.json("", "");
               json.remove(List.of("accountId", "oldState", "newState"));
-              return Answer.of(json);
+              return JmapMethodResult.of(json);
             });
   }
 
@@ -104,12 +107,14 @@ public final class PushSubscriptionSet implements Method {
       String creationId,
       ObjectNode wanted,
       String credential,
-      Subscriptions all,
+      PushSubscriptions all,
       Instant now,
       SetResponse response) {
     Optional<SetError> fault =
-        all.byId().size() >= Subscriptions.MOST
-            ? Optional.of(new SetError("rateLimit", "at most " + Subscriptions.MOST + " devices"))
+        all.byId().size() >= PushSubscriptions.MAX_SUBSCRIPTIONS
+            ? Optional.of(
+                new SetError(
+                    "rateLimit", "at most " + PushSubscriptions.MAX_SUBSCRIPTIONS + " devices"))
             : unknown(wanted, CREATED).or(() -> fault(wanted)).or(() -> faultOfChange(wanted));
     if (fault.isPresent()) {
       response.notCreated(creationId, fault.get());
@@ -122,11 +127,11 @@ public final class PushSubscriptionSet implements Method {
         wanted
             .deepCopy()
             .put("id", id)
-            .put(Subscriptions.CREDENTIAL, credential)
+            .put(PushSubscriptions.CREDENTIAL, credential)
             .put("code", HexFormat.of().formatHex(code))
             .put("expires", expires(wanted, now).toString());
     subscription.putNull("verificationCode");
-    ObjectNode told = Json.object().put("id", id);
+    ObjectNode told = JmapJson.object().put("id", id);
     told.put("expires", subscription.path("expires").asText());
     if (!subscription.has("types")) {
       subscription.putNull("types");
@@ -142,13 +147,14 @@ public final class PushSubscriptionSet implements Method {
       String id,
       ObjectNode given,
       String credential,
-      Subscriptions all,
+      PushSubscriptions all,
       Instant now,
       SetResponse response) {
     Optional<ObjectNode> there =
-        all.find(id, now).filter(found -> Subscriptions.belongsTo(found, credential));
+        all.find(id, now).filter(found -> PushSubscriptions.belongsTo(found, credential));
     ObjectNode patch =
-        Patch.changes(there.map(is -> is.deepCopy().retain(KNOWN)).orElseGet(Json::object), given);
+        PatchObject.withoutUnchanged(
+            there.map(is -> is.deepCopy().retain(KNOWN)).orElseGet(JmapJson::object), given);
     Optional<SetError> fault =
         there.isEmpty()
             ? Optional.of(SetError.notFound())
@@ -170,7 +176,7 @@ public final class PushSubscriptionSet implements Method {
     if (patch.has("expires")) {
       String expires = expires(patch, now).toString();
       subscription.put("expires", expires);
-      response.updated(id, Json.object().put("expires", expires));
+      response.updated(id, JmapJson.object().put("expires", expires));
     } else {
       response.updated(id);
     }
@@ -200,8 +206,9 @@ public final class PushSubscriptionSet implements Method {
     JsonNode keys = wanted.path("keys");
     if (!keys.isMissingNode() && !keys.isNull()) {
       try {
-        if (!PushEncryption.areKeys(
-            bytes(keys.path("p256dh").asText()), bytes(keys.path("auth").asText()))) {
+        if (!PushEncryption.areValidKeys(
+            decodeBase64Url(keys.path("p256dh").asText()),
+            decodeBase64Url(keys.path("auth").asText()))) {
           return invalid("p256dh is a point of P-256, auth has 16 octets", "keys");
         }
       } catch (IllegalArgumentException e) {
@@ -212,14 +219,14 @@ public final class PushSubscriptionSet implements Method {
   }
 
   /** As clients write them: URL-safe, with or without padding. */
-  public static byte[] bytes(String text) {
+  public static byte[] decodeBase64Url(String text) {
     return Base64.getUrlDecoder().decode(CharMatcher.is('=').trimTrailingFrom(text));
   }
 
   private static boolean isHttps(String url) {
     try {
       URI uri = new URI(url);
-      return url.length() <= LONGEST_URL
+      return url.length() <= MAX_URL_LENGTH
           && "https".equalsIgnoreCase(uri.getScheme())
           && uri.getHost() != null
           && uri.getUserInfo() == null;
@@ -246,7 +253,7 @@ public final class PushSubscriptionSet implements Method {
 
   /** As the client wishes, but no longer than is good. */
   private static Instant expires(ObjectNode object, Instant now) {
-    Instant latest = now.plus(LONGEST);
+    Instant latest = now.plus(MAX_LIFETIME);
     JsonNode wish = object.path("expires");
     if (!wish.isTextual()) {
       return latest;

@@ -1,6 +1,6 @@
 package dev.staffetta.jmap.push;
 
-import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.JmapJson;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -26,17 +26,17 @@ public record VapidKey(PrivateKey secret, String publicKey) {
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
   /** RFC 8292 2: no longer than a day. */
-  private static final Duration VALID = Duration.ofHours(12);
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(12);
 
   /** A new one. */
-  public static VapidKey make() {
+  public static VapidKey generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       KeyPair pair = generator.generateKeyPair();
       return new VapidKey(
           pair.getPrivate(),
-          BASE64.encodeToString(PushEncryption.bytes((ECPublicKey) pair.getPublic())));
+          BASE64.encodeToString(PushEncryption.encodePublicKey((ECPublicKey) pair.getPublic())));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java has P-256", e);
     }
@@ -69,12 +69,12 @@ public record VapidKey(PrivateKey secret, String publicKey) {
   public String authorization(URI to, String contact, Instant now) {
     String origin = to.getScheme() + "://" + to.getRawAuthority();
     String claims =
-        part(Json.object().put("typ", "JWT").put("alg", "ES256"))
+        part(JmapJson.object().put("typ", "JWT").put("alg", "ES256"))
             + "."
             + part(
-                Json.object()
+                JmapJson.object()
                     .put("aud", origin)
-                    .put("exp", now.plus(VALID).getEpochSecond())
+                    .put("exp", now.plus(TOKEN_LIFETIME).getEpochSecond())
                     .put("sub", contact));
     try {
       Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
@@ -88,7 +88,7 @@ public record VapidKey(PrivateKey secret, String publicKey) {
   }
 
   private static String part(com.fasterxml.jackson.databind.JsonNode json) {
-    return BASE64.encodeToString(Json.write(json));
+    return BASE64.encodeToString(JmapJson.write(json));
   }
 
   /** Without the secret: this may end in a log. */

@@ -1,9 +1,9 @@
 package dev.staffetta.jmap.quota;
 
-import dev.staffetta.jmap.Capability;
+import dev.staffetta.jmap.JmapCapability;
 
 /** The quota capability (RFC 9425 2). */
-enum QuotaCapability implements Capability {
+enum QuotaCapability implements JmapCapability {
   QUOTA;
 
   @Override

@@ -2,21 +2,21 @@ package dev.staffetta.jmap.quota;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.ChangesCall;
-import dev.staffetta.jmap.Filters;
-import dev.staffetta.jmap.GetCall;
+import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.QueryCall;
-import dev.staffetta.jmap.QueryChangesCall;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryArguments;
+import dev.staffetta.jmap.QueryChangesArguments;
+import dev.staffetta.jmap.QueryFilterParser;
 import dev.staffetta.jmap.mail.MailCapability;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Quotas.Quota;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
  * in which case only disk space limits it.
  */
 public final class QuotaMethods {
-  public static final Capability CAPABILITY = QuotaCapability.QUOTA;
+  public static final JmapCapability CAPABILITY = QuotaCapability.QUOTA;
 
   private static final String ID = "storage";
 
@@ -56,7 +56,7 @@ public final class QuotaMethods {
           "softLimit",
           "description");
 
-  public static final List<Method> ALL =
+  public static final List<JmapMethod> ALL =
       List.of(
           new QuotaMethod("Quota/get", QuotaMethods::get),
           new QuotaMethod("Quota/changes", QuotaMethods::changes),
@@ -66,21 +66,22 @@ public final class QuotaMethods {
   private QuotaMethods() {}
 
   private record QuotaMethod(
-      String name, BiFunction<Arguments, CallContext, CompletionStage<ObjectNode>> answer)
-      implements Method {
+      String name, BiFunction<MethodArguments, JmapCallContext, CompletionStage<ObjectNode>> answer)
+      implements JmapMethod {
     @Override
-    public Capability capability() {
+    public JmapCapability capability() {
       return CAPABILITY;
     }
 
     @Override
-    public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-      return answer.apply(arguments, context).thenApply(Answer::of);
+    public CompletionStage<JmapMethodResult> invoke(
+        MethodArguments arguments, JmapCallContext context) {
+      return answer.apply(arguments, context).thenApply(JmapMethodResult::of);
     }
   }
 
   /** There is none for who knows no type that it is on (RFC 9425 4.1, types). */
-  private static CompletionStage<Optional<Quota>> limited(CallContext context) {
+  private static CompletionStage<Optional<Quota>> limited(JmapCallContext context) {
     return context.uses(MailCapability.MAIL)
         ? limited(context.account(), context.ports())
         : CompletableFuture.completedStage(Optional.empty());
@@ -99,8 +100,9 @@ public final class QuotaMethods {
   }
 
   /** RFC 9425 4.2. */
-  private static CompletionStage<ObjectNode> get(Arguments arguments, CallContext context) {
-    GetCall call = GetCall.read(arguments, context, PROPERTIES, PROPERTIES::contains);
+  private static CompletionStage<ObjectNode> get(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call = GetArguments.read(arguments, context, PROPERTIES, PROPERTIES::contains);
     return limited(context)
         .thenApply(
             quota ->
@@ -113,11 +115,11 @@ public final class QuotaMethods {
   /** RFC 9425 4.1. */
   private static ObjectNode json(Quota quota) {
     ObjectNode json =
-        Json.object()
+        JmapJson.object()
             .put("id", ID)
             .put("resourceType", "octets")
             .put("used", quota.used())
-            .put("hardLimit", Math.min(Arguments.MAX_INT, quota.limit()))
+            .put("hardLimit", Math.min(MethodArguments.MAX_INT, quota.limit()))
             .put("scope", "account")
             .put("name", "Storage");
     json.putArray("types").add("Email");
@@ -131,14 +133,15 @@ public final class QuotaMethods {
   /** Whether there was a quota in a state; refuses what is none. */
   private static boolean wasThere(String state) {
     if (!state.equals(NONE) && !STATE.matcher(state).matches()) {
-      throw ChangesCall.cannotCalculate();
+      throw ChangesArguments.cannotCalculate();
     }
     return !state.equals(NONE);
   }
 
   /** RFC 9425 4.3; what changes mostly is how much is used. */
-  private static CompletionStage<ObjectNode> changes(Arguments arguments, CallContext context) {
-    ChangesCall call = ChangesCall.read(arguments, context);
+  private static CompletionStage<ObjectNode> changes(
+      MethodArguments arguments, JmapCallContext context) {
+    ChangesArguments call = ChangesArguments.read(arguments, context);
     return limited(context)
         .thenApply(
             quota -> {
@@ -159,14 +162,15 @@ public final class QuotaMethods {
                           .filter(is -> call.sinceState().endsWith("-" + is.limit()))
                           .isPresent();
               return isOnlyMoreUsed
-                  ? response.set("updatedProperties", Json.strings(List.of("used")))
+                  ? response.set("updatedProperties", JmapJson.strings(List.of("used")))
                   : response.putNull("updatedProperties");
             });
   }
 
   /** RFC 9425 4.4. */
-  private static CompletionStage<ObjectNode> query(Arguments arguments, CallContext context) {
-    QueryCall call = QueryCall.read(arguments, context);
+  private static CompletionStage<ObjectNode> query(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryArguments call = QueryArguments.read(arguments, context);
     return limited(context)
         .thenApply(
             quota ->
@@ -176,8 +180,8 @@ public final class QuotaMethods {
 
   /** RFC 9425 4.5. */
   private static CompletionStage<ObjectNode> queryChanges(
-      Arguments arguments, CallContext context) {
-    QueryChangesCall call = QueryChangesCall.read(arguments, context);
+      MethodArguments arguments, JmapCallContext context) {
+    QueryChangesArguments call = QueryChangesArguments.read(arguments, context);
     return limited(context)
         .thenApply(
             quota -> {
@@ -196,11 +200,13 @@ public final class QuotaMethods {
       Optional<Quota> quota, Optional<ObjectNode> filter, List<ObjectNode> sort) {
     for (ObjectNode comparator : sort) {
       if (!List.of("name", "used").contains(comparator.path("property").asText())) {
-        throw new MethodError("unsupportedSort", "only by name or used");
+        throw new JmapMethodException("unsupportedSort", "only by name or used");
       }
     }
     Predicate<ObjectNode> wanted =
-        filter.map(each -> Filters.read(each, QuotaMethods::condition)).orElse(all -> true);
+        filter
+            .map(each -> QueryFilterParser.read(each, QuotaMethods::condition))
+            .orElse(all -> true);
     return quota.map(QuotaMethods::json).filter(wanted).isPresent() ? List.of(ID) : List.of();
   }
 
@@ -217,7 +223,8 @@ public final class QuotaMethods {
       case "name" -> quota -> quota.path("name").asText().contains(value.asText());
       case "scope", "resourceType" -> quota -> quota.path(name).equals(value);
       case "type" -> quota -> value.asText().equals("Email");
-      default -> throw new MethodError("unsupportedFilter", "there is no condition " + name);
+      default ->
+          throw new JmapMethodException("unsupportedFilter", "there is no condition " + name);
     };
   }
 }

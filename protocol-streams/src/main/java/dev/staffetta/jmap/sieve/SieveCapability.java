@@ -2,18 +2,18 @@ package dev.staffetta.jmap.sieve;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.ports.SieveScripts;
-import dev.staffetta.sieve.Script;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.model.SieveScripts;
+import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.sieve.SieveLimits;
 
 /** The Sieve capability (RFC 9661 1.2.1). */
-public enum SieveCapability implements Capability {
+public enum SieveCapability implements JmapCapability {
   SIEVE;
 
   /** Octets of UTF-8 in a character. */
-  private static final int LONGEST_CHARACTER = 4;
+  private static final int MAX_BYTES_PER_CHARACTER = 4;
 
   @Override
   public String uri() {
@@ -21,21 +21,21 @@ public enum SieveCapability implements Capability {
   }
 
   @Override
-  public ObjectNode ofServer(JmapSettings settings) {
-    return Json.object().put("implementation", "Staffetta");
+  public ObjectNode serverProperties(JmapSettings settings) {
+    return JmapJson.object().put("implementation", "Staffetta");
   }
 
   @Override
-  public ObjectNode ofAccount(JmapSettings settings) {
+  public ObjectNode accountProperties(JmapSettings settings) {
     ObjectNode json =
-        Json.object()
-            .put("maxSizeScriptName", SieveScripts.LONGEST_NAME * LONGEST_CHARACTER)
-            .put("maxSizeScript", SieveScripts.MOST_OCTETS)
-            .put("maxNumberScripts", SieveScripts.MOST_SCRIPTS)
-            .put("maxNumberRedirects", SieveLimits.REDIRECTS)
+        JmapJson.object()
+            .put("maxSizeScriptName", SieveScripts.MAX_NAME_LENGTH * MAX_BYTES_PER_CHARACTER)
+            .put("maxSizeScript", SieveScripts.MAX_OCTETS)
+            .put("maxNumberScripts", SieveScripts.MAX_SCRIPTS)
+            .put("maxNumberRedirects", SieveLimits.MAX_REDIRECTS)
             .putNull("notificationMethods")
             .putNull("externalLists");
-    json.set("sieveExtensions", Json.strings(Script.EXTENSIONS));
+    json.set("sieveExtensions", JmapJson.strings(CompiledSieveScript.EXTENSIONS));
     return json;
   }
 }

@@ -2,20 +2,20 @@ package dev.staffetta.jmap.sieve;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.Unicode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Filters;
-import dev.staffetta.jmap.GetCall;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.QueryCall;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryArguments;
+import dev.staffetta.jmap.QueryFilterParser;
 import dev.staffetta.jmap.SetError;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.SieveScript;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.SieveScript;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,39 +29,44 @@ import java.util.function.Predicate;
 
 /** Lists all methods for Sieve scripts and implements the read-only ones. */
 public final class SieveMethods {
-  public static final List<Method> ALL =
+  public static final List<JmapMethod> ALL =
       List.of(
-          new Question("SieveScript/get", SieveMethods::get),
-          new SieveSet(),
-          new Question("SieveScript/query", SieveMethods::query),
-          new Question("SieveScript/validate", SieveMethods::validate));
+          new ReadOnlyMethod("SieveScript/get", SieveMethods::get),
+          new SieveScriptSet(),
+          new ReadOnlyMethod("SieveScript/query", SieveMethods::query),
+          new ReadOnlyMethod("SieveScript/validate", SieveMethods::validate));
 
   private SieveMethods() {}
 
   /** Of all scripts of an account. */
   public static CompletionStage<String> state(AccountId account, JmapPorts ports) {
-    return ports.scripts().all(account).thenApply(SieveObjects::state);
+    return ports.scripts().all(account).thenApply(SieveScriptObjects::state);
   }
 
-  private record Question(
-      String name, BiFunction<Arguments, CallContext, CompletionStage<ObjectNode>> answer)
-      implements Method {
+  private record ReadOnlyMethod(
+      String name, BiFunction<MethodArguments, JmapCallContext, CompletionStage<ObjectNode>> answer)
+      implements JmapMethod {
     @Override
-    public Capability capability() {
+    public JmapCapability capability() {
       return SieveCapability.SIEVE;
     }
 
     @Override
-    public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-      return answer.apply(arguments, context).thenApply(Answer::of);
+    public CompletionStage<JmapMethodResult> invoke(
+        MethodArguments arguments, JmapCallContext context) {
+      return answer.apply(arguments, context).thenApply(JmapMethodResult::of);
     }
   }
 
   /** RFC 9661 2.3. */
-  private static CompletionStage<ObjectNode> get(Arguments arguments, CallContext context) {
-    GetCall call =
-        GetCall.read(
-            arguments, context, SieveObjects.PROPERTIES, SieveObjects.PROPERTIES::contains);
+  private static CompletionStage<ObjectNode> get(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call =
+        GetArguments.read(
+            arguments,
+            context,
+            SieveScriptObjects.PROPERTIES,
+            SieveScriptObjects.PROPERTIES::contains);
     return context
         .ports()
         .scripts()
@@ -69,17 +74,20 @@ public final class SieveMethods {
         .thenApply(
             scripts -> {
               Map<String, ObjectNode> all = new LinkedHashMap<>();
-              scripts.all().forEach(script -> all.put(script.id(), SieveObjects.json(script)));
-              return call.response(context, SieveObjects.state(scripts), all);
+              scripts
+                  .all()
+                  .forEach(script -> all.put(script.id(), SieveScriptObjects.json(script)));
+              return call.response(context, SieveScriptObjects.state(scripts), all);
             });
   }
 
   /** RFC 9661 2.5. */
-  private static CompletionStage<ObjectNode> query(Arguments arguments, CallContext context) {
-    QueryCall call = QueryCall.read(arguments, context);
+  private static CompletionStage<ObjectNode> query(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryArguments call = QueryArguments.read(arguments, context);
     Predicate<SieveScript> filter =
         call.filter()
-            .map(wanted -> Filters.read(wanted, SieveMethods::condition))
+            .map(wanted -> QueryFilterParser.read(wanted, SieveMethods::condition))
             .orElse(s -> true);
     Optional<Comparator<SieveScript>> order =
         call.sort().stream().map(SieveMethods::comparator).reduce(Comparator::thenComparing);
@@ -94,7 +102,7 @@ public final class SieveMethods {
               order.ifPresent(found::sort);
               return call.response(
                   context,
-                  SieveObjects.state(scripts),
+                  SieveScriptObjects.state(scripts),
                   false,
                   found.stream().map(SieveScript::id).toList());
             });
@@ -110,7 +118,7 @@ public final class SieveMethods {
         boolean isActive = wanted.path(name).booleanValue();
         all = all.and(script -> script.isActive() == isActive);
       } else {
-        throw new MethodError("unsupportedFilter", "scripts have a name, and isActive");
+        throw new JmapMethodException("unsupportedFilter", "scripts have a name, and isActive");
       }
     }
     return all;
@@ -121,20 +129,21 @@ public final class SieveMethods {
         switch (wanted.path("property").asText()) {
           case "name" -> Comparator.comparing(script -> script.name().toLowerCase(Locale.ROOT));
           case "isActive" -> Comparator.comparing(SieveScript::isActive);
-          default -> throw new MethodError("unsupportedSort", "by name or isActive");
+          default -> throw new JmapMethodException("unsupportedSort", "by name or isActive");
         };
     return wanted.path("isAscending").asBoolean(true) ? order : order.reversed();
   }
 
   /** RFC 9661 2.6. */
-  private static CompletionStage<ObjectNode> validate(Arguments arguments, CallContext context) {
+  private static CompletionStage<ObjectNode> validate(
+      MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
-    return ScriptText.of(context, arguments.string("blobId"))
-        .thenApply(SieveObjects::fault)
+    return SieveScriptBlobReader.read(context, arguments.string("blobId"))
+        .thenApply(SieveScriptObjects::validate)
         .exceptionally(failure -> Optional.of(SetError.of(failure)))
         .thenApply(
             fault -> {
-              ObjectNode json = Json.object().put("accountId", context.accountId());
+              ObjectNode json = JmapJson.object().put("accountId", context.accountId());
               json.set("error", fault.map(SetError::json).orElse(null));
               return json;
             });

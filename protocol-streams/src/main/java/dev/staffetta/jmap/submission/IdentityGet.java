@@ -1,35 +1,37 @@
 package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import java.util.concurrent.CompletionStage;
 
 /** {@code Identity/get} (RFC 8621 6.1). */
-final class IdentityGet implements Method {
+final class IdentityGet implements JmapMethod {
   @Override
   public String name() {
     return "Identity/get";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return SubmissionCapability.SUBMISSION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    GetCall call =
-        GetCall.read(arguments, context, Identities.PROPERTIES, Identities.PROPERTIES::contains);
-    return Identities.of(context)
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call =
+        GetArguments.read(
+            arguments, context, SenderIdentities.PROPERTIES, SenderIdentities.PROPERTIES::contains);
+    return SenderIdentities.of(context)
         .thenApply(
             identities -> {
               ObjectNode response = call.response(context, identities.state(), identities.all());
-              return Answer.of(response);
+              return JmapMethodResult.of(response);
             });
   }
 }

@@ -2,20 +2,20 @@ package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.Patch;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.PatchObject;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Notes;
-import dev.staffetta.smtp.DirectSubmission;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.smtp.submission.DirectSubmission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ import java.util.stream.StreamSupport;
 import org.apache.pekko.util.ByteString;
 
 /** {@code Identity/set} (RFC 8621 6.3). */
-final class IdentitySet implements Method {
+final class IdentitySet implements JmapMethod {
   private static final List<String> TEXTS = List.of("name", "textSignature", "htmlSignature");
 
   @Override
@@ -36,15 +36,16 @@ final class IdentitySet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return SubmissionCapability.SUBMISSION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.read(arguments, context);
     SetResponse response = new SetResponse(context);
-    return Identities.of(context)
+    return SenderIdentities.of(context)
         .thenCompose(
             before -> {
               call.checkState(before.state());
@@ -62,13 +63,14 @@ final class IdentitySet implements Method {
               for (String id : call.destroy()) {
                 all = all.thenCompose(done -> destroy(id, before, response, context));
               }
-              return all.thenCompose(done -> Identities.of(context))
-                  .thenApply(after -> Answer.of(response.json(before.state(), after.state())));
+              return all.thenCompose(done -> SenderIdentities.of(context))
+                  .thenApply(
+                      after -> JmapMethodResult.of(response.json(before.state(), after.state())));
             });
   }
 
   private static CompletionStage<Void> create(
-      String creationId, ObjectNode wanted, SetResponse response, CallContext context) {
+      String creationId, ObjectNode wanted, SetResponse response, JmapCallContext context) {
     Consumer<SetError> refuse = error -> response.notCreated(creationId, error);
     Optional<MailAddress> address = DirectSubmission.address(wanted.path("email").asText());
     if (address.isEmpty()) {
@@ -87,7 +89,8 @@ final class IdentitySet implements Method {
                 return CompletableFuture.completedStage(null);
               }
               String id = "I" + ContentId.random();
-              ObjectNode identity = Identities.fresh(id, address.get().toString(), true);
+              ObjectNode identity =
+                  SenderIdentities.newIdentity(id, address.get().toString(), true);
               identity.setAll(wanted);
               withDefaults(identity);
               Optional<SetError> fault = fault(identity, wanted);
@@ -106,13 +109,17 @@ final class IdentitySet implements Method {
   }
 
   private static CompletionStage<Void> update(
-      String id, ObjectNode patch, Identities before, SetResponse response, CallContext context) {
+      String id,
+      ObjectNode patch,
+      SenderIdentities before,
+      SetResponse response,
+      JmapCallContext context) {
     Optional<ObjectNode> old = Optional.ofNullable(before.all().get(id));
     Optional<SetError> fault;
-    ObjectNode identity = Json.object();
+    ObjectNode identity = JmapJson.object();
     try {
-      ObjectNode changes = Patch.changes(old.orElseGet(Json::object), patch);
-      identity = old.map(there -> Patch.apply(there, changes)).orElseGet(Json::object);
+      ObjectNode changes = PatchObject.withoutUnchanged(old.orElseGet(JmapJson::object), patch);
+      identity = old.map(there -> PatchObject.apply(there, changes)).orElseGet(JmapJson::object);
       withDefaults(identity);
       fault =
           old.isEmpty()
@@ -120,7 +127,7 @@ final class IdentitySet implements Method {
               : !identity.path("email").equals(old.get().path("email"))
                   ? Optional.of(SetError.invalidProperties("it stays", List.of("email")))
                   : fault(identity, changes);
-    } catch (Patch.InvalidPatch e) {
+    } catch (PatchObject.InvalidPatchException e) {
       fault = Optional.of(e.error());
     }
     if (fault.isPresent()) {
@@ -137,7 +144,7 @@ final class IdentitySet implements Method {
   }
 
   private static CompletionStage<Void> destroy(
-      String id, Identities before, SetResponse response, CallContext context) {
+      String id, SenderIdentities before, SetResponse response, JmapCallContext context) {
     Optional<ObjectNode> there = Optional.ofNullable(before.all().get(id));
     if (there.isEmpty() || !there.get().path("mayDelete").asBoolean()) {
       response.notDestroyed(
@@ -197,7 +204,7 @@ final class IdentitySet implements Method {
     said.fieldNames()
         .forEachRemaining(
             name -> {
-              if (!Identities.PROPERTIES.contains(name.replaceFirst("/.*", ""))
+              if (!SenderIdentities.PROPERTIES.contains(name.replaceFirst("/.*", ""))
                   || name.equals("id")
                   || name.equals("mayDelete")) {
                 wrong.add(name);
@@ -209,18 +216,20 @@ final class IdentitySet implements Method {
   }
 
   private static CompletionStage<Void> store(
-      CallContext context, String id, Optional<ObjectNode> identity) {
+      JmapCallContext context, String id, Optional<ObjectNode> identity) {
     return context
         .ports()
         .notes()
         .change(
             context.account(),
-            Identities.NOTE,
+            SenderIdentities.NOTE_NAME,
             note -> {
-              ObjectNode all = Identities.read(note);
+              ObjectNode all = SenderIdentities.read(note);
               identity.ifPresentOrElse(one -> all.set(id, one), () -> all.remove(id));
-              return new Notes.Change<Void>(
-                  Optional.of(ByteString.fromArrayUnsafe(Json.write(all))), Optional.empty(), null);
+              return new AccountNoteStore.Change<Void>(
+                  Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all))),
+                  Optional.empty(),
+                  null);
             });
   }
 }

@@ -2,16 +2,16 @@ package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
 import java.time.Duration;
 
 /** The submission capability (RFC 8621 1.3.2). */
-public enum SubmissionCapability implements Capability {
+public enum SubmissionCapability implements JmapCapability {
   SUBMISSION;
 
   /** How long a mail may wait to be sent. */
-  static final Duration LONGEST_HOLD = Duration.ofDays(30);
+  static final Duration MAX_DELAYED_SEND = Duration.ofDays(30);
 
   @Override
   public String uri() {
@@ -19,11 +19,11 @@ public enum SubmissionCapability implements Capability {
   }
 
   @Override
-  public ObjectNode ofAccount(JmapSettings settings) {
-    ObjectNode json = Json.object().put("maxDelayedSend", LONGEST_HOLD.toSeconds());
+  public ObjectNode accountProperties(JmapSettings settings) {
+    ObjectNode json = JmapJson.object().put("maxDelayedSend", MAX_DELAYED_SEND.toSeconds());
     json.putObject("submissionExtensions")
         .putArray("FUTURERELEASE")
-        .add(Long.toString(LONGEST_HOLD.toSeconds()));
+        .add(Long.toString(MAX_DELAYED_SEND.toSeconds()));
     return json;
   }
 }

@@ -1,35 +1,37 @@
 package dev.staffetta.jmap.submission;
 
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.ChangesCall;
-import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import java.util.concurrent.CompletionStage;
 
 /** {@code EmailSubmission/changes} (RFC 8621 7.2). */
-final class SubmissionChanges implements Method {
+final class SubmissionChanges implements JmapMethod {
   @Override
   public String name() {
     return "EmailSubmission/changes";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return SubmissionCapability.SUBMISSION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    ChangesCall call = ChangesCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    ChangesArguments call = ChangesArguments.read(arguments, context);
     return SubmissionGet.log(context)
         .thenApply(
             log -> {
-              SubmissionLog.Since since =
-                  log.since(call.sinceState(), call.most(context.settings().maxObjectsInGet()))
-                      .orElseThrow(ChangesCall::cannotCalculate);
-              return Answer.of(
+              SubmissionLog.SubmissionDelta since =
+                  log.changesSince(
+                          call.sinceState(), call.limit(context.settings().maxObjectsInGet()))
+                      .orElseThrow(ChangesArguments::cannotCalculate);
+              return JmapMethodResult.of(
                   call.response(
                       context,
                       since.state(),

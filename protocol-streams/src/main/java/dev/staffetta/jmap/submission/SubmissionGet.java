@@ -1,16 +1,16 @@
 package dev.staffetta.jmap.submission;
 
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** {@code EmailSubmission/get} (RFC 8621 7.1). */
-final class SubmissionGet implements Method {
+final class SubmissionGet implements JmapMethod {
   private static final List<String> PROPERTIES =
       List.of(
           "id",
@@ -30,22 +30,24 @@ final class SubmissionGet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return SubmissionCapability.SUBMISSION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    GetCall call = GetCall.read(arguments, context, PROPERTIES, PROPERTIES::contains);
-    return log(context).thenApply(log -> Answer.of(call.response(context, log.state(), log.all())));
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call = GetArguments.read(arguments, context, PROPERTIES, PROPERTIES::contains);
+    return log(context)
+        .thenApply(log -> JmapMethodResult.of(call.response(context, log.state(), log.all())));
   }
 
   /** As it is now. */
-  static CompletionStage<SubmissionLog> log(CallContext context) {
+  static CompletionStage<SubmissionLog> log(JmapCallContext context) {
     return context
         .ports()
         .notes()
-        .read(context.account(), SubmissionLog.NOTE)
+        .read(context.account(), SubmissionLog.NOTE_NAME)
         .thenApply(SubmissionLog::read);
   }
 }

@@ -3,7 +3,7 @@ package dev.staffetta.jmap.submission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.JmapJson;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,13 +20,13 @@ import org.apache.pekko.util.ByteString;
  */
 final class SubmissionLog {
   /** The name of the note. */
-  static final String NOTE = "submissions";
+  static final String NOTE_NAME = "submissions";
 
   /** Entries that are sent, and ids of those that are gone. */
-  private static final int KEPT = 200;
+  private static final int MAX_RETAINED = 200;
 
   /** Mails that wait at a time. */
-  static final int MOST_WAITING = 200;
+  static final int MAX_PENDING = 200;
 
   private final ObjectNode json;
 
@@ -36,18 +36,18 @@ final class SubmissionLog {
 
   static SubmissionLog read(Optional<ByteString> note) {
     return new SubmissionLog(
-        note.map(bytes -> (ObjectNode) Json.read(bytes.toArray()))
+        note.map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray()))
             .orElseGet(
                 () -> {
-                  ObjectNode empty = Json.object().put("state", 0);
+                  ObjectNode empty = JmapJson.object().put("state", 0);
                   empty.putObject("entries");
                   empty.putArray("gone");
                   return empty;
                 }));
   }
 
-  Optional<ByteString> note() {
-    return Optional.of(ByteString.fromArrayUnsafe(Json.write(json)));
+  Optional<ByteString> toNote() {
+    return Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(json)));
   }
 
   String state() {
@@ -72,7 +72,7 @@ final class SubmissionLog {
   }
 
   /** How many wait to be sent. */
-  long waiting() {
+  long pendingCount() {
     return all().values().stream().filter(SubmissionLog::isPending).count();
   }
 
@@ -84,7 +84,7 @@ final class SubmissionLog {
   void put(ObjectNode submission) {
     String id = submission.get("id").asText();
     long now = next();
-    ObjectNode entry = Json.object();
+    ObjectNode entry = JmapJson.object();
     entry.put("created", entries().path(id).path("created").asLong(now)).put("changed", now);
     entry.set("submission", submission);
     entries().set(id, entry);
@@ -100,7 +100,7 @@ final class SubmissionLog {
                 sent.add(id);
               }
             });
-    sent.stream().limit(Math.max(0, sent.size() - KEPT)).forEach(this::remove);
+    sent.stream().limit(Math.max(0, sent.size() - MAX_RETAINED)).forEach(this::remove);
   }
 
   /** Takes one out. */
@@ -108,7 +108,7 @@ final class SubmissionLog {
     entries().remove(id);
     ArrayNode gone = (ArrayNode) json.get("gone");
     gone.addObject().put("id", id).put("at", next());
-    while (gone.size() > KEPT) {
+    while (gone.size() > MAX_RETAINED) {
       json.put("forgotten", gone.remove(0).path("at").asLong());
     }
   }
@@ -125,7 +125,7 @@ final class SubmissionLog {
    * @param state that a client has with it
    * @param hasMore whether more happened
    */
-  record Since(
+  record SubmissionDelta(
       String state,
       boolean hasMore,
       Collection<String> created,
@@ -140,7 +140,7 @@ final class SubmissionLog {
    *
    * @param most ids, the oldest changes first
    */
-  Optional<Since> since(String state, int most) {
+  Optional<SubmissionDelta> changesSince(String state, int most) {
     long then;
     try {
       then = Long.parseLong(state);
@@ -173,7 +173,7 @@ final class SubmissionLog {
     List<Event> told = hasMore ? events.subList(0, most) : events;
     told.forEach(event -> event.list().add(event.id()));
     return Optional.of(
-        new Since(
+        new SubmissionDelta(
             hasMore ? Long.toString(told.get(most - 1).at()) : state(),
             hasMore,
             created,

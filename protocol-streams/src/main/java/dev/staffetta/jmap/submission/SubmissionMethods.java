@@ -1,11 +1,11 @@
 package dev.staffetta.jmap.submission;
 
-import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.JmapMethod;
 import java.util.List;
 
 /** All methods for sending mail. */
 public final class SubmissionMethods {
-  public static final List<Method> ALL =
+  public static final List<JmapMethod> ALL =
       List.of(
           new IdentityGet(),
           new IdentityChanges(),

@@ -2,14 +2,14 @@ package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Filters;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.MethodError;
-import dev.staffetta.jmap.QueryCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryArguments;
+import dev.staffetta.jmap.QueryFilterParser;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
@@ -21,32 +21,36 @@ import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 
 /** {@code EmailSubmission/query} (RFC 8621 7.3). */
-final class SubmissionQuery implements Method {
+final class SubmissionQuery implements JmapMethod {
   @Override
   public String name() {
     return "EmailSubmission/query";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return SubmissionCapability.SUBMISSION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    QueryCall call = QueryCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryArguments call = QueryArguments.read(arguments, context);
     return SubmissionGet.log(context)
         .thenApply(
             log ->
-                Answer.of(
+                JmapMethodResult.of(
                     call.response(
-                        context, log.state(), true, found(log, call.filter(), call.sort()))));
+                        context, log.state(), true, findIds(log, call.filter(), call.sort()))));
   }
 
   /** Ids of what the filter lets through, sorted. */
-  static List<String> found(SubmissionLog log, Optional<ObjectNode> filter, List<ObjectNode> sort) {
+  static List<String> findIds(
+      SubmissionLog log, Optional<ObjectNode> filter, List<ObjectNode> sort) {
     Predicate<ObjectNode> wanted =
-        filter.map(each -> Filters.read(each, SubmissionQuery::condition)).orElse(all -> true);
+        filter
+            .map(each -> QueryFilterParser.read(each, SubmissionQuery::condition))
+            .orElse(all -> true);
     Comparator<ObjectNode> order = Comparator.comparing(submission -> 0);
     for (ObjectNode comparator : sort) {
       Comparator<ObjectNode> next = order(comparator.path("property").asText());
@@ -65,7 +69,7 @@ final class SubmissionQuery implements Method {
     return switch (property) {
       case "emailId", "threadId" -> Comparator.comparing(each -> each.path(property).asText());
       case "sentAt", "sendAt" -> Comparator.comparing(each -> each.path("sendAt").asText());
-      default -> throw new MethodError("unsupportedSort", "not by " + property);
+      default -> throw new JmapMethodException("unsupportedSort", "not by " + property);
     };
   }
 
@@ -84,7 +88,7 @@ final class SubmissionQuery implements Method {
       case "threadIds" -> among("threadId", value);
       case "undoStatus" -> {
         if (!value.isTextual()) {
-          throw MethodError.invalidArguments("undoStatus must be a text");
+          throw JmapMethodException.invalidArguments("undoStatus must be a text");
         }
         yield submission -> submission.path(name).equals(value);
       }
@@ -96,13 +100,14 @@ final class SubmissionQuery implements Method {
         Instant time = instant(value);
         yield submission -> !sendAt(submission).isBefore(time);
       }
-      default -> throw new MethodError("unsupportedFilter", "there is no condition " + name);
+      default ->
+          throw new JmapMethodException("unsupportedFilter", "there is no condition " + name);
     };
   }
 
   private static Predicate<ObjectNode> among(String property, JsonNode ids) {
     if (!ids.isArray()) {
-      throw MethodError.invalidArguments(property + "s must be a list of ids");
+      throw JmapMethodException.invalidArguments(property + "s must be a list of ids");
     }
     return submission ->
         StreamSupport.stream(ids.spliterator(), false)
@@ -117,7 +122,7 @@ final class SubmissionQuery implements Method {
     try {
       return Instant.parse(value.asText());
     } catch (DateTimeParseException e) {
-      throw MethodError.invalidArguments("a date is written as 2026-01-02T03:04:05Z");
+      throw JmapMethodException.invalidArguments("a date is written as 2026-01-02T03:04:05Z");
     }
   }
 }

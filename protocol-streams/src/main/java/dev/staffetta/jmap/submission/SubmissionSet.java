@@ -3,22 +3,22 @@ package dev.staffetta.jmap.submission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.imap.ObjectIds;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.Patch;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.PatchObject;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
-import dev.staffetta.jmap.mail.MailIds;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Mails.Mail;
-import dev.staffetta.ports.Notes;
-import dev.staffetta.smtp.DirectSubmission.NotTaken;
+import dev.staffetta.jmap.mail.JmapMailIds;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.smtp.submission.DirectSubmission.SubmissionRejectedException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -30,12 +30,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** {@code EmailSubmission/set} (RFC 8621 7.5): sends email and cancels pending submissions. */
-final class SubmissionSet implements Method {
+final class SubmissionSet implements JmapMethod {
   /** What a client says of a new one, beside the envelope, which the server may choose. */
   private static final List<String> SETTABLE = List.of("identityId", "emailId");
 
   /** The only change there is. */
-  private static final ObjectNode CANCEL = Json.object().put("undoStatus", "canceled");
+  private static final ObjectNode CANCEL = JmapJson.object().put("undoStatus", "canceled");
 
   @Override
   public String name() {
@@ -43,24 +43,25 @@ final class SubmissionSet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return SubmissionCapability.SUBMISSION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.read(arguments, context);
     // Before anything is sent: who hears that his call is wrong will send it again.
     OnSuccess onSuccess =
         new OnSuccess(
-            arguments.optionalObject("onSuccessUpdateEmail").orElseGet(Json::object),
+            arguments.optionalObject("onSuccessUpdateEmail").orElseGet(JmapJson::object),
             arguments.optionalStrings("onSuccessDestroyEmail").orElse(List.of()));
     SetResponse response = new SetResponse(context);
     // Which mail each submission is of that was created, changed or destroyed.
     Map<String, String> mails = new HashMap<>();
     return SubmissionGet.log(context)
         .thenCombine(
-            Identities.of(context),
+            SenderIdentities.of(context),
             (before, identities) -> {
               call.checkState(before.state());
               CompletionStage<Void> all = CompletableFuture.completedStage(null);
@@ -93,7 +94,7 @@ final class SubmissionSet implements Method {
               return all.thenCompose(done -> SubmissionGet.log(context))
                   .thenApply(
                       after ->
-                          new Answer(
+                          new JmapMethodResult(
                               response.json(before.state(), after.state()),
                               implied(onSuccess, mails, context)));
             })
@@ -114,19 +115,19 @@ final class SubmissionSet implements Method {
   }
 
   private static CompletionStage<ObjectNode> create(
-      ObjectNode wanted, Identities identities, CallContext context) {
+      ObjectNode wanted, SenderIdentities identities, JmapCallContext context) {
     try {
       requireNothingElse(wanted);
-      ObjectNode identity = NewSubmission.identity(wanted, identities, context);
-      String emailId = context.created().orAsWritten(wanted.path("emailId").asText());
-      ContentId content = MailIds.mail(emailId).orElseThrow(SubmissionSet::noSuchMail);
+      ObjectNode identity = SubmissionRequest.identity(wanted, identities, context);
+      String emailId = context.created().resolveOrKeep(wanted.path("emailId").asText());
+      ContentId content = JmapMailIds.parseEmailId(emailId).orElseThrow(SubmissionSet::noSuchMail);
       return context
           .ports()
           .mails()
-          .mails(context.account(), List.of(content))
+          .emails(context.account(), List.of(content))
           .thenCompose(
               found -> {
-                Mail mail =
+                Email mail =
                     found.mails().stream().findFirst().orElseThrow(SubmissionSet::noSuchMail);
                 return context
                     .ports()
@@ -135,15 +136,15 @@ final class SubmissionSet implements Method {
                     .thenCompose(
                         summaries -> {
                           Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-                          NewSubmission submission =
-                              NewSubmission.read(
+                          SubmissionRequest submission =
+                              SubmissionRequest.read(
                                   wanted, identity, summaries.get(0).envelope(), now);
                           ObjectNode json =
-                              Json.object()
+                              JmapJson.object()
                                   .put("id", "S" + ContentId.random())
                                   .put("identityId", identity.path("id").asText())
                                   .put("emailId", emailId)
-                                  .put("threadId", ObjectIds.ofThread(mail.thread()))
+                                  .put("threadId", ImapObjectIds.ofThread(mail.thread()))
                                   .put("sendAt", submission.sendAt().toString());
                           json.set("envelope", submission.envelope());
                           json.putArray("dsnBlobIds");
@@ -153,7 +154,7 @@ final class SubmissionSet implements Method {
                               : send(json, context);
                         });
               });
-    } catch (NewSubmission.Unfit e) {
+    } catch (SubmissionRequest.InvalidSubmissionException e) {
       return CompletableFuture.failedStage(e);
     }
   }
@@ -166,23 +167,24 @@ final class SubmissionSet implements Method {
             .filter(name -> !SETTABLE.contains(name) && !name.equals("envelope"))
             .toList();
     if (!others.isEmpty()) {
-      throw new NewSubmission.Unfit(
+      throw new SubmissionRequest.InvalidSubmissionException(
           SetError.invalidProperties("it is not the client's to set", others));
     }
   }
 
-  private static NewSubmission.Unfit noSuchMail() {
-    return new NewSubmission.Unfit(
+  private static SubmissionRequest.InvalidSubmissionException noSuchMail() {
+    return new SubmissionRequest.InvalidSubmissionException(
         SetError.invalidProperties("there is no such mail", List.of("emailId")));
   }
 
-  private static CompletionStage<ObjectNode> send(ObjectNode submission, CallContext context) {
-    return Outbox.send(context.ports(), context.account(), submission)
+  private static CompletionStage<ObjectNode> send(ObjectNode submission, JmapCallContext context) {
+    return SubmissionScheduler.send(context.ports(), context.account(), submission)
         .thenCompose(
             sent -> {
               submission.put("undoStatus", "final");
               submission.set(
-                  "deliveryStatus", Outbox.deliveryStatus(submission, "250 2.0.0 accepted"));
+                  "deliveryStatus",
+                  SubmissionScheduler.deliveryStatus(submission, "250 2.0.0 accepted"));
               // It is sent, whether that can be noted or not.
               return note(submission, Optional.empty(), context)
                   .exceptionally(failure -> submission);
@@ -190,33 +192,42 @@ final class SubmissionSet implements Method {
   }
 
   private static CompletionStage<ObjectNode> hold(
-      NewSubmission submission, ObjectNode json, long size, Instant now, CallContext context) {
+      SubmissionRequest submission,
+      ObjectNode json,
+      long size,
+      Instant now,
+      JmapCallContext context) {
     json.put("undoStatus", "pending").putNull("deliveryStatus");
     return context
         .ports()
         .submission()
         .check(context.account(), submission.sender(), submission.to(), size)
-        .thenCompose(right -> Outbox.hold(context.ports(), context.account(), json))
         .thenCompose(
-            held -> note(json, Optional.of(Outbox.due(submission.sendAt(), now)), context));
+            right -> SubmissionScheduler.renewContent(context.ports(), context.account(), json))
+        .thenCompose(
+            held ->
+                note(
+                    json,
+                    Optional.of(SubmissionScheduler.nextCheckTime(submission.sendAt(), now)),
+                    context));
   }
 
   private static CompletionStage<ObjectNode> note(
-      ObjectNode submission, Optional<Instant> due, CallContext context) {
+      ObjectNode submission, Optional<Instant> due, JmapCallContext context) {
     return context
         .ports()
         .notes()
         .change(
             context.account(),
-            SubmissionLog.NOTE,
+            SubmissionLog.NOTE_NAME,
             note -> {
               SubmissionLog log = SubmissionLog.read(note);
-              if (due.isPresent() && log.waiting() >= SubmissionLog.MOST_WAITING) {
-                throw new NewSubmission.Unfit(
+              if (due.isPresent() && log.pendingCount() >= SubmissionLog.MAX_PENDING) {
+                throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError("rateLimit", "too many mails wait to be sent already"));
               }
               log.put(submission);
-              return new Notes.Change<>(log.note(), due, submission);
+              return new AccountNoteStore.Change<>(log.toNote(), due, submission);
             });
   }
 
@@ -226,22 +237,24 @@ final class SubmissionSet implements Method {
       ObjectNode patch,
       Map<String, String> mails,
       SetResponse response,
-      CallContext context) {
+      JmapCallContext context) {
     return change(
             context,
             log -> {
               ObjectNode there = log.find(id).orElseThrow(SubmissionSet::notFound);
               // Who says nothing else wants it taken back, which happens once.
-              ObjectNode changes = patch.equals(CANCEL) ? patch : Patch.changes(there, patch);
+              ObjectNode changes =
+                  patch.equals(CANCEL) ? patch : PatchObject.withoutUnchanged(there, patch);
               if (changes.isEmpty()) {
                 return there;
               }
               if (!changes.equals(CANCEL)) {
-                throw new NewSubmission.Unfit(
+                throw new SubmissionRequest.InvalidSubmissionException(
                     SetError.invalidProperties("only undoStatus can be canceled", names(changes)));
               }
               if (!SubmissionLog.isPending(there)) {
-                throw new NewSubmission.Unfit(new SetError("cannotUnsend", "it is sent already"));
+                throw new SubmissionRequest.InvalidSubmissionException(
+                    new SetError("cannotUnsend", "it is sent already"));
               }
               log.put(there.deepCopy().put("undoStatus", "canceled"));
               return there;
@@ -264,13 +277,13 @@ final class SubmissionSet implements Method {
 
   /** What still waits would be sent all the same (RFC 8621 7.5), and nobody could take it back. */
   private static CompletionStage<Void> destroy(
-      String id, Map<String, String> mails, SetResponse response, CallContext context) {
+      String id, Map<String, String> mails, SetResponse response, JmapCallContext context) {
     return change(
             context,
             log -> {
               ObjectNode there = log.find(id).orElseThrow(SubmissionSet::notFound);
               if (SubmissionLog.isPending(there) || there.has("isSending")) {
-                throw new NewSubmission.Unfit(
+                throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError("forbidden", "it waits to be sent; cancel it first"));
               }
               log.remove(id);
@@ -288,47 +301,47 @@ final class SubmissionSet implements Method {
             });
   }
 
-  private static NewSubmission.Unfit notFound() {
-    return new NewSubmission.Unfit(SetError.notFound());
+  private static SubmissionRequest.InvalidSubmissionException notFound() {
+    return new SubmissionRequest.InvalidSubmissionException(SetError.notFound());
   }
 
   private static CompletionStage<ObjectNode> change(
-      CallContext context, Function<SubmissionLog, ObjectNode> change) {
+      JmapCallContext context, Function<SubmissionLog, ObjectNode> change) {
     return context
         .ports()
         .notes()
         .change(
             context.account(),
-            SubmissionLog.NOTE,
+            SubmissionLog.NOTE_NAME,
             note -> {
               SubmissionLog log = SubmissionLog.read(note);
               ObjectNode answer = change.apply(log);
-              return new Notes.Change<>(log.note(), Optional.empty(), answer);
+              return new AccountNoteStore.Change<>(log.toNote(), Optional.empty(), answer);
             });
   }
 
   private static SetError error(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof NewSubmission.Unfit unfit) {
+      if (t instanceof SubmissionRequest.InvalidSubmissionException unfit) {
         return unfit.error();
       }
-      if (t instanceof NotTaken notTaken) {
+      if (t instanceof SubmissionRejectedException notTaken) {
         return error(notTaken);
       }
     }
     return SetError.of(failure);
   }
 
-  private static SetError error(NotTaken notTaken) {
-    ObjectNode details = Json.object();
-    switch (notTaken.fault()) {
-      case RECIPIENTS -> details.set("invalidRecipients", Json.strings(notTaken.recipients()));
-      case TOO_MANY_RECIPIENTS -> details.put("maxRecipients", notTaken.most());
-      case TOO_LARGE -> details.put("maxSize", notTaken.most());
+  private static SetError error(SubmissionRejectedException notTaken) {
+    ObjectNode details = JmapJson.object();
+    switch (notTaken.reason()) {
+      case RECIPIENTS -> details.set("invalidRecipients", JmapJson.strings(notTaken.recipients()));
+      case TOO_MANY_RECIPIENTS -> details.put("maxRecipients", notTaken.limit());
+      case TOO_LARGE -> details.put("maxSize", notTaken.limit());
       case SENDER, AUTHOR -> {}
     }
     return new SetError(
-        switch (notTaken.fault()) {
+        switch (notTaken.reason()) {
           case SENDER -> "forbiddenMailFrom";
           case AUTHOR -> "forbiddenFrom";
           case RECIPIENTS -> "invalidRecipients";
@@ -340,23 +353,23 @@ final class SubmissionSet implements Method {
   }
 
   /** What is to become of the mails themselves, of those submissions that went well. */
-  private static List<Answer.Implied> implied(
-      OnSuccess onSuccess, Map<String, String> mails, CallContext context) {
-    ObjectNode update = Json.object();
+  private static List<JmapMethodResult.ImplicitCall> implied(
+      OnSuccess onSuccess, Map<String, String> mails, JmapCallContext context) {
+    ObjectNode update = JmapJson.object();
     for (Map.Entry<String, JsonNode> each : onSuccess.update().properties()) {
       Optional.ofNullable(mails.get(each.getKey()))
           .ifPresent(mail -> update.set(mail, each.getValue()));
     }
-    ArrayNode destroy = Json.array();
+    ArrayNode destroy = JmapJson.array();
     for (String id : onSuccess.destroy()) {
       Optional.ofNullable(mails.get(id)).ifPresent(destroy::add);
     }
     if (update.isEmpty() && destroy.isEmpty()) {
       return List.of();
     }
-    ObjectNode set = Json.object().put("accountId", context.accountId());
+    ObjectNode set = JmapJson.object().put("accountId", context.accountId());
     set.set("update", update);
     set.set("destroy", destroy);
-    return List.of(new Answer.Implied("Email/set", set));
+    return List.of(new JmapMethodResult.ImplicitCall("Email/set", set));
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.jmap.submission;
 
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -15,12 +15,12 @@ public final class SubmissionStates {
   public static CompletionStage<String> submissions(AccountId account, JmapPorts ports) {
     return ports
         .notes()
-        .read(account, SubmissionLog.NOTE)
+        .read(account, SubmissionLog.NOTE_NAME)
         .thenApply(note -> SubmissionLog.read(note).state());
   }
 
   /** Of {@code Identity}. All aliases of the account's domain are read for it. */
   public static CompletionStage<String> identities(AccountId account, JmapPorts ports) {
-    return Identities.of(account, ports).thenApply(Identities::state);
+    return SenderIdentities.of(account, ports).thenApply(SenderIdentities::state);
   }
 }

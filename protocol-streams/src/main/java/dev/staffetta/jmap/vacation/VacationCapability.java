@@ -1,9 +1,9 @@
 package dev.staffetta.jmap.vacation;
 
-import dev.staffetta.jmap.Capability;
+import dev.staffetta.jmap.JmapCapability;
 
 /** The vacation response capability (RFC 8621 1.3.3). */
-public enum VacationCapability implements Capability {
+public enum VacationCapability implements JmapCapability {
   VACATION;
 
   @Override

@@ -1,38 +1,39 @@
 package dev.staffetta.jmap.vacation;
 
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.GetCall;
-import dev.staffetta.jmap.Method;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** {@code VacationResponse/get} (RFC 8621 8.1). */
-final class VacationGet implements Method {
+final class VacationGet implements JmapMethod {
   @Override
   public String name() {
     return "VacationResponse/get";
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return VacationCapability.VACATION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    GetCall call =
-        GetCall.read(
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call =
+        GetArguments.read(
             arguments, context, VacationResponse.PROPERTIES, VacationResponse.PROPERTIES::contains);
     return context
         .ports()
         .absence()
-        .notice(context.account())
+        .settings(context.account())
         .thenApply(
             notice ->
-                Answer.of(
+                JmapMethodResult.of(
                     call.response(
                         context,
                         VacationResponse.state(notice),

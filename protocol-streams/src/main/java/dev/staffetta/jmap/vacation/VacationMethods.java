@@ -1,19 +1,19 @@
 package dev.staffetta.jmap.vacation;
 
+import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapPorts;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** All methods for vacation auto-replies. */
 public final class VacationMethods {
-  public static final List<Method> ALL = List.of(new VacationGet(), new VacationSet());
+  public static final List<JmapMethod> ALL = List.of(new VacationGet(), new VacationSet());
 
   private VacationMethods() {}
 
   /** Of the one object that there is. */
   public static CompletionStage<String> state(AccountId account, JmapPorts ports) {
-    return ports.absence().notice(account).thenApply(VacationResponse::state);
+    return ports.absence().settings(account).thenApply(VacationResponse::state);
   }
 }

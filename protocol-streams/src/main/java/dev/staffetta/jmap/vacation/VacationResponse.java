@@ -3,10 +3,10 @@ package dev.staffetta.jmap.vacation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
-import dev.staffetta.jmap.Json;
-import dev.staffetta.jmap.Patch;
-import dev.staffetta.jmap.SetRefused;
-import dev.staffetta.ports.AbsenceNotice;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.PatchObject;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.model.VacationSettings;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -21,8 +21,8 @@ final class VacationResponse {
 
   private VacationResponse() {}
 
-  static ObjectNode json(AbsenceNotice notice) {
-    return Json.object()
+  static ObjectNode json(VacationSettings notice) {
+    return JmapJson.object()
         .put("id", ID)
         .put("isEnabled", notice.isEnabled())
         .put("fromDate", notice.from().map(Instant::toString).orElse(null))
@@ -32,18 +32,18 @@ final class VacationResponse {
         .put("htmlBody", notice.html().orElse(null));
   }
 
-  static String state(AbsenceNotice notice) {
-    return Hashing.sha256().hashBytes(Json.write(json(notice))).toString().substring(0, 16);
+  static String state(VacationSettings notice) {
+    return Hashing.sha256().hashBytes(JmapJson.write(json(notice))).toString().substring(0, 16);
   }
 
-  /** As a client wants it; fails with {@link SetRefused}. */
-  static AbsenceNotice changed(AbsenceNotice before, ObjectNode patch) {
+  /** As a client wants it; fails with {@link SetErrorException}. */
+  static VacationSettings applyPatch(VacationSettings before, ObjectNode patch) {
     ObjectNode old = json(before);
     ObjectNode wanted;
     try {
-      wanted = Patch.apply(old, Patch.changes(old, patch));
-    } catch (Patch.InvalidPatch e) {
-      throw new SetRefused(e.error());
+      wanted = PatchObject.apply(old, PatchObject.withoutUnchanged(old, patch));
+    } catch (PatchObject.InvalidPatchException e) {
+      throw new SetErrorException(e.error());
     }
     List<String> unknown =
         wanted.properties().stream()
@@ -51,15 +51,15 @@ final class VacationResponse {
             .filter(name -> !PROPERTIES.contains(name))
             .toList();
     if (!unknown.isEmpty()) {
-      throw SetRefused.invalid("there is no such property", unknown.toArray(String[]::new));
+      throw SetErrorException.invalid("there is no such property", unknown.toArray(String[]::new));
     }
     if (!wanted.path("id").asText().equals(ID)) {
-      throw SetRefused.invalid("it stays", "id");
+      throw SetErrorException.invalid("it stays", "id");
     }
     if (!wanted.path("isEnabled").isBoolean()) {
-      throw SetRefused.invalid("it must be true or false", "isEnabled");
+      throw SetErrorException.invalid("it must be true or false", "isEnabled");
     }
-    return new AbsenceNotice(
+    return new VacationSettings(
         wanted.path("isEnabled").booleanValue(),
         date(wanted, "fromDate"),
         date(wanted, "toDate"),
@@ -71,7 +71,7 @@ final class VacationResponse {
   private static Optional<String> text(ObjectNode object, String name) {
     JsonNode value = object.path(name);
     if (!value.isNull() && !value.isTextual()) {
-      throw SetRefused.invalid("it must be a text, or null", name);
+      throw SetErrorException.invalid("it must be a text, or null", name);
     }
     return Optional.ofNullable(value.textValue());
   }
@@ -88,7 +88,8 @@ final class VacationResponse {
               } catch (DateTimeParseException e) {
                 // The same answer.
               }
-              throw SetRefused.invalid("it must be a date such as 2026-01-02T03:04:05Z", name);
+              throw SetErrorException.invalid(
+                  "it must be a date such as 2026-01-02T03:04:05Z", name);
             });
   }
 }

@@ -1,21 +1,21 @@
 package dev.staffetta.jmap.vacation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.Answer;
-import dev.staffetta.jmap.Arguments;
-import dev.staffetta.jmap.CallContext;
-import dev.staffetta.jmap.Capability;
-import dev.staffetta.jmap.Method;
-import dev.staffetta.jmap.SetCall;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
-import dev.staffetta.ports.AbsenceNotice;
+import dev.staffetta.model.VacationSettings;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code VacationResponse/set} (RFC 8621 8.2). */
-final class VacationSet implements Method {
+final class VacationSet implements JmapMethod {
   private static final SetError SINGLETON =
       new SetError("singleton", "there is one, and it stays; change it");
 
@@ -25,18 +25,19 @@ final class VacationSet implements Method {
   }
 
   @Override
-  public Capability capability() {
+  public JmapCapability capability() {
     return VacationCapability.VACATION;
   }
 
   @Override
-  public CompletionStage<Answer> answer(Arguments arguments, CallContext context) {
-    SetCall call = SetCall.read(arguments, context);
+  public CompletionStage<JmapMethodResult> invoke(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.read(arguments, context);
     SetResponse response = new SetResponse(context);
     return context
         .ports()
         .absence()
-        .notice(context.account())
+        .settings(context.account())
         .thenCompose(
             before -> {
               call.checkState(VacationResponse.state(before));
@@ -55,18 +56,18 @@ final class VacationSet implements Method {
                   .orElseGet(() -> CompletableFuture.completedStage(before))
                   .thenApply(
                       after ->
-                          Answer.of(
+                          JmapMethodResult.of(
                               response.json(
                                   VacationResponse.state(before), VacationResponse.state(after))));
             });
   }
 
-  private static CompletionStage<AbsenceNotice> update(
-      ObjectNode patch, AbsenceNotice before, SetResponse response, CallContext context) {
+  private static CompletionStage<VacationSettings> update(
+      ObjectNode patch, VacationSettings before, SetResponse response, JmapCallContext context) {
     return context
         .ports()
         .absence()
-        .change(context.account(), notice -> VacationResponse.changed(notice, patch))
+        .change(context.account(), notice -> VacationResponse.applyPatch(notice, patch))
         .thenApply(
             after -> {
               response.updated(VacationResponse.ID);

@@ -28,7 +28,7 @@ public record HopSecurity(
   }
 
   /** The same, counted under a policy. */
-  public HopSecurity countedUnder(TlsPolicy by) {
+  public HopSecurity reportedUnder(TlsPolicy by) {
     return new HopSecurity(mode, check, names, tlsa, Optional.of(by));
   }
 

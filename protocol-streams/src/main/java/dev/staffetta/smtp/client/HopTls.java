@@ -14,13 +14,13 @@ import javax.net.ssl.X509TrustManager;
 
 /** The TLS of one connection to a hop, from the client's side. */
 final class HopTls {
-  private final Hop hop;
-  private final HopTrust trust;
+  private final NextHop hop;
+  private final HopTrustManager trust;
   private volatile Optional<SSLEngine> engine = Optional.empty();
 
-  HopTls(Hop hop, X509TrustManager authorities) {
+  HopTls(NextHop hop, X509TrustManager authorities) {
     this.hop = hop;
-    this.trust = new HopTrust(hop.security(), authorities);
+    this.trust = new HopTrustManager(hop.security(), authorities);
   }
 
   /** An engine for the handshake, TLS 1.2 and 1.3. */

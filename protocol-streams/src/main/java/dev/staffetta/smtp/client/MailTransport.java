@@ -10,7 +10,7 @@ public interface MailTransport {
    * Connects, greets, starts TLS and logs in as the hop says; fails with {@link
    * HopFailedException}, within the time limits of RFC 5321 4.5.3.2.
    */
-  CompletionStage<Channel> open(Hop hop);
+  CompletionStage<Channel> open(NextHop hop);
 
   /** A connection that is ready for messages. One call at a time. */
   interface Channel {
@@ -18,7 +18,7 @@ public interface MailTransport {
      * Sends a message; one outcome a recipient, in their order. Never fails: a connection that is
      * lost is an outcome too.
      */
-    CompletionStage<List<RecipientOutcome>> send(OutgoingMail mail);
+    CompletionStage<List<RecipientOutcome>> send(OutboundMessage mail);
 
     /** Whether another message may be sent. */
     boolean isUsable();

@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.client;
 
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.MailAddress;
 
 /**
  * What became of a message for one recipient at one hop.
@@ -46,13 +46,13 @@ public record RecipientOutcome(
     NOT_BEGUN;
 
     /** Whether the connection is of no use any more. */
-    public boolean isOfConnection() {
+    public boolean isConnectionFailure() {
       return this == CONNECTION || this == NOT_BEGUN;
     }
   }
 
   /** The server has had enough recipients for once (RFC 5321 4.5.3.1.10). */
-  public boolean isTooMany() {
+  public boolean isTooManyRecipients() {
     return result == Result.TEMPORARY
         && scope == Scope.RECIPIENT
         && (reply.code() == 452 || reply.code() == 552);
@@ -63,11 +63,11 @@ public record RecipientOutcome(
    * once: it was lost before it had all of it, or says that something is wrong with itself or its
    * network (RFC 3463 3.4, 3.5).
    */
-  public boolean isOfServer() {
-    if (result != Result.TEMPORARY || isInDoubt || isTooMany()) {
+  public boolean isServerSpecific() {
+    if (result != Result.TEMPORARY || isInDoubt || isTooManyRecipients()) {
       return false;
     }
-    return scope.isOfConnection()
+    return scope.isConnectionFailure()
         || (reply.code() != 0
             && (reply.status().startsWith("4.3.") || reply.status().startsWith("4.4.")));
   }

@@ -10,7 +10,7 @@ package dev.staffetta.smtp.client;
  */
 public record RemoteReply(int code, String status, String text) {
   public RemoteReply {
-    text = OneLine.cut(text);
+    text = LineTruncator.truncate(text);
   }
 
   /** Whether to try again may help: all but 5yz, and 552 where it stands for 452. */

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param code of three digits, the first 2 to 5
  * @param lines at least one: what follows the code and its hyphen or space, as it came
  */
-record ServerReply(int code, List<String> lines) implements Heard {
+record ServerReply(int code, List<String> lines) implements SmtpReplyFrame {
   /** Closing the connection: may answer anything, at any time (RFC 5321 3.8, 4.2.1). */
   static final int CLOSING = 421;
 

@@ -2,10 +2,10 @@ package dev.staffetta.smtp.client;
 
 import dev.staffetta.config.RelayClientSettings;
 import dev.staffetta.smtp.client.HopFailedException.Stage;
-import dev.staffetta.wire.Connection;
 import dev.staffetta.wire.ConnectionFlow;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.ConnectionLimits;
-import dev.staffetta.wire.socket.Sockets;
+import dev.staffetta.wire.socket.TcpSockets;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -25,7 +25,7 @@ import org.apache.pekko.stream.SystemMaterializer;
 public final class SmtpTransport implements MailTransport {
   private static final Duration LINGER = Duration.ofSeconds(1);
 
-  private final Sockets sockets;
+  private final TcpSockets sockets;
   private final Materializer materializer;
   private final Executor handshakes;
   private final String ownName;
@@ -42,7 +42,7 @@ public final class SmtpTransport implements MailTransport {
       String ownName,
       RelayClientSettings settings,
       X509TrustManager authorities) {
-    this.sockets = Sockets.of(system);
+    this.sockets = TcpSockets.of(system);
     this.materializer = SystemMaterializer.get(system).materializer();
     this.handshakes =
         system.classicSystem().dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
@@ -53,11 +53,11 @@ public final class SmtpTransport implements MailTransport {
 
   /** With the authorities that this Java trusts. */
   public SmtpTransport(ActorSystem<?> system, String ownName, RelayClientSettings settings) {
-    this(system, ownName, settings, platformAuthorities());
+    this(system, ownName, settings, platformTrustManager());
   }
 
   /** The authorities that this Java trusts. */
-  public static X509TrustManager platformAuthorities() {
+  public static X509TrustManager platformTrustManager() {
     try {
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -73,22 +73,23 @@ public final class SmtpTransport implements MailTransport {
   }
 
   @Override
-  public CompletionStage<Channel> open(Hop hop) {
+  public CompletionStage<Channel> open(NextHop hop) {
     InetSocketAddress local =
         hop.source()
             .map(address -> new InetSocketAddress(address, 0))
             .orElseGet(() -> new InetSocketAddress(0));
-    Connection connection =
-        new Connection(
+    ConnectionInfo connection =
+        new ConnectionInfo(
             "out-" + opened.incrementAndGet(),
             local,
             hop.address(),
             hop.security().mode() == HopSecurity.Mode.IMPLICIT,
             true);
     HopTls tls = new HopTls(hop, authorities);
-    ClientChannel channel = new ClientChannel();
-    ClientRules rules = new ClientRules(ownName, hop, settings);
-    ClientSurroundings surroundings = new ClientSurroundings(rules, tls, channel, materializer);
+    SmtpClientChannel channel = new SmtpClientChannel();
+    SmtpClientOptions rules = new SmtpClientOptions(ownName, hop, settings);
+    SmtpClientEnvironment surroundings =
+        new SmtpClientEnvironment(rules, tls, channel, materializer);
     ConnectionLimits limits =
         new ConnectionLimits(settings.handshake(), settings.dataBlock(), LINGER);
     ConnectionFlow flow =
@@ -99,7 +100,7 @@ public final class SmtpTransport implements MailTransport {
             socket ->
                 ConnectionFlow.serve(
                     socket,
-                    flow.session(connection, new ClientProtocol(rules, surroundings)),
+                    flow.session(connection, new SmtpClientProtocol(rules, surroundings)),
                     materializer))
         .whenComplete(
             (session, failure) -> {
@@ -112,7 +113,7 @@ public final class SmtpTransport implements MailTransport {
     return channel.opened();
   }
 
-  private static HopFailedException notConnected(Hop hop, Throwable failure) {
+  private static HopFailedException notConnected(NextHop hop, Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null) {
       cause = cause.getCause();

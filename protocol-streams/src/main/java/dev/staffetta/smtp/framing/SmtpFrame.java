@@ -13,9 +13,9 @@ public sealed interface SmtpFrame {
   record Line(ByteString text) implements SmtpFrame {}
 
   /** A line that cannot be taken, told as soon as that is clear; its rest is skipped. */
-  record BadLine(Fault fault) implements SmtpFrame {
+  record BadLine(Reason fault) implements SmtpFrame {
     /** What is wrong with it. */
-    public enum Fault {
+    public enum Reason {
       /** Longer than any line may be. */
       TOO_LONG,
       /** Holds a CR or LF that is not part of a CRLF (RFC 5321 2.3.8). */

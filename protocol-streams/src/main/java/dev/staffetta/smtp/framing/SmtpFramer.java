@@ -17,21 +17,21 @@ public final class SmtpFramer implements Framer<SmtpFrame> {
   public static final int MAX_CHUNK = 64 * 1024;
 
   /** Cuts frames of one kind. */
-  interface Cutter {
+  interface FrameDecoder {
     /** The next frame from what is there; empty: more is needed. */
-    Optional<SmtpFrame> cut(SegmentCursor input);
+    Optional<SmtpFrame> decode(SmtpInputBuffer input);
   }
 
-  private final SegmentCursor input = new SegmentCursor();
-  private final LineCutter lines;
-  private Cutter cutter;
+  private final SmtpInputBuffer input = new SmtpInputBuffer();
+  private final SmtpLineDecoder lines;
+  private FrameDecoder cutter;
   private boolean isGrouped;
 
   /**
    * @param maxLine the longest line, in octets, without its CRLF
    */
   public SmtpFramer(int maxLine) {
-    lines = new LineCutter(maxLine);
+    lines = new SmtpLineDecoder(maxLine);
     cutter = lines;
   }
 
@@ -42,7 +42,7 @@ public final class SmtpFramer implements Framer<SmtpFrame> {
 
   @Override
   public Optional<SmtpFrame> poll() {
-    Optional<SmtpFrame> frame = cutter.cut(input);
+    Optional<SmtpFrame> frame = cutter.decode(input);
     if (frame.isPresent() && frame.get() instanceof SmtpFrame.End) {
       cutter = lines;
     }
@@ -63,12 +63,12 @@ public final class SmtpFramer implements Framer<SmtpFrame> {
 
   @Override
   public void mode(Mode mode) {
-    if (mode instanceof SmtpMode.Data) {
-      cutter = new DataCutter();
-    } else if (mode instanceof SmtpMode.Counted counted) {
-      cutter = new CountedCutter(counted.octets(), true, counted.afterCr());
-    } else if (mode instanceof SmtpMode.Skipped skipped) {
-      cutter = new CountedCutter(skipped.octets(), false, false);
+    if (mode instanceof SmtpFramingMode.Data) {
+      cutter = new SmtpDataDecoder();
+    } else if (mode instanceof SmtpFramingMode.BdatChunk counted) {
+      cutter = new BdatDecoder(counted.octets(), true, counted.afterCr());
+    } else if (mode instanceof SmtpFramingMode.SkippedBdatChunk skipped) {
+      cutter = new BdatDecoder(skipped.octets(), false, false);
     } else {
       throw new IllegalArgumentException("not a mode of SMTP: " + mode);
     }

@@ -15,35 +15,35 @@ import java.util.Set;
 record EsmtpParameter(String keyword, boolean hasValue, String value) {
 
   /** What follows a path, up to the end of the line; each keyword once. */
-  static List<EsmtpParameter> all(TextCursor text) throws SyntaxFault {
+  static List<EsmtpParameter> parseAll(CommandLineCursor text) throws SmtpSyntaxException {
     List<EsmtpParameter> all = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     while (!text.atEnd()) {
       if (text.takeWhile(c -> c == ' ').isEmpty()) {
-        throw fault("parameters are divided from the address and each other by a space");
+        throw syntaxError("parameters are divided from the address and each other by a space");
       }
       String keyword = text.takeWhile(c -> c > ' ' && c != '=').toUpperCase(Locale.ROOT);
       boolean hasValue = text.skip('=');
       String value = text.takeWhile(c -> c > ' ');
       if (!seen.add(keyword)) {
-        throw fault("a parameter was given twice");
+        throw syntaxError("a parameter was given twice");
       }
       all.add(new EsmtpParameter(keyword, hasValue, value));
     }
     return all;
   }
 
-  void requireNoValue() throws SyntaxFault {
+  void requireNoValue() throws SmtpSyntaxException {
     if (hasValue) {
-      throw fault(keyword + " has no value");
+      throw syntaxError(keyword + " has no value");
     }
   }
 
-  static SyntaxFault notRecognized() {
-    return new SyntaxFault(555, "5.5.4", "parameter not recognized");
+  static SmtpSyntaxException notRecognized() {
+    return new SmtpSyntaxException(555, "5.5.4", "parameter not recognized");
   }
 
-  static SyntaxFault fault(String text) {
-    return new SyntaxFault(501, "5.5.4", text);
+  static SmtpSyntaxException syntaxError(String text) {
+    return new SmtpSyntaxException(501, "5.5.4", text);
   }
 }

@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.grammar;
 
-import dev.staffetta.ports.EnvelopeOptions.Returned;
+import dev.staffetta.model.EnvelopeOptions.Returned;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,15 +33,15 @@ public record MailParameters(
   private static final int MAX_ENVELOPE_ID = 100;
 
   /** Parses what follows the path, up to the end of the line. */
-  static MailParameters parse(TextCursor text) throws SyntaxFault {
+  static MailParameters parse(CommandLineCursor text) throws SmtpSyntaxException {
     MailParameters parameters = NONE;
-    for (EsmtpParameter parameter : EsmtpParameter.all(text)) {
+    for (EsmtpParameter parameter : EsmtpParameter.parseAll(text)) {
       parameters = parameters.with(parameter);
     }
     return parameters;
   }
 
-  private MailParameters with(EsmtpParameter parameter) throws SyntaxFault {
+  private MailParameters with(EsmtpParameter parameter) throws SmtpSyntaxException {
     return switch (parameter.keyword()) {
       case "SIZE" ->
           new MailParameters(
@@ -87,47 +87,48 @@ public record MailParameters(
   }
 
   /** What does not fit a long is larger than any limit anyhow. */
-  private static long size(String value) throws SyntaxFault {
+  private static long size(String value) throws SmtpSyntaxException {
     if (value.isEmpty()
         || value.length() > MAX_SIZE_DIGITS
         || !value.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw EsmtpParameter.fault("SIZE= is followed by a number of octets");
+      throw EsmtpParameter.syntaxError("SIZE= is followed by a number of octets");
     }
     return value.length() > 18 ? Long.MAX_VALUE : Long.parseLong(value);
   }
 
-  private static boolean isEightBit(String value) throws SyntaxFault {
+  private static boolean isEightBit(String value) throws SmtpSyntaxException {
     return switch (value.toUpperCase(Locale.ROOT)) {
       case "7BIT" -> false;
       case "8BITMIME" -> true;
-      case "BINARYMIME" -> throw new SyntaxFault(555, "5.5.4", "BINARYMIME is not offered");
-      default -> throw EsmtpParameter.fault("BODY= is followed by 7BIT or 8BITMIME");
+      case "BINARYMIME" -> throw new SmtpSyntaxException(555, "5.5.4", "BINARYMIME is not offered");
+      default -> throw EsmtpParameter.syntaxError("BODY= is followed by 7BIT or 8BITMIME");
     };
   }
 
-  private static Returned returned(String value) throws SyntaxFault {
+  private static Returned returned(String value) throws SmtpSyntaxException {
     return switch (value.toUpperCase(Locale.ROOT)) {
       case "FULL" -> Returned.FULL;
       case "HDRS" -> Returned.HDRS;
-      default -> throw EsmtpParameter.fault("RET= is followed by FULL or HDRS");
+      default -> throw EsmtpParameter.syntaxError("RET= is followed by FULL or HDRS");
     };
   }
 
-  private static String envelopeId(String value) throws SyntaxFault {
+  private static String envelopeId(String value) throws SmtpSyntaxException {
     if (value.length() > MAX_ENVELOPE_ID) {
-      throw EsmtpParameter.fault("ENVID= has at most " + MAX_ENVELOPE_ID + " characters");
+      throw EsmtpParameter.syntaxError("ENVID= has at most " + MAX_ENVELOPE_ID + " characters");
     }
-    return Xtext.decode(value)
-        .filter(Xtext::isPrintable)
-        .filter(PathGrammar::isAscii)
+    return XtextDecoder.decode(value)
+        .filter(XtextDecoder::isPrintable)
+        .filter(SmtpPathSyntax::isAscii)
         .orElseThrow(
             () ->
-                EsmtpParameter.fault("ENVID= is followed by printable ASCII characters in xtext"));
+                EsmtpParameter.syntaxError(
+                    "ENVID= is followed by printable ASCII characters in xtext"));
   }
 
-  private static void requireAuth(String value) throws SyntaxFault {
-    if (!value.equals("<>") && Xtext.decode(value).isEmpty()) {
-      throw EsmtpParameter.fault("AUTH= is followed by <> or an address in xtext");
+  private static void requireAuth(String value) throws SmtpSyntaxException {
+    if (!value.equals("<>") && XtextDecoder.decode(value).isEmpty()) {
+      throw EsmtpParameter.syntaxError("AUTH= is followed by <> or an address in xtext");
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.smtp.grammar;
 
-import dev.staffetta.ports.EnvelopeOptions.ForRecipient;
-import dev.staffetta.ports.EnvelopeOptions.Notify;
+import dev.staffetta.model.EnvelopeOptions.ForRecipient;
+import dev.staffetta.model.EnvelopeOptions.Notify;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,10 +15,10 @@ final class RcptParameters {
   private RcptParameters() {}
 
   /** Parses what follows the path, up to the end of the line. */
-  static ForRecipient parse(TextCursor text) throws SyntaxFault {
+  static ForRecipient parse(CommandLineCursor text) throws SmtpSyntaxException {
     Optional<Set<Notify>> reports = Optional.empty();
     Optional<String> originalRecipient = Optional.empty();
-    for (EsmtpParameter parameter : EsmtpParameter.all(text)) {
+    for (EsmtpParameter parameter : EsmtpParameter.parseAll(text)) {
       switch (parameter.keyword()) {
         case "NOTIFY" -> reports = Optional.of(reports(parameter.value()));
         case "ORCPT" -> originalRecipient = Optional.of(originalRecipient(parameter.value()));
@@ -28,7 +28,7 @@ final class RcptParameters {
     return new ForRecipient(reports, originalRecipient);
   }
 
-  private static Set<Notify> reports(String value) throws SyntaxFault {
+  private static Set<Notify> reports(String value) throws SmtpSyntaxException {
     if (value.equalsIgnoreCase("NEVER")) {
       return Set.of();
     }
@@ -41,37 +41,39 @@ final class RcptParameters {
                 case "FAILURE" -> Notify.FAILURE;
                 case "DELAY" -> Notify.DELAY;
                 default ->
-                    throw EsmtpParameter.fault(
+                    throw EsmtpParameter.syntaxError(
                         "NOTIFY= is followed by NEVER alone, or SUCCESS, FAILURE, DELAY with"
                             + " commas");
               });
       if (!isNew) {
-        throw EsmtpParameter.fault("NOTIFY= names a report twice");
+        throw EsmtpParameter.syntaxError("NOTIFY= names a report twice");
       }
     }
     return reports;
   }
 
   /** Type and address; the type as sent, the address decoded. */
-  private static String originalRecipient(String value) throws SyntaxFault {
+  private static String originalRecipient(String value) throws SmtpSyntaxException {
     if (value.length() > MAX_ORIGINAL_RECIPIENT) {
-      throw EsmtpParameter.fault("ORCPT= has at most " + MAX_ORIGINAL_RECIPIENT + " characters");
+      throw EsmtpParameter.syntaxError(
+          "ORCPT= has at most " + MAX_ORIGINAL_RECIPIENT + " characters");
     }
     int semicolon = value.indexOf(';');
     String type = value.substring(0, Math.max(semicolon, 0));
     if (type.isEmpty() || !type.chars().allMatch(RcptParameters::isAtom)) {
-      throw EsmtpParameter.fault("ORCPT= is followed by the type of an address and a semicolon");
+      throw EsmtpParameter.syntaxError(
+          "ORCPT= is followed by the type of an address and a semicolon");
     }
     String encoded = value.substring(semicolon + 1);
     Optional<String> address =
         type.equalsIgnoreCase("utf-8")
-            ? Xtext.decodeUtf8Address(encoded)
-            : Xtext.decode(encoded).filter(PathGrammar::isAscii);
+            ? XtextDecoder.decodeUtf8Address(encoded)
+            : XtextDecoder.decode(encoded).filter(SmtpPathSyntax::isAscii);
     return type
         + ";"
         + address
-            .filter(Xtext::isPrintable)
-            .orElseThrow(() -> EsmtpParameter.fault("ORCPT= is no address in xtext"));
+            .filter(XtextDecoder::isPrintable)
+            .orElseThrow(() -> EsmtpParameter.syntaxError("ORCPT= is no address in xtext"));
   }
 
   private static boolean isAtom(int c) {

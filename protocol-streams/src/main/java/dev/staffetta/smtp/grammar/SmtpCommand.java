@@ -1,7 +1,7 @@
 package dev.staffetta.smtp.grammar;
 
-import dev.staffetta.ports.EnvelopeOptions.ForRecipient;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.EnvelopeOptions.ForRecipient;
+import dev.staffetta.model.MailAddress;
 import java.util.Optional;
 
 /** A parsed SMTP command. */
@@ -36,7 +36,7 @@ public sealed interface SmtpCommand {
 
     void auth(Auth auth);
 
-    void notUnderstood(NotUnderstood notUnderstood);
+    void malformed(Malformed notUnderstood);
   }
 
   /**
@@ -160,10 +160,10 @@ public sealed interface SmtpCommand {
   }
 
   /** A line that is none of these, or has a mistake; the reply says what is wrong. */
-  record NotUnderstood(SmtpReply reply) implements SmtpCommand {
+  record Malformed(SmtpReply reply) implements SmtpCommand {
     @Override
     public void accept(Visitor visitor) {
-      visitor.notUnderstood(this);
+      visitor.malformed(this);
     }
   }
 }

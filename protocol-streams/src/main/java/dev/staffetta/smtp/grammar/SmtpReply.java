@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.grammar;
 
-import dev.staffetta.wire.Outgoing;
+import dev.staffetta.wire.SessionOutput;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
@@ -47,7 +47,7 @@ public record SmtpReply(int code, String status, List<String> lines) implements 
   }
 
   @Override
-  public Outgoing outgoing() {
-    return new Outgoing.Bytes(ByteString.fromString(text(), StandardCharsets.UTF_8));
+  public SessionOutput outgoing() {
+    return new SessionOutput.Bytes(ByteString.fromString(text(), StandardCharsets.UTF_8));
   }
 }

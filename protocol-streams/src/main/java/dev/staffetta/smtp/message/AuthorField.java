@@ -2,11 +2,11 @@ package dev.staffetta.smtp.message;
 
 import dev.staffetta.config.DomainName;
 import dev.staffetta.config.Unicode;
-import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.EncodedWords;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.smtp.grammar.PathGrammar;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.smtp.grammar.SmtpPathSyntax;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -31,9 +31,9 @@ import org.apache.pekko.util.ByteString;
 record AuthorField(
     String name, ByteString octets, List<MailAddress> addresses, List<MailAddress> shown) {
   /** More are nobody's own. */
-  private static final int MOST_ADDRESSES = 100;
+  private static final int MAX_ADDRESSES = 100;
 
-  private static final int LONGEST_NAME = 200;
+  private static final int MAX_NAME_LENGTH = 200;
 
   private static final String ATOM = "[-A-Za-z0-9!#$%&'*+/=?^_`{|}~.\\x80-\\xff]++";
   private static final String QUOTED = "\"(?:[^\"\\\\\\x00-\\x1f\\x7f]|\\\\[ -~])*+\"";
@@ -49,7 +49,7 @@ record AuthorField(
       Pattern.compile("[ \t]*+%1$s[ \t]*+(?:,[ \t]*+%1$s[ \t]*+)*+".formatted(MAILBOX));
 
   /** What some programs obey in place of showing it: it may stand in no name. */
-  private static final Pattern UNSHOWN =
+  private static final Pattern CONTROL_CHARACTERS =
       Pattern.compile("[\\x00-\\x08\\x0a-\\x1f\\x7f\\u202a-\\u202e\\u2066-\\u2069]");
 
   /**
@@ -61,15 +61,15 @@ record AuthorField(
     String text = field.decodeString(StandardCharsets.ISO_8859_1);
     int colon = text.indexOf(':') + 1;
     String value = text.substring(colon).replaceAll("[\r\n]", "");
-    List<Address> read = AddressParser.parse(value, MOST_ADDRESSES + 1);
-    if (read.size() > MOST_ADDRESSES) {
+    List<HeaderAddress> read = AddressParser.parse(value, MAX_ADDRESSES + 1);
+    if (read.size() > MAX_ADDRESSES) {
       return Optional.empty();
     }
     List<Author> asRead = read.stream().map(Author::of).toList();
     boolean isPlain =
         PLAIN.matcher(value).matches()
-            && !UNSHOWN.matcher(EncodedWords.decode(value)).find()
-            && asRead.stream().allMatch(author -> author.isWhole(self))
+            && !CONTROL_CHARACTERS.matcher(EncodedWords.decode(value)).find()
+            && asRead.stream().allMatch(author -> author.isFullyQualified(self))
             && isSameWithoutEncodedWords(read, value);
     List<Author> authors = isPlain ? asRead : completed(asRead, self);
     ByteString octets =
@@ -83,12 +83,12 @@ record AuthorField(
   }
 
   /** Some look for encoded words first and some for addresses: they must find the same ones. */
-  private static boolean isSameWithoutEncodedWords(List<Address> read, String value) {
-    List<Address> others = AddressParser.parse(value.replace("=?", "=_"), MOST_ADDRESSES + 1);
+  private static boolean isSameWithoutEncodedWords(List<HeaderAddress> read, String value) {
+    List<HeaderAddress> others = AddressParser.parse(value.replace("=?", "=_"), MAX_ADDRESSES + 1);
     return mailboxes(others).equals(mailboxes(read));
   }
 
-  private static List<String> mailboxes(List<Address> addresses) {
+  private static List<String> mailboxes(List<HeaderAddress> addresses) {
     return addresses.stream()
         .map(address -> address.mailbox().orElse("") + "@" + address.host().orElse(""))
         .toList();
@@ -113,7 +113,9 @@ record AuthorField(
   }
 
   private static List<MailAddress> shown(List<Author> authors) {
-    return authors.stream().flatMap(author -> ShownAddresses.in(author.name()).stream()).toList();
+    return authors.stream()
+        .flatMap(author -> DisplayNameAddresses.findIn(author.name()).stream())
+        .toList();
   }
 
   /**
@@ -124,7 +126,7 @@ record AuthorField(
     List<Author> authors = new ArrayList<>();
     List<String> words = new ArrayList<>();
     for (Author author : read) {
-      if (author.isWhole(self)) {
+      if (author.isFullyQualified(self)) {
         words.add(author.name());
         authors.add(new Author(joined(words), author.address()));
         words.clear();
@@ -141,7 +143,7 @@ record AuthorField(
   private static String joined(List<String> words) {
     String name = words.stream().filter(word -> !word.isEmpty()).collect(Collectors.joining(", "));
     // An encoded word with a comma in it, which it must not have, was in two pieces.
-    return name.contains("=?") && PathGrammar.isAscii(name)
+    return name.contains("=?") && SmtpPathSyntax.isAscii(name)
         ? Author.readable(EncodedWords.decode(name))
         : name;
   }
@@ -152,30 +154,30 @@ record AuthorField(
    * @param name as people read it
    */
   private record Author(String name, MailAddress address) {
-    static Author of(Address read) {
+    static Author of(HeaderAddress read) {
       String localPart = EncodedWords.decode(read.mailbox().orElse(""));
       String domain = EncodedWords.decode(read.host().orElse("")).replaceFirst("\\.{1,9}$", "");
       return new Author(
           readable(EncodedWords.decode(read.name().orElse(""))),
           new MailAddress(
-              Unicode.normalize(localPart, Normalizer.Form.NFC), DomainName.of(domain)));
+              Unicode.normalize(localPart, Normalizer.Form.NFC), DomainName.normalize(domain)));
     }
 
     /** On one line, without what changes how the rest is shown. */
     private static String readable(String text) {
       String line = text.replaceAll("[\\p{C}\\s]+", " ").strip();
-      return line.codePointCount(0, line.length()) <= LONGEST_NAME
+      return line.codePointCount(0, line.length()) <= MAX_NAME_LENGTH
           ? line
-          : line.substring(0, line.offsetByCodePoints(0, LONGEST_NAME));
+          : line.substring(0, line.offsetByCodePoints(0, MAX_NAME_LENGTH));
     }
 
     /** Whether it is an address, and not the name of somebody on some machine. */
-    boolean isWhole(MailAddress self) {
+    boolean isFullyQualified(MailAddress self) {
       String domain = address.domain();
       boolean isQualified =
-          PathGrammar.isDomain(domain.replace('_', 'x'))
+          SmtpPathSyntax.isDomain(domain.replace('_', 'x'))
               && (domain.indexOf('.') >= 0 || domain.equals(self.domain()));
-      return (isQualified || PathGrammar.isAddressLiteral(domain))
+      return (isQualified || SmtpPathSyntax.isAddressLiteral(domain))
           && !address.localPart().isEmpty()
           && address.localPart().chars().noneMatch(Character::isISOControl);
     }
@@ -187,11 +189,11 @@ record AuthorField(
     }
 
     String written() {
-      String mailbox = "<" + PathGrammar.mailbox(address) + ">";
+      String mailbox = "<" + SmtpPathSyntax.mailbox(address) + ">";
       if (name.isEmpty()) {
         return mailbox;
       }
-      return PathGrammar.isAscii(name) && !name.contains("=?")
+      return SmtpPathSyntax.isAscii(name) && !name.contains("=?")
           ? "\"" + name.replace("\\", "\\\\").replace("\"", "\\\"") + "\" " + mailbox
           : EncodedWords.encode(name).replace(" ", "\r\n ") + "\r\n " + mailbox;
     }

@@ -1,8 +1,8 @@
 package dev.staffetta.smtp.session;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sasl.CredentialDecoder;
 import dev.staffetta.sasl.PlainCredentials;
-import dev.staffetta.sasl.SentText;
 import dev.staffetta.smtp.framing.SmtpFrame;
 import dev.staffetta.smtp.grammar.SmtpCommand;
 import dev.staffetta.smtp.grammar.SmtpReply;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param mechanism how the response is to be read
  * @param user LOGIN's, once it is known
  */
-record SaslExchange(Mechanism mechanism, Optional<String> user) implements Reading {
+record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpInputHandler {
   /** The mechanisms that EHLO offers. */
   enum Mechanism {
     /** RFC 4616. */
@@ -32,16 +32,20 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements Readi
       SmtpReply.of(501, "5.5.2", "cannot decode the response");
 
   /** Starts the exchange. */
-  static void begin(Turn turn, SmtpCommand.Auth auth) {
+  static void begin(SmtpStepBuilder turn, SmtpCommand.Auth auth) {
     switch (auth.mechanism()) {
       case "PLAIN" -> begin(turn, Mechanism.PLAIN, "", auth.initialResponse());
       case "LOGIN" -> begin(turn, Mechanism.LOGIN, ASK_USER, auth.initialResponse());
-      default -> turn.fault(SmtpReply.of(504, "5.5.4", "the mechanisms are PLAIN and LOGIN"));
+      default ->
+          turn.protocolError(SmtpReply.of(504, "5.5.4", "the mechanisms are PLAIN and LOGIN"));
     }
   }
 
   private static void begin(
-      Turn turn, Mechanism mechanism, String firstChallenge, Optional<String> initialResponse) {
+      SmtpStepBuilder turn,
+      Mechanism mechanism,
+      String firstChallenge,
+      Optional<String> initialResponse) {
     SaslExchange exchange = new SaslExchange(mechanism, Optional.empty());
     if (initialResponse.isPresent()) {
       exchange.response(turn, initialResponse.get());
@@ -51,49 +55,49 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements Readi
   }
 
   @Override
-  public void on(Turn turn, SmtpFrame frame) {
-    turn.read(new ReadingCommand());
+  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
+    turn.expect(new SmtpCommandLineHandler());
     if (frame instanceof SmtpFrame.Line line) {
       // White space at the end of a line means nothing (RFC 5321 4.1.1).
       String response = line.text().decodeString(StandardCharsets.ISO_8859_1).stripTrailing();
       if (response.equals("*")) {
-        turn.fault(SmtpReply.of(501, "5.7.0", "authentication cancelled"));
+        turn.protocolError(SmtpReply.of(501, "5.7.0", "authentication cancelled"));
       } else {
         response(turn, response);
       }
     } else if (frame instanceof SmtpFrame.BadLine bad) {
-      turn.fault(
+      turn.protocolError(
           switch (bad.fault()) {
             case TOO_LONG -> SmtpReply.of(500, "5.5.6", "authentication exchange line is too long");
-            case BARE_CR_OR_LF -> ReadingCommand.BARE_CR_OR_LF;
+            case BARE_CR_OR_LF -> SmtpCommandLineHandler.BARE_CR_OR_LF;
           });
     } else {
-      turn.outOfPlace();
+      turn.unexpectedFrame();
     }
   }
 
-  private void response(Turn turn, String base64) {
+  private void response(SmtpStepBuilder turn, String base64) {
     switch (mechanism) {
       case PLAIN -> plain(turn, base64);
       case LOGIN -> login(turn, base64);
     }
   }
 
-  private static void plain(Turn turn, String base64) {
+  private static void plain(SmtpStepBuilder turn, String base64) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(base64);
     if (credentials.isEmpty()) {
-      turn.fault(MALFORMED);
-    } else if (credentials.get().isForAnother()) {
+      turn.protocolError(MALFORMED);
+    } else if (credentials.get().isImpersonation()) {
       turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", "nobody may act for another user here"));
     } else {
       verify(turn, credentials.get().user(), credentials.get().password());
     }
   }
 
-  private void login(Turn turn, String base64) {
+  private void login(SmtpStepBuilder turn, String base64) {
     Optional<String> text = decoded(base64);
     if (text.isEmpty()) {
-      turn.fault(MALFORMED);
+      turn.protocolError(MALFORMED);
     } else if (user.isEmpty()) {
       new SaslExchange(mechanism, text).challenge(turn, ASK_PASSWORD);
     } else {
@@ -101,34 +105,34 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements Readi
     }
   }
 
-  private static void verify(Turn turn, String user, String password) {
+  private static void verify(SmtpStepBuilder turn, String user, String password) {
     turn.ask(
         new SmtpEffect.LogIn(user, password, turn.state().connection().remote().getAddress()),
         (t, login) -> {
           t.state(t.state().with(login));
-          t.say(SmtpReply.of(235, "2.7.0", "authentication succeeded"));
+          t.emit(SmtpReply.of(235, "2.7.0", "authentication succeeded"));
         },
         SaslExchange::refused);
   }
 
   /** RFC 4954 6. */
-  private static void refused(Turn turn, Refusal refusal) {
+  private static void refused(SmtpStepBuilder turn, Refusal refusal) {
     if (refusal.code() == Refusal.Code.UNAVAILABLE) {
-      turn.say(SmtpReply.of(454, "4.7.0", "temporary authentication failure, try again later"));
+      turn.emit(SmtpReply.of(454, "4.7.0", "temporary authentication failure, try again later"));
     } else {
       turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", "user or password is wrong"));
     }
   }
 
-  private void challenge(Turn turn, String base64) {
-    turn.say(SmtpReply.plain(334, base64));
-    turn.read(this);
+  private void challenge(SmtpStepBuilder turn, String base64) {
+    turn.emit(SmtpReply.plain(334, base64));
+    turn.expect(this);
   }
 
   private static Optional<String> decoded(String base64) {
     try {
       byte[] octets = Base64.getDecoder().decode(base64.equals("=") ? "" : base64);
-      return Optional.of(SentText.of(octets));
+      return Optional.of(CredentialDecoder.of(octets));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -1,13 +1,13 @@
 package dev.staffetta.smtp.session;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.Examiner;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.smtp.grammar.SmtpReply;
-import dev.staffetta.smtp.message.MissingFields;
-import dev.staffetta.smtp.message.SenderRights;
-import dev.staffetta.wire.Login;
+import dev.staffetta.smtp.message.DefaultHeaderFields;
+import dev.staffetta.smtp.message.SenderAuthorization;
+import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -23,45 +23,46 @@ import org.apache.pekko.util.ByteString;
  *
  * @param <A> the answer
  */
-sealed interface SmtpEffect<A> extends SessionEffect<SmtpSurroundings, A>
-    permits FindRecipient,
+sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
+    permits RecipientLookup,
         SmtpEffect.CheckSender,
         SmtpEffect.LogIn,
-        SmtpEffect.Welcome,
-        SmtpEffect.Offend,
+        SmtpEffect.DelayGreeting,
+        SmtpEffect.RecordOffence,
         SmtpEffect.OpenSpool,
         SmtpEffect.Append,
-        SmtpEffect.Abandon,
+        SmtpEffect.DiscardSpool,
         SmtpEffect.Deliver {
 
   /** May an account send under an address that is not its own? */
   record CheckSender(AccountId account, MailAddress sender) implements SmtpEffect<Boolean> {
     @Override
-    public CompletionStage<Boolean> run(SmtpSurroundings with) {
-      return SenderRights.mayUse(sender, account, with.service().directory());
+    public CompletionStage<Boolean> run(SmtpEnvironment with) {
+      return SenderAuthorization.mayUse(sender, account, with.service().directory());
     }
   }
 
   /** Lets a client wait for its greeting as long as it deserves. */
-  record Welcome(InetAddress client) implements SmtpEffect<Done> {
+  record DelayGreeting(InetAddress client) implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpSurroundings with) {
+    public CompletionStage<Done> run(SmtpEnvironment with) {
       return with.service()
           .examiner()
-          .map(judge -> judge.welcome(client))
+          .map(judge -> judge.greetingDelay(client))
           .orElseGet(() -> CompletableFuture.completedStage(Duration.ZERO))
           .thenCompose(SmtpEffect::pause);
     }
   }
 
   /** Remembers that a client behaves badly, and lets it wait for that. */
-  record Offend(InetAddress client, Examiner.Offence offence) implements SmtpEffect<Done> {
+  record RecordOffence(InetAddress client, InboundChecker.Offence offence)
+      implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpSurroundings with) {
+    public CompletionStage<Done> run(SmtpEnvironment with) {
       return pause(
           with.service()
               .examiner()
-              .map(judge -> judge.offended(client, offence))
+              .map(judge -> judge.recordOffence(client, offence))
               .orElse(Duration.ZERO));
     }
   }
@@ -74,10 +75,12 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpSurroundings, A>
   }
 
   /** Is this the password? */
-  record LogIn(String user, String password, InetAddress client) implements SmtpEffect<Login> {
+  record LogIn(String user, String password, InetAddress client)
+      implements SmtpEffect<ConnectionLogin> {
     @Override
-    public CompletionStage<Login> run(SmtpSurroundings with) {
-      return Login.by(with.service().accounts(), user, password, client, with.session());
+    public CompletionStage<ConnectionLogin> run(SmtpEnvironment with) {
+      return ConnectionLogin.authenticate(
+          with.service().accounts(), user, password, client, with.session());
     }
 
     /** Without the password. */
@@ -92,10 +95,11 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpSurroundings, A>
    *
    * @param missing what the message is given if it lacks it; empty: it comes from another server
    */
-  record OpenSpool(ByteString trace, Examiner.Arrival arrival, Optional<MissingFields> missing)
+  record OpenSpool(
+      ByteString trace, InboundChecker.Arrival arrival, Optional<DefaultHeaderFields> missing)
       implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpSurroundings with) {
+    public CompletionStage<Done> run(SmtpEnvironment with) {
       return with.message().open(trace, arrival, missing);
     }
   }
@@ -103,16 +107,16 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpSurroundings, A>
   /** Adds to the message in the spool. */
   record Append(ByteString octets) implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpSurroundings with) {
+    public CompletionStage<Done> run(SmtpEnvironment with) {
       return with.message().append(octets);
     }
   }
 
   /** Frees the spool; the message is not wanted any more. */
-  record Abandon() implements SmtpEffect<Done> {
+  record DiscardSpool() implements SmtpEffect<Done> {
     @Override
-    public CompletionStage<Done> run(SmtpSurroundings with) {
-      with.message().giveUp();
+    public CompletionStage<Done> run(SmtpEnvironment with) {
+      with.message().discard();
       return CompletableFuture.completedStage(Done.done());
     }
   }
@@ -125,7 +129,7 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpSurroundings, A>
    */
   record Deliver(String id, Envelope envelope) implements SmtpEffect<SmtpReply> {
     @Override
-    public CompletionStage<SmtpReply> run(SmtpSurroundings with) {
+    public CompletionStage<SmtpReply> run(SmtpEnvironment with) {
       return with.message().deliver(id, envelope);
     }
   }

@@ -4,22 +4,22 @@ import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
 import dev.staffetta.smtp.framing.SmtpFrame;
 import dev.staffetta.smtp.framing.SmtpFramer;
-import dev.staffetta.smtp.grammar.SmtpGrammar;
+import dev.staffetta.smtp.grammar.SmtpCommandParser;
 import dev.staffetta.smtp.grammar.SmtpOutput;
 import dev.staffetta.smtp.grammar.SmtpReply;
-import dev.staffetta.smtp.message.IncomingMessage;
-import dev.staffetta.wire.Backchannel;
+import dev.staffetta.smtp.message.SmtpMessageReceiver;
 import dev.staffetta.wire.Framer;
-import dev.staffetta.wire.Outgoing;
+import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.TurnProtocol;
+import dev.staffetta.wire.SessionOutput;
+import dev.staffetta.wire.StepProtocol;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /** SMTP on one connection. */
 public final class SmtpProtocol
-    implements TurnProtocol<Turn, SmtpState, SmtpFrame, SmtpOutput, SmtpSurroundings> {
+    implements StepProtocol<SmtpStepBuilder, SmtpState, SmtpFrame, SmtpOutput, SmtpEnvironment> {
   private final SmtpService service;
   private final IntConsumer replies;
   private final SmtpSession session;
@@ -34,7 +34,7 @@ public final class SmtpProtocol
     this.replies = replies;
     this.session =
         new SmtpSession(
-            new SmtpRules(
+            new SmtpListenerOptions(
                 service.role(),
                 service.hostName(),
                 service.settings(),
@@ -49,27 +49,27 @@ public final class SmtpProtocol
 
   @Override
   public Framer<SmtpFrame> framer() {
-    return new SmtpFramer(SmtpGrammar.MAX_AUTH_LINE);
+    return new SmtpFramer(SmtpCommandParser.MAX_AUTH_LINE);
   }
 
   @Override
-  public SessionInput<Turn> frame(SmtpFrame frame) {
+  public SessionInput<SmtpStepBuilder> frame(SmtpFrame frame) {
     return session.received(frame);
   }
 
   /** What is not whole by then is no message (RFC 5321 4.1.1.4). */
   @Override
-  public Optional<SessionInput<Turn>> endOfInput() {
+  public Optional<SessionInput<SmtpStepBuilder>> endOfInput() {
     return Optional.empty();
   }
 
   @Override
-  public SessionInput<Turn> timedOut() {
+  public SessionInput<SmtpStepBuilder> timedOut() {
     return SmtpSession.timedOut();
   }
 
   @Override
-  public SessionInput<Turn> shutdown() {
+  public SessionInput<SmtpStepBuilder> shutdown() {
     return SmtpSession.shutdown();
   }
 
@@ -81,11 +81,11 @@ public final class SmtpProtocol
   /** Who talks before he is greeted is heard: that tells of him. */
   @Override
   public boolean readsDuringEffects(SmtpState state) {
-    return state.reading() instanceof Ungreeted;
+    return state.reading() instanceof GreetingDelayHandler;
   }
 
   @Override
-  public Outgoing render(SmtpOutput output) {
+  public SessionOutput render(SmtpOutput output) {
     if (output instanceof SmtpReply reply) {
       replies.accept(reply.code());
     }
@@ -94,10 +94,10 @@ public final class SmtpProtocol
 
   /** What is not whole when the connection ends is given up. */
   @Override
-  public SmtpSurroundings surroundings(Backchannel<SessionInput<Turn>> session) {
-    IncomingMessage message = new IncomingMessage(service);
-    session.hold(message::giveUp);
-    return new SmtpSurroundings(service, message, session);
+  public SmtpEnvironment environment(SessionBackchannel<SessionInput<SmtpStepBuilder>> session) {
+    SmtpMessageReceiver message = new SmtpMessageReceiver(service);
+    session.hold(message::discard);
+    return new SmtpEnvironment(service, message, session);
   }
 
   @Override

@@ -3,48 +3,49 @@ package dev.staffetta.smtp.session;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.framing.SmtpFrame;
 import dev.staffetta.smtp.grammar.SmtpOutput;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.TurnMachine;
+import dev.staffetta.wire.StepMachine;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
  * The session state machine for SMTP reception and submission, and the entry point for its inputs.
  *
- * <p>A frame goes to the current {@link Reading}, a command from there to {@link Commands}, and an
- * effect's result to the command that requested it.
+ * <p>A frame goes to the current {@link SmtpInputHandler}, a command from there to {@link
+ * SmtpCommandHandler}, and an effect's result to the command that requested it.
  */
-final class SmtpSession implements TurnMachine<Turn, SmtpState, SmtpOutput, SmtpSurroundings> {
-  private final SmtpRules rules;
+final class SmtpSession
+    implements StepMachine<SmtpStepBuilder, SmtpState, SmtpOutput, SmtpEnvironment> {
+  private final SmtpListenerOptions rules;
 
-  SmtpSession(SmtpRules rules) {
+  SmtpSession(SmtpListenerOptions rules) {
     this.rules = rules;
   }
 
   @Override
-  public Turn greeting(Connection connection, Instant now) {
-    Turn turn = turn(SmtpState.of(connection, now), now);
+  public SmtpStepBuilder greeting(ConnectionInfo connection, Instant now) {
+    SmtpStepBuilder turn = newStep(SmtpState.of(connection, now), now);
     if (rules.isJudging()) {
-      Ungreeted.begin(turn);
+      GreetingDelayHandler.begin(turn);
     } else {
-      Ungreeted.greet(turn);
+      GreetingDelayHandler.greet(turn);
     }
     return turn;
   }
 
   @Override
-  public Turn turn(SmtpState state, Instant now) {
-    return new Turn(state, rules, now);
+  public SmtpStepBuilder newStep(SmtpState state, Instant now) {
+    return new SmtpStepBuilder(state, rules, now);
   }
 
   @Override
-  public boolean isOver(SmtpState state) {
-    return state.reading() instanceof Reading.Over;
+  public boolean isClosed(SmtpState state) {
+    return state.reading() instanceof SmtpInputHandler.Closed;
   }
 
   /** The client sent something. */
-  SessionInput<Turn> received(SmtpFrame frame) {
+  SessionInput<SmtpStepBuilder> received(SmtpFrame frame) {
     return turn -> {
       if (lacksLogin(turn.state())
           && turn.now().isAfter(turn.state().since().plus(rules.settings().loginTimeout()))) {
@@ -56,12 +57,12 @@ final class SmtpSession implements TurnMachine<Turn, SmtpState, SmtpOutput, Smtp
   }
 
   /** RFC 5321 4.5.3.2. */
-  static SessionInput<Turn> timedOut() {
+  static SessionInput<SmtpStepBuilder> timedOut() {
     return turn -> turn.close(421, "4.4.2", "timeout, closing");
   }
 
   /** RFC 5321 3.8. */
-  static SessionInput<Turn> shutdown() {
+  static SessionInput<SmtpStepBuilder> shutdown() {
     return turn -> turn.close(421, "4.3.2", "shutting down");
   }
 

@@ -1,9 +1,9 @@
 package dev.staffetta.smtp.session;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.smtp.grammar.SmtpCommand.Hello;
-import dev.staffetta.wire.Connection;
-import dev.staffetta.wire.Login;
+import dev.staffetta.wire.ConnectionInfo;
+import dev.staffetta.wire.ConnectionLogin;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,20 +23,20 @@ import java.util.function.Consumer;
  * @param messages begun in this session
  */
 record SmtpState(
-    Connection connection,
+    ConnectionInfo connection,
     Instant since,
     boolean tls,
     Optional<Hello> hello,
-    Optional<Login> login,
-    Optional<Transaction> transaction,
-    Reading reading,
+    Optional<ConnectionLogin> login,
+    Optional<SmtpTransaction> transaction,
+    SmtpInputHandler reading,
     int faults,
     int refusedRecipients,
     int failedAuthentications,
     long messages) {
 
   /** A new connection's. */
-  static SmtpState of(Connection connection, Instant now) {
+  static SmtpState of(ConnectionInfo connection, Instant now) {
     return new SmtpState(
         connection,
         now,
@@ -44,7 +44,7 @@ record SmtpState(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        new ReadingCommand(),
+        new SmtpCommandLineHandler(),
         0,
         0,
         0,
@@ -53,7 +53,7 @@ record SmtpState(
 
   /** Whose owner the client is; empty: nobody known. */
   Optional<AccountId> account() {
-    return login.map(Login::account);
+    return login.map(ConnectionLogin::account);
   }
 
   /** Whether a password sent now is seen by nobody on the way. */
@@ -70,11 +70,11 @@ record SmtpState(
     return with(next -> next.hello = Optional.of(by));
   }
 
-  SmtpState with(Login newLogin) {
+  SmtpState with(ConnectionLogin newLogin) {
     return with(next -> next.login = Optional.of(newLogin));
   }
 
-  SmtpState with(Transaction newTransaction) {
+  SmtpState with(SmtpTransaction newTransaction) {
     return with(next -> next.transaction = Optional.of(newTransaction));
   }
 
@@ -82,7 +82,7 @@ record SmtpState(
     return with(next -> next.transaction = Optional.empty());
   }
 
-  SmtpState with(Reading newReading) {
+  SmtpState with(SmtpInputHandler newReading) {
     return with(next -> next.reading = newReading);
   }
 
@@ -96,7 +96,7 @@ record SmtpState(
         });
   }
 
-  SmtpState withFault() {
+  SmtpState withError() {
     return with(next -> next.faults++);
   }
 
@@ -121,8 +121,8 @@ record SmtpState(
         });
   }
 
-  private SmtpState with(Consumer<Next> change) {
-    Next next = new Next(this);
+  private SmtpState with(Consumer<Builder> change) {
+    Builder next = new Builder(this);
     change.accept(next);
     return new SmtpState(
         connection,
@@ -141,18 +141,18 @@ record SmtpState(
   /**
    * A state in the making: changed by one call of {@link #with(Consumer)} only, and gone with it.
    */
-  private static final class Next {
+  private static final class Builder {
     private boolean tls;
     private Optional<Hello> hello;
-    private Optional<Login> login;
-    private Optional<Transaction> transaction;
-    private Reading reading;
+    private Optional<ConnectionLogin> login;
+    private Optional<SmtpTransaction> transaction;
+    private SmtpInputHandler reading;
     private int faults;
     private int refusedRecipients;
     private int failedAuthentications;
     private long messages;
 
-    private Next(SmtpState before) {
+    private Builder(SmtpState before) {
       tls = before.tls;
       hello = before.hello;
       login = before.login;

@@ -1,11 +1,11 @@
 package dev.staffetta.smtp.session;
 
-import dev.staffetta.ports.Examiner;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.smtp.grammar.PathGrammar;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.smtp.grammar.SmtpCommand;
-import dev.staffetta.smtp.message.MissingFields;
-import dev.staffetta.smtp.message.OwnFields;
+import dev.staffetta.smtp.grammar.SmtpPathSyntax;
+import dev.staffetta.smtp.message.DefaultHeaderFields;
+import dev.staffetta.smtp.message.ServerHeaderFormatter;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -22,18 +22,18 @@ import org.apache.pekko.util.ByteString;
  *
  * @param id names the message in this server's log; an Atom, unique while the server runs
  */
-record TraceFields(SmtpRules rules, SmtpState state, String id, Instant now) {
+record TraceFields(SmtpListenerOptions rules, SmtpState state, String id, Instant now) {
   /** The fields of the message that this turn begins. */
-  static TraceFields of(Turn turn) {
+  static TraceFields of(SmtpStepBuilder turn) {
     SmtpState state = turn.state();
     String connection = state.connection().id().replaceAll("[^A-Za-z0-9-]", "-");
     return new TraceFields(turn.rules(), state, connection + "-" + state.messages(), turn.now());
   }
 
   /** Return-Path, then Received. */
-  ByteString fields(Transaction transaction) {
+  ByteString fields(SmtpTransaction transaction) {
     StringBuilder text = new StringBuilder();
-    text.append(OwnFields.returnPath(transaction.sender()));
+    text.append(ServerHeaderFormatter.returnPath(transaction.sender()));
     text.append("Received: from ")
         .append(state.hello().map(SmtpCommand.Hello::client).orElse("unknown"))
         .append(tcpInfo())
@@ -44,18 +44,18 @@ record TraceFields(SmtpRules rules, SmtpState state, String id, Instant now) {
         .append(" id ")
         .append(id);
     MailAddress recipient = transaction.recipients().get(0);
-    if (transaction.recipients().size() == 1 && PathGrammar.isAscii(recipient.localPart())) {
+    if (transaction.recipients().size() == 1 && SmtpPathSyntax.isAscii(recipient.localPart())) {
       // With more, a blind copy would be told (RFC 5321 4.4, 7.2). And a name that is not ASCII
       // would keep the message from servers without SMTPUTF8, to which it may be forwarded.
-      text.append("\r\n\tfor <").append(PathGrammar.mailbox(recipient)).append('>');
+      text.append("\r\n\tfor <").append(SmtpPathSyntax.mailbox(recipient)).append('>');
     }
-    text.append(";\r\n\t").append(OwnFields.date(now)).append("\r\n");
+    text.append(";\r\n\t").append(ServerHeaderFormatter.date(now)).append("\r\n");
     return ByteString.fromString(text.toString(), StandardCharsets.UTF_8);
   }
 
   /** How the message comes in. */
-  Examiner.Arrival arrival(Transaction transaction) {
-    return new Examiner.Arrival(
+  InboundChecker.Arrival arrival(SmtpTransaction transaction) {
+    return new InboundChecker.Arrival(
         id,
         state.connection().remote().getAddress(),
         state.hello().map(SmtpCommand.Hello::client).orElse(""),
@@ -63,13 +63,13 @@ record TraceFields(SmtpRules rules, SmtpState state, String id, Instant now) {
   }
 
   /** What a submitted message lacks; its author is the account's owner where it has no sender. */
-  MissingFields missingFields(Transaction transaction) {
-    return new MissingFields(
+  DefaultHeaderFields missingFields(SmtpTransaction transaction) {
+    return new DefaultHeaderFields(
         transaction
             .sender()
             .or(() -> state.account().map(own -> new MailAddress(own.localPart(), own.domain())))
             .orElseThrow(),
-        "Date: " + OwnFields.date(now) + "\r\n",
+        "Date: " + ServerHeaderFormatter.date(now) + "\r\n",
         "Message-ID: <" + id + "." + now.toEpochMilli() + "@" + rules.hostName() + ">\r\n");
   }
 
@@ -85,7 +85,7 @@ record TraceFields(SmtpRules rules, SmtpState state, String id, Instant now) {
   }
 
   /** RFC 3848, and RFC 6531 4.3 for SMTPUTF8. */
-  private String with(Transaction transaction) {
+  private String with(SmtpTransaction transaction) {
     Optional<SmtpCommand.Hello> extended = state.hello().filter(SmtpCommand.Hello::extended);
     if (extended.isEmpty()) {
       return "SMTP";

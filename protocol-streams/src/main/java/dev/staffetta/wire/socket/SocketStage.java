@@ -20,20 +20,20 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Implements {@link Socket#flow}. It writes on the stream's thread. An awaited command is read by
- * the selector thread, so that a command and its reply cost one thread switch; data that arrives
- * faster than it is demanded is read by the stage itself.
+ * Implements {@link TcpConnection#flow}. It writes on the stream's thread. An awaited command is
+ * read by the selector thread, so that a command and its reply cost one thread switch; data that
+ * arrives faster than it is demanded is read by the stage itself.
  */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
-  private static final int PIECE_IN_BYTES = 64 * 1024;
+  private static final int BUFFER_IN_BYTES = 64 * 1024;
 
   /** After so much it waits for the watch though it need not: others want its thread, too. */
-  private static final int TURN_IN_BYTES = 256 * 1024;
+  private static final int YIELD_AFTER_BYTES = 256 * 1024;
 
   /** Shared by the connections of a thread: an idle one has no buffer. */
-  private static final ThreadLocal<ByteBuffer> PIECE =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(PIECE_IN_BYTES));
+  private static final ThreadLocal<ByteBuffer> BUFFER =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_IN_BYTES));
 
   /** Who reads next. */
   private enum Reader {
@@ -48,9 +48,9 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final Inlet<ByteString> toPeer = Inlet.create("SocketStage.toPeer");
   private final Outlet<ByteString> fromPeer = Outlet.create("SocketStage.fromPeer");
   private final SocketChannel channel;
-  private final SocketWatch.Watched watched;
+  private final SelectorThread.Registration watched;
 
-  SocketStage(SocketChannel channel, SocketWatch.Watched watched) {
+  SocketStage(SocketChannel channel, SelectorThread.Registration watched) {
     this.channel = channel;
     this.watched = watched;
   }
@@ -127,7 +127,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private void readHere() {
       try {
-        ByteBuffer piece = PIECE.get().clear();
+        ByteBuffer piece = BUFFER.get().clear();
         int count = isTurnOver() ? 0 : channel.read(piece);
         if (count > 0) {
           movedInBytes += count;
@@ -144,7 +144,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private boolean isTurnOver() {
-      boolean isOver = movedInBytes >= TURN_IN_BYTES;
+      boolean isOver = movedInBytes >= YIELD_AFTER_BYTES;
       movedInBytes = isOver ? 0 : movedInBytes;
       return isOver;
     }
@@ -155,7 +155,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         return false;
       }
       try {
-        ByteBuffer piece = PIECE.get().clear();
+        ByteBuffer piece = BUFFER.get().clear();
         int count = channel.read(piece);
         if (count > 0) {
           reader.set(Reader.NOBODY);
@@ -190,7 +190,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private void write() {
       try {
         while (!unsent.isEmpty()) {
-          ByteBuffer piece = PIECE.get().clear();
+          ByteBuffer piece = BUFFER.get().clear();
           unsent.copyToBuffer(piece);
           int count = channel.write(piece.flip());
           unsent = unsent.drop(count);

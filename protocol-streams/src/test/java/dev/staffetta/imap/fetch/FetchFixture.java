@@ -2,11 +2,11 @@ package dev.staffetta.imap.fetch;
 
 import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.fetch.FetchItem.BodySection;
-import dev.staffetta.imap.fetch.Section.Text;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.memory.MemoryMail;
+import dev.staffetta.imap.fetch.MessageSection.Specifier;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.memory.MemoryMailSystem;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,14 +23,14 @@ import org.apache.pekko.util.ByteString;
 /** A mailbox in memory and a renderer over it. */
 final class FetchFixture implements AutoCloseable {
   private final ActorSystem system = ActorSystem.create("fetch");
-  final MemoryMail mail = new MemoryMail();
+  final MemoryMailSystem mail = new MemoryMailSystem();
   final AccountId alice = mail.addAccount("alice@example.com", "secret");
   final MailboxId inbox = MailboxId.inboxOf(alice);
   final FetchRenderer renderer = new FetchRenderer(mail.contents(), mails());
   final List<Integer> missing = new ArrayList<>();
   final List<Integer> undecodable = new ArrayList<>();
 
-  Mails mails() {
+  EmailIndex mails() {
     return mail.mails(SystemMaterializer.get(system).materializer());
   }
 
@@ -96,17 +96,18 @@ final class FetchFixture implements AutoCloseable {
     String text = space < 0 ? rest : rest.substring(0, space);
     List<String> fields =
         space < 0 ? List.of() : List.of(rest.substring(space + 2, rest.length() - 1).split(" "));
-    for (Text candidate : Text.values()) {
+    for (Specifier candidate : Specifier.values()) {
       if (candidate.toString().equals(text)) {
-        return new BodySection(new Section(part, candidate, fields), Optional.empty(), true);
+        return new BodySection(new MessageSection(part, candidate, fields), Optional.empty(), true);
       }
     }
     throw new IllegalArgumentException(name);
   }
 
   /** Some header fields of the message itself. */
-  static BodySection fields(Text text, String... names) {
-    return new BodySection(new Section(List.of(), text, List.of(names)), Optional.empty(), true);
+  static BodySection fields(Specifier text, String... names) {
+    return new BodySection(
+        new MessageSection(List.of(), text, List.of(names)), Optional.empty(), true);
   }
 
   @Override

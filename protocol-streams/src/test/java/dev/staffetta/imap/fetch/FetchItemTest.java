@@ -12,35 +12,39 @@ import org.junit.jupiter.api.Test;
 class FetchItemTest {
   @Test
   void aSectionIsWrittenAsTheResponseNamesIt() {
-    assertThat(body(Section.whole())).hasToString("BODY[]");
-    assertThat(body(Section.of(List.of(), Section.Text.HEADER))).hasToString("BODY[HEADER]");
-    assertThat(body(Section.of(List.of(4, 1), Section.Text.MIME))).hasToString("BODY[4.1.MIME]");
-    assertThat(body(Section.of(List.of(4, 2, 2, 1), Section.Text.ALL)))
+    assertThat(body(MessageSection.whole())).hasToString("BODY[]");
+    assertThat(body(MessageSection.of(List.of(), MessageSection.Specifier.HEADER)))
+        .hasToString("BODY[HEADER]");
+    assertThat(body(MessageSection.of(List.of(4, 1), MessageSection.Specifier.MIME)))
+        .hasToString("BODY[4.1.MIME]");
+    assertThat(body(MessageSection.of(List.of(4, 2, 2, 1), MessageSection.Specifier.ALL)))
         .hasToString("BODY[4.2.2.1]");
     assertThat(
             body(
-                new Section(
-                    List.of(3), Section.Text.HEADER_FIELDS, List.of("DATE", "X Y", "a\"b"))))
+                new MessageSection(
+                    List.of(3),
+                    MessageSection.Specifier.HEADER_FIELDS,
+                    List.of("DATE", "X Y", "a\"b"))))
         .hasToString("BODY[3.HEADER.FIELDS (DATE \"X Y\" \"a\\\"b\")]");
   }
 
   @Test
   void aPartialIsNamedByItsOffsetAndPeekNotAtAll() {
-    assertThat(new BodySection(Section.whole(), Optional.of(new Partial(0, 2048)), true))
+    assertThat(new BodySection(MessageSection.whole(), Optional.of(new Partial(0, 2048)), true))
         .hasToString("BODY[]<0>");
   }
 
   @Test
   void sectionsThatTheGrammarDoesNotKnowCannotBeMade() {
-    assertThatThrownBy(() -> Section.of(List.of(), Section.Text.MIME))
+    assertThatThrownBy(() -> MessageSection.of(List.of(), MessageSection.Specifier.MIME))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> Section.of(List.of(1), Section.Text.HEADER_FIELDS))
+    assertThatThrownBy(() -> MessageSection.of(List.of(1), MessageSection.Specifier.HEADER_FIELDS))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> Section.of(List.of(0), Section.Text.ALL))
+    assertThatThrownBy(() -> MessageSection.of(List.of(0), MessageSection.Specifier.ALL))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static BodySection body(Section section) {
+  private static BodySection body(MessageSection section) {
     return new BodySection(section, Optional.empty(), false);
   }
 }

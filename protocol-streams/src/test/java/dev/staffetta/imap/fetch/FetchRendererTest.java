@@ -9,13 +9,13 @@ import dev.staffetta.imap.RecentMessages;
 import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.fetch.FetchItem.BodySection;
 import dev.staffetta.imap.fetch.FetchItem.Partial;
-import dev.staffetta.imap.fetch.Section.Text;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Contents.SmallStretch;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.imap.fetch.MessageSection.Specifier;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.ContentStore.SmallRange;
 import dev.staffetta.ports.memory.PortCall;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -68,7 +68,8 @@ class FetchRendererTest {
     StringBuilder expected = new StringBuilder("* 1 FETCH (");
     for (int i = 0; i < items.length; i++) {
       items[i] =
-          new BodySection(Section.of(List.of(), Text.TEXT), Optional.of(new Partial(i, 100)), true);
+          new BodySection(
+              MessageSection.of(List.of(), Specifier.TEXT), Optional.of(new Partial(i, 100)), true);
       expected.append(i == 0 ? "" : " ").append(items[i]).append(" {100}\r\n");
       expected.append("0123456789".repeat(11), i % 10, i % 10 + 100);
     }
@@ -99,7 +100,7 @@ class FetchRendererTest {
             whole.items(),
             RecentMessages.NONE,
             false);
-    assertThat(ResponseReader.lines(mailbox.fetchBytes(request))).hasSize(97);
+    assertThat(FetchResponseParser.lines(mailbox.fetchBytes(request))).hasSize(97);
     assertThat(mailbox.missing).containsExactly(8, 43, 100);
   }
 
@@ -111,7 +112,7 @@ class FetchRendererTest {
     for (int i = 0; i < 3; i++) {
       mailbox.mail.faults().failNext(PortCall.READ);
     }
-    assertThat(ResponseReader.lines(mailbox.fetchBytes(section("")))).hasSize(1);
+    assertThat(FetchResponseParser.lines(mailbox.fetchBytes(section("")))).hasSize(1);
     assertThat(mailbox.missing).hasSize(1);
     mailbox.missing.clear();
     mailbox.mail.faults().refuseAll(PortCall.SUMMARIES, Refusal.Code.UNAVAILABLE);
@@ -133,7 +134,7 @@ class FetchRendererTest {
   @Test
   void nulIsShownAsAQuestionMark() throws Exception {
     mailbox.put("Subject: a\0b\r\nX: \0\r\n\r\n\0body\0");
-    assertThat(mailbox.fetch(section(""), fields(Text.HEADER_FIELDS, "x"), Attribute.ENVELOPE))
+    assertThat(mailbox.fetch(section(""), fields(Specifier.HEADER_FIELDS, "x"), Attribute.ENVELOPE))
         .isEqualTo(
             "* 1 FETCH (BODY[] {28}\r\nSubject: a?b\r\nX: ?\r\n\r\n?body?"
                 + " BODY[HEADER.FIELDS (x)] {8}\r\nX: ?\r\n\r\n"
@@ -158,7 +159,7 @@ class FetchRendererTest {
     ByteString all = mailbox.fetchBytes(request);
     assertThat(mailbox.chunks(request))
         .isBetween((long) all.size() / 65_536, (long) all.size() / 16_384);
-    assertThat(ResponseReader.lines(all)).hasSize(100_000);
+    assertThat(FetchResponseParser.lines(all)).hasSize(100_000);
     assertThat(mailbox.mail.faults().calls(PortCall.SUMMARIES)).isZero();
   }
 
@@ -168,7 +169,7 @@ class FetchRendererTest {
     for (int i = 0; i < 100; i++) {
       mailbox.put("Subject: " + i + "\r\n\r\nbody");
     }
-    assertThat(ResponseReader.lines(mailbox.fetchBytes(section("")))).hasSize(100);
+    assertThat(FetchResponseParser.lines(mailbox.fetchBytes(section("")))).hasSize(100);
     assertThat(mailbox.mail.faults().calls(PortCall.SUMMARIES)).isZero();
     assertThat(mailbox.mail.faults().calls(PortCall.READ)).isEqualTo(100);
   }
@@ -187,7 +188,7 @@ class FetchRendererTest {
             whole.items(),
             RecentMessages.NONE,
             false);
-    assertThat(ResponseReader.lines(mailbox.fetchBytes(request))).hasSize(1);
+    assertThat(FetchResponseParser.lines(mailbox.fetchBytes(request))).hasSize(1);
     assertThat(mailbox.missing).containsExactly(2);
   }
 
@@ -213,27 +214,27 @@ class FetchRendererTest {
       mailbox.put("Subject: " + i + "\r\n" + way + "\r\nbody\r\n");
     }
     AtomicLong most = new AtomicLong();
-    Contents contents = watched(most);
+    ContentStore contents = watched(most);
     ByteString answer =
         mailbox.fetchBytes(
             new FetchRenderer(contents, mailbox.mails()),
-            mailbox.request(fields(Text.HEADER_FIELDS, "Subject")));
-    assertThat(ResponseReader.lines(answer)).hasSize(100);
+            mailbox.request(fields(Specifier.HEADER_FIELDS, "Subject")));
+    assertThat(FetchResponseParser.lines(answer)).hasSize(100);
     assertThat(most.get()).isBetween(1L, 300_000L);
   }
 
   /** The mailbox's contents, and the most bytes of them that were asked for at once. */
-  private Contents watched(AtomicLong most) {
-    Contents contents = mailbox.mail.contents();
-    return (Contents)
+  private ContentStore watched(AtomicLong most) {
+    ContentStore contents = mailbox.mail.contents();
+    return (ContentStore)
         Proxy.newProxyInstance(
-            Contents.class.getClassLoader(),
-            new Class<?>[] {Contents.class},
+            ContentStore.class.getClassLoader(),
+            new Class<?>[] {ContentStore.class},
             (proxy, method, arguments) -> {
               if (arguments[arguments.length - 1] instanceof List<?> all) {
                 long bytes =
                     all.stream()
-                        .mapToLong(one -> one instanceof SmallStretch small ? small.length() : 0)
+                        .mapToLong(one -> one instanceof SmallRange small ? small.length() : 0)
                         .sum();
                 most.accumulateAndGet(bytes, Math::max);
               }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.fetch.FetchItem.BodySection;
 import dev.staffetta.imap.fetch.FetchItem.Partial;
-import dev.staffetta.imap.fetch.Section.Text;
+import dev.staffetta.imap.fetch.MessageSection.Specifier;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -151,7 +151,7 @@ class FetchSectionTest {
     mailbox.put("Subject: x\r\n\r\nbody\r\n");
     String octets = expected.replace("~", "\r\n");
     BodySection item =
-        new BodySection(Section.whole(), Optional.of(new Partial(offset, length)), true);
+        new BodySection(MessageSection.whole(), Optional.of(new Partial(offset, length)), true);
     assertThat(mailbox.fetch(item))
         .isEqualTo(
             "* 1 FETCH (BODY[]<" + offset + "> {" + octets.length() + "}\r\n" + octets + ")\r\n");
@@ -161,19 +161,20 @@ class FetchSectionTest {
   void headerFieldsKeepTheirOrderFoldsAndDuplicates() throws Exception {
     mailbox.put(
         "A: 1\r\n folded\r\nB: 2\r\nno colon\r\n of it\r\na : again\r\nAB: 3\r\n\r\nA: body\r\n");
-    assertThat(mailbox.fetch(fields(Text.HEADER_FIELDS, "a", "zz")))
+    assertThat(mailbox.fetch(fields(Specifier.HEADER_FIELDS, "a", "zz")))
         .endsWith("{28}\r\nA: 1\r\n folded\r\na : again\r\n\r\n)\r\n");
-    assertThat(mailbox.fetch(fields(Text.HEADER_FIELDS_NOT, "A")))
+    assertThat(mailbox.fetch(fields(Specifier.HEADER_FIELDS_NOT, "A")))
         .endsWith("{33}\r\nB: 2\r\nno colon\r\n of it\r\nAB: 3\r\n\r\n)\r\n");
-    assertThat(mailbox.fetch(fields(Text.HEADER_FIELDS, "zz"))).endsWith("{2}\r\n\r\n)\r\n");
+    assertThat(mailbox.fetch(fields(Specifier.HEADER_FIELDS, "zz"))).endsWith("{2}\r\n\r\n)\r\n");
   }
 
   /** RFC 3501 6.4.5: no blank line for a message that has no body and no blank line. */
   @Test
   void aHeaderWithoutAnEmptyLineGetsNone() throws Exception {
     mailbox.put("A: 1\r\nB: 2");
-    assertThat(mailbox.fetch(fields(Text.HEADER_FIELDS, "B"))).endsWith("{4}\r\nB: 2)\r\n");
-    assertThat(mailbox.fetch(fields(Text.HEADER_FIELDS_NOT, "B"))).endsWith("{6}\r\nA: 1\r\n)\r\n");
+    assertThat(mailbox.fetch(fields(Specifier.HEADER_FIELDS, "B"))).endsWith("{4}\r\nB: 2)\r\n");
+    assertThat(mailbox.fetch(fields(Specifier.HEADER_FIELDS_NOT, "B")))
+        .endsWith("{6}\r\nA: 1\r\n)\r\n");
   }
 
   /** A header too large to be read at once is read twice, with the same result. */
@@ -182,11 +183,11 @@ class FetchSectionTest {
     String unwanted = ("X: " + "y".repeat(70) + "\r\n").repeat(2000);
     String wanted = "A: " + "z".repeat(50_000) + "\r\n";
     mailbox.put(unwanted + wanted + unwanted + "\r\nbody");
-    assertThat(mailbox.fetch(fields(Text.HEADER_FIELDS, "A")))
+    assertThat(mailbox.fetch(fields(Specifier.HEADER_FIELDS, "A")))
         .endsWith("{" + (wanted.length() + 2) + "}\r\n" + wanted + "\r\n)\r\n");
     BodySection cut =
         new BodySection(
-            new Section(List.of(), Text.HEADER_FIELDS, List.of("A")),
+            new MessageSection(List.of(), Specifier.HEADER_FIELDS, List.of("A")),
             Optional.of(new Partial(49_990, 100)),
             true);
     assertThat(mailbox.fetch(cut)).endsWith("{17}\r\n" + "z".repeat(13) + "\r\n\r\n)\r\n");

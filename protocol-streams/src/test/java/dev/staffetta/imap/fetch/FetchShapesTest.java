@@ -7,7 +7,7 @@ import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.fetch.FetchItem.BodySection;
 import dev.staffetta.imap.fetch.FetchItem.Partial;
 import dev.staffetta.mime.generated.ExpectedPart;
-import dev.staffetta.mime.generated.MessageShape;
+import dev.staffetta.mime.generated.GeneratedMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,15 +28,15 @@ class FetchShapesTest {
 
   @Test
   void everyResponseKeepsToTheGrammarAndStructureMatchesTheParts() throws Exception {
-    for (long seed = 0; seed < MessageShape.COUNT; seed++) {
-      mailbox.put(MessageShape.of(seed).bytes());
+    for (long seed = 0; seed < GeneratedMessage.COUNT; seed++) {
+      mailbox.put(GeneratedMessage.of(seed).bytes());
     }
     List<List<Object>> lines =
-        ResponseReader.lines(
+        FetchResponseParser.lines(
             mailbox.fetchBytes(Attribute.ENVELOPE, Attribute.BODY, Attribute.BODYSTRUCTURE));
-    assertThat(lines).hasSize(MessageShape.COUNT);
+    assertThat(lines).hasSize(GeneratedMessage.COUNT);
     for (int i = 0; i < lines.size(); i++) {
-      MessageShape shape = MessageShape.of(i);
+      GeneratedMessage shape = GeneratedMessage.of(i);
       assertThat((List<?>) lines.get(i).get(1)).as(shape.toString()).hasSize(10);
       checkStructure(shape, shape.root(), lines.get(i).get(3), 0);
       checkStructure(shape, shape.root(), lines.get(i).get(5), 4);
@@ -44,7 +44,7 @@ class FetchShapesTest {
   }
 
   private static void checkStructure(
-      MessageShape shape, ExpectedPart expected, Object shown, int extensions) {
+      GeneratedMessage shape, ExpectedPart expected, Object shown, int extensions) {
     List<?> values = (List<?>) shown;
     if (expected.type().startsWith("multipart/")) {
       List<Object> parts = new ArrayList<>();
@@ -59,7 +59,7 @@ class FetchShapesTest {
     }
     assertThat(values.get(0) + "/" + values.get(1)).isEqualTo(upper(expected.type()));
     int size = Math.max(0, expected.bodyEnd() - expected.bodyOffset());
-    assertThat(values.get(6)).isEqualTo(new ResponseReader.Atom(String.valueOf(size)));
+    assertThat(values.get(6)).isEqualTo(new FetchResponseParser.Atom(String.valueOf(size)));
     if (expected.type().equals("message/rfc822")) {
       checkStructure(shape, expected.message().get(0), values.get(8), extensions);
       assertThat(values).hasSize(10 + extensions);
@@ -74,17 +74,18 @@ class FetchShapesTest {
 
   @Test
   void everyPartIsTheBytesThatWerePutThere() throws Exception {
-    for (long seed = 0; seed < MessageShape.COUNT; seed += 5) {
-      MessageShape shape = MessageShape.of(seed);
+    for (long seed = 0; seed < GeneratedMessage.COUNT; seed += 5) {
+      GeneratedMessage shape = GeneratedMessage.of(seed);
       List<BodySection> items = new ArrayList<>();
       List<ByteString> expected = new ArrayList<>();
-      items.add(new BodySection(Section.whole(), Optional.empty(), true));
+      items.add(new BodySection(MessageSection.whole(), Optional.empty(), true));
       expected.add(shape.bytes());
       collect(shape, shape.root(), List.of(), items, expected);
       mailbox.put(shape.bytes());
       List<Object> values = fetchLast(items);
       for (int i = 0; i < items.size(); i++) {
-        assertThat(values.get(2 * i)).isEqualTo(new ResponseReader.Atom(items.get(i).toString()));
+        assertThat(values.get(2 * i))
+            .isEqualTo(new FetchResponseParser.Atom(items.get(i).toString()));
         assertThat(values.get(2 * i + 1))
             .as(shape + " " + items.get(i))
             .isEqualTo(octets(expected.get(i)));
@@ -94,12 +95,12 @@ class FetchShapesTest {
 
   /** Adds the sections below a message, and what they should be. */
   private static void collect(
-      MessageShape shape,
+      GeneratedMessage shape,
       ExpectedPart message,
       List<Integer> path,
       List<BodySection> items,
       List<ByteString> expected) {
-    add(items, expected, path, Section.Text.TEXT, body(shape, message));
+    add(items, expected, path, MessageSection.Specifier.TEXT, body(shape, message));
     if (message.type().startsWith("multipart/")) {
       collectParts(shape, message, path, items, expected);
     } else {
@@ -108,7 +109,7 @@ class FetchShapesTest {
   }
 
   private static void collectParts(
-      MessageShape shape,
+      GeneratedMessage shape,
       ExpectedPart multipart,
       List<Integer> path,
       List<BodySection> items,
@@ -119,12 +120,12 @@ class FetchShapesTest {
   }
 
   private static void collectPart(
-      MessageShape shape,
+      GeneratedMessage shape,
       ExpectedPart part,
       List<Integer> path,
       List<BodySection> items,
       List<ByteString> expected) {
-    add(items, expected, path, Section.Text.ALL, body(shape, part));
+    add(items, expected, path, MessageSection.Specifier.ALL, body(shape, part));
     part.message().forEach(inner -> collect(shape, inner, path, items, expected));
     collectParts(shape, part, path, items, expected);
   }
@@ -133,9 +134,9 @@ class FetchShapesTest {
       List<BodySection> items,
       List<ByteString> expected,
       List<Integer> path,
-      Section.Text text,
+      MessageSection.Specifier text,
       ByteString bytes) {
-    items.add(new BodySection(Section.of(path, text), Optional.empty(), true));
+    items.add(new BodySection(MessageSection.of(path, text), Optional.empty(), true));
     expected.add(bytes);
   }
 
@@ -145,21 +146,22 @@ class FetchShapesTest {
     return longer;
   }
 
-  private static ByteString body(MessageShape shape, ExpectedPart part) {
+  private static ByteString body(GeneratedMessage shape, ExpectedPart part) {
     return shape.bytes().slice(part.bodyOffset(), part.bodyEnd());
   }
 
   @Test
   void partialsOfAnySizePutTogetherAreTheWhole() throws Exception {
     Random random = new Random(4711);
-    for (long seed = 0; seed < MessageShape.COUNT; seed += 20) {
-      ByteString bytes = MessageShape.of(seed).bytes();
+    for (long seed = 0; seed < GeneratedMessage.COUNT; seed += 20) {
+      ByteString bytes = GeneratedMessage.of(seed).bytes();
       mailbox.put(bytes);
       List<BodySection> items = new ArrayList<>();
       long at = 0;
       while (at <= bytes.size()) {
         long length = 1L + random.nextInt(1 + bytes.size() / 3);
-        items.add(new BodySection(Section.whole(), Optional.of(new Partial(at, length)), true));
+        items.add(
+            new BodySection(MessageSection.whole(), Optional.of(new Partial(at, length)), true));
         at += length;
       }
       StringBuilder whole = new StringBuilder();
@@ -182,7 +184,7 @@ class FetchShapesTest {
             all.items(),
             RecentMessages.NONE,
             false);
-    List<List<Object>> lines = ResponseReader.lines(mailbox.fetchBytes(last));
+    List<List<Object>> lines = FetchResponseParser.lines(mailbox.fetchBytes(last));
     assertThat(lines).hasSize(1);
     return lines.get(0);
   }

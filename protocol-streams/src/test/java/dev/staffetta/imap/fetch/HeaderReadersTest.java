@@ -3,9 +3,9 @@ package dev.staffetta.imap.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dkim.SignedFields;
-import dev.staffetta.mime.FieldReader;
+import dev.staffetta.mime.HeaderFieldReader;
 import dev.staffetta.mime.MessageParser;
-import dev.staffetta.mime.generated.RoughHeaders;
+import dev.staffetta.mime.generated.MalformedHeaders;
 import dev.staffetta.smtp.message.ReceivedMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,15 +21,15 @@ import org.apache.pekko.util.ByteString;
 class HeaderReadersTest {
   @Provide
   Arbitrary<String> headers() {
-    return RoughHeaders.around("Subject");
+    return MalformedHeaders.around("Subject");
   }
 
   @Property(tries = 5000)
   void agree(@ForAll("headers") String text, @ForAll List<Integer> cuts) {
-    List<ByteString> chunks = RoughHeaders.cut(text, cuts);
+    List<ByteString> chunks = MalformedHeaders.cut(text, cuts);
     List<String> searched = new ArrayList<>();
-    FieldReader search =
-        new FieldReader(
+    HeaderFieldReader search =
+        new HeaderFieldReader(
             (name, value) -> {
               if (name.equals("subject")) {
                 searched.add(value);
@@ -37,7 +37,9 @@ class HeaderReadersTest {
             });
     MessageParser parser = new MessageParser();
     ByteTransform filter =
-        HeaderFilter.of(new Section(List.of(), Section.Text.HEADER_FIELDS, List.of("Subject")))
+        HeaderFieldsFilter.of(
+                new MessageSection(
+                    List.of(), MessageSection.Specifier.HEADER_FIELDS, List.of("Subject")))
             .get();
     StringBuilder fetched = new StringBuilder();
     for (ByteString chunk : chunks) {
@@ -54,7 +56,8 @@ class HeaderReadersTest {
         .isEqualTo(searched.stream().map(value -> "subject:" + inked(value)).toList());
 
     List<String> again = new ArrayList<>();
-    FieldReader fields = new FieldReader((name, value) -> again.add(name + "=" + value));
+    HeaderFieldReader fields =
+        new HeaderFieldReader((name, value) -> again.add(name + "=" + value));
     fields.offer(fetched.toString().getBytes(StandardCharsets.ISO_8859_1));
     fields.finish();
     assertThat(again).isEqualTo(searched.stream().map(value -> "subject=" + value).toList());
@@ -62,12 +65,12 @@ class HeaderReadersTest {
 
   @Provide
   Arbitrary<String> hops() {
-    return RoughHeaders.around("Received").map(text -> text + "\r\n\r\n");
+    return MalformedHeaders.around("Received").map(text -> text + "\r\n\r\n");
   }
 
   @Property(tries = 3000)
   void smtpCountsTheHopsThatAllOthersSee(@ForAll("hops") String text, @ForAll List<Integer> cuts) {
-    List<ByteString> message = RoughHeaders.cut(text, cuts);
+    List<ByteString> message = MalformedHeaders.cut(text, cuts);
     List<ByteString> spooled = ReceivedMessages.spooled(message, Integer.MAX_VALUE).orElseThrow();
     int hops = SignedFields.of("received", spooled).size();
     assertThat(ReceivedMessages.spooled(message, hops)).contains(spooled);

@@ -32,9 +32,9 @@ class ImapFramerTest {
   void aLiteralWaitsForTheSession() {
     offer("a LOGIN {3}\r\nmrc {6+}\r\nsecret\r\n");
     assertThat(frames()).containsExactly(ahead("a LOGIN {3}", 3, true));
-    framer.mode(new ImapMode.Literal(3));
+    framer.mode(new ImapFramingMode.Literal(3));
     assertThat(frames()).containsExactly(chunk("mrc"), ahead(" {6+}", 6, false));
-    framer.mode(new ImapMode.Skip(6));
+    framer.mode(new ImapFramingMode.Skip(6));
     assertThat(frames()).containsExactly(line(""));
   }
 
@@ -42,7 +42,7 @@ class ImapFramerTest {
   void anEmptyLiteralHasNoChunk() {
     offer("a X {0}\r\n y\r\n");
     frames();
-    framer.mode(new ImapMode.Literal(0));
+    framer.mode(new ImapFramingMode.Literal(0));
     assertThat(frames()).containsExactly(line(" y"));
   }
 
@@ -51,7 +51,7 @@ class ImapFramerTest {
     int size = 2 * ImapFramer.CHUNK + 10;
     offer("{" + size + "+}\r\n");
     frames();
-    framer.mode(new ImapMode.Literal(size));
+    framer.mode(new ImapFramingMode.Literal(size));
     List<Integer> sizes = new ArrayList<>();
     for (int sent = 0; sent < size; sent += 1000) {
       offer("x".repeat(Math.min(1000, size - sent)));
@@ -72,7 +72,7 @@ class ImapFramerTest {
   void ofALongerLineTheStartIsKept() {
     offer("a x" + "x".repeat(MAX_LINE) + "\r\nb NOOP\r\n");
     List<ImapFrame> frames = frames();
-    assertThat(((ImapFrame.Overlong) frames.get(0)).start().utf8String()).startsWith("a xxx");
+    assertThat(((ImapFrame.OverlongLine) frames.get(0)).start().utf8String()).startsWith("a xxx");
     assertThat(frames.get(1)).isEqualTo(line("b NOOP"));
   }
 
@@ -83,7 +83,7 @@ class ImapFramerTest {
       assertThat(framer.poll()).isEmpty();
     }
     offer(" {12+}\r\n");
-    ImapFrame.Overlong overlong = (ImapFrame.Overlong) framer.poll().orElseThrow();
+    ImapFrame.OverlongLine overlong = (ImapFrame.OverlongLine) framer.poll().orElseThrow();
     assertThat(overlong.literal()).contains(new ImapFrame.Literal(12, false));
   }
 
@@ -147,10 +147,10 @@ class ImapFramerTest {
   private static void drain(ImapFramer framer, List<ImapFrame> frames) {
     for (Optional<ImapFrame> next = framer.poll(); next.isPresent(); next = framer.poll()) {
       frames.add(next.get());
-      if (next.get() instanceof ImapFrame.LiteralAhead ahead) {
-        framer.mode(new ImapMode.Literal(ahead.literal().size()));
-      } else if (next.get() instanceof ImapFrame.Overlong overlong) {
-        overlong.literal().ifPresent(l -> framer.mode(new ImapMode.Skip(l.size())));
+      if (next.get() instanceof ImapFrame.LineWithLiteral ahead) {
+        framer.mode(new ImapFramingMode.Literal(ahead.literal().size()));
+      } else if (next.get() instanceof ImapFrame.OverlongLine overlong) {
+        overlong.literal().ifPresent(l -> framer.mode(new ImapFramingMode.Skip(l.size())));
       }
     }
   }
@@ -176,7 +176,7 @@ class ImapFramerTest {
   }
 
   private static ImapFrame ahead(String text, long size, boolean synchronizing) {
-    return new ImapFrame.LiteralAhead(
+    return new ImapFrame.LineWithLiteral(
         ByteString.fromString(text), new ImapFrame.Literal(size, synchronizing));
   }
 }

@@ -49,10 +49,10 @@ class ListPatternTest {
   void whatTakesTooLongIsKnownBefore() {
     List<String> names =
         IntStream.range(0, 5000).mapToObj(i -> "a/".repeat(490) + i).collect(Collectors.toList());
-    assertThat(ListPattern.takeTooLong(List.of(ListPattern.of("", "%a".repeat(400))), names))
+    assertThat(ListPattern.isTooExpensive(List.of(ListPattern.of("", "%a".repeat(400))), names))
         .isTrue();
     for (String quick : List.of("*", "a/%/" + "b".repeat(20), "%a".repeat(30_000))) {
-      assertThat(ListPattern.takeTooLong(List.of(ListPattern.of("", quick)), names)).isFalse();
+      assertThat(ListPattern.isTooExpensive(List.of(ListPattern.of("", quick)), names)).isFalse();
     }
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ExpansionLimitsTest {
   private static final String PART = "{'partId': '1'}";
 
-  @AutoClose private final MailAccount account = new MailAccount();
+  @AutoClose private final JmapAccountFixture account = new JmapAccountFixture();
 
   @Test
   void aBodyValueCountsOnceForEveryPartThatNamesIt() {
@@ -34,7 +34,7 @@ class ExpansionLimitsTest {
     String arguments =
         "{'create': {'e': {'mailboxIds': {'%s': true}, 'bodyStructure': {'subParts': [%s]}, 'bodyValues': {'1': {'value': '%s'}}}}}"
             .formatted(
-                MailIds.ofFolder(account.folder("INBOX").number()),
+                JmapMailIds.ofFolder(account.folder("INBOX").number()),
                 String.join(",", Collections.nCopies(parts, PART)),
                 value);
     return account.call("Email/set", arguments.replace('\'', '"'));

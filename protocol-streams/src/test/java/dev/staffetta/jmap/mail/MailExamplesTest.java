@@ -1,6 +1,6 @@
 package dev.staffetta.jmap.mail;
 
-import static dev.staffetta.jmap.mail.MailAccount.json;
+import static dev.staffetta.jmap.mail.JmapAccountFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** What RFC 8621 gives as examples, as whole requests. */
 class MailExamplesTest {
-  private final MailAccount joe = new MailAccount();
+  private final JmapAccountFixture joe = new JmapAccountFixture();
 
   @AfterEach
   void close() {

@@ -1,14 +1,14 @@
 package dev.staffetta.jmap.mail;
 
-import static dev.staffetta.jmap.mail.MailAccount.json;
+import static dev.staffetta.jmap.mail.JmapAccountFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.ports.memory.Faults;
+import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.memory.PortFaultInjector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an owner may do with mailboxes (RFC 8621 2.5, RFC 8620 5.3). */
 class MailboxSetTest {
-  private final MailAccount alice = new MailAccount();
+  private final JmapAccountFixture alice = new JmapAccountFixture();
 
   @AfterEach
   void close() {
@@ -88,7 +88,7 @@ class MailboxSetTest {
     JsonNode made = set("{\"create\": {\"a\": {\"name\": \"Work\"}}}");
     String id = made.at("/created/a/id").textValue();
     String destroy = "{\"destroy\": [\"" + id + "\"]}";
-    Faults.Held held = alice.memory().faults().holdNext(PortCall.DELETE);
+    PortFaultInjector.Held held = alice.memory().faults().holdNext(PortCall.DELETE);
     CompletableFuture<JsonNode> destroyed =
         CompletableFuture.supplyAsync(() -> alice.call("Mailbox/set", destroy));
     Awaitility.await().until(() -> alice.memory().faults().calls(PortCall.DELETE) == 1);
@@ -166,7 +166,11 @@ class MailboxSetTest {
               .formatted(level, level, level - 1));
     }
     set("{\"create\": {%s \"l1\": {\"name\": \"1\"}}}".formatted(create));
-    assertThat(MailCapability.MAIL.ofAccount(alice.settings()).get("maxMailboxDepth").intValue())
+    assertThat(
+            MailCapability.MAIL
+                .accountProperties(alice.settings())
+                .get("maxMailboxDepth")
+                .intValue())
         .isEqualTo(30);
   }
 

@@ -12,7 +12,7 @@ class SenderVerdictTest {
   private static final String RETURN_PATH = "Return-Path: <a@x.example>\n";
   private static final String PASS = "dmarc=pass header.from=own.example";
 
-  private final MailAccount alice = new MailAccount();
+  private final JmapAccountFixture alice = new JmapAccountFixture();
 
   @AfterEach
   void close() {

@@ -25,7 +25,7 @@ final class PushEncryptionTest {
   @Test
   void aMessageIsEncryptedAsTheStandardsExampleIs() throws Exception {
     ECPublicKey own =
-        PushEncryption.point(
+        PushEncryption.decodePublicKey(
             bytes(
                 "BP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIg"
                     + "Dll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A8"));
@@ -53,11 +53,11 @@ final class PushEncryptionTest {
 
   @Test
   void onlyPointsOfTheCurveAreKeys() {
-    assertThat(PushEncryption.areKeys(DEVICE, SECRET)).isTrue();
+    assertThat(PushEncryption.areValidKeys(DEVICE, SECRET)).isTrue();
     byte[] other = DEVICE.clone();
     other[40] ^= 1;
-    assertThat(PushEncryption.areKeys(other, SECRET)).isFalse();
-    assertThat(PushEncryption.areKeys(new byte[3], SECRET)).isFalse();
-    assertThat(PushEncryption.areKeys(DEVICE, new byte[15])).isFalse();
+    assertThat(PushEncryption.areValidKeys(other, SECRET)).isFalse();
+    assertThat(PushEncryption.areValidKeys(new byte[3], SECRET)).isFalse();
+    assertThat(PushEncryption.areValidKeys(DEVICE, new byte[15])).isFalse();
   }
 }

@@ -3,7 +3,7 @@ package dev.staffetta.jmap.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.jmap.Json;
+import dev.staffetta.jmap.JmapJson;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.Signature;
@@ -23,7 +23,7 @@ class VapidKeyTest {
 
   @Test
   void aServiceCanTellWhoSentAMessage() throws Exception {
-    VapidKey made = VapidKey.make();
+    VapidKey made = VapidKey.generate();
     VapidKey key = VapidKey.read(made.text());
     Instant now = Instant.parse("2026-01-02T03:04:05Z");
     Matcher field =
@@ -32,21 +32,21 @@ class VapidKeyTest {
                 URI.create("https://push.example:8443/device/1?a=b"), "https://mx.example", now));
     assertThat(field.matches()).isTrue();
     assertThat(field.group(5)).isEqualTo(made.publicKey());
-    assertThat(Json.read(bytes(field.group(2))).path("alg").asText()).isEqualTo("ES256");
-    JsonNode claims = Json.read(bytes(field.group(3)));
+    assertThat(JmapJson.read(bytes(field.group(2))).path("alg").asText()).isEqualTo("ES256");
+    JsonNode claims = JmapJson.read(bytes(field.group(3)));
     assertThat(claims.path("aud").asText()).isEqualTo("https://push.example:8443");
     assertThat(claims.path("sub").asText()).isEqualTo("https://mx.example");
     assertThat(claims.path("exp").asLong())
         .isBetween(now.getEpochSecond() + 60, now.getEpochSecond() + 86_400);
     Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
-    signature.initVerify(PushEncryption.point(bytes(field.group(5))));
+    signature.initVerify(PushEncryption.decodePublicKey(bytes(field.group(5))));
     signature.update(field.group(1).getBytes(StandardCharsets.US_ASCII));
     assertThat(signature.verify(bytes(field.group(4)))).isTrue();
   }
 
   @Test
   void aKeyIsNotSaidInALog() {
-    VapidKey key = VapidKey.make();
+    VapidKey key = VapidKey.generate();
     assertThat(key.toString()).doesNotContain(key.text().substring(0, 40));
   }
 }

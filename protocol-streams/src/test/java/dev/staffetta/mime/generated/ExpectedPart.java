@@ -3,7 +3,7 @@ package dev.staffetta.mime.generated;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a generated part lies, and what it is. Filled in by {@link MessageShape} only. */
+/** Where a generated part lies, and what it is. Filled in by {@link GeneratedMessage} only. */
 public final class ExpectedPart {
   private final String type;
   private final int headerOffset;

@@ -2,9 +2,9 @@ package dev.staffetta.ports.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts.MaildropLock;
-import dev.staffetta.ports.Refusal;
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.Optional;

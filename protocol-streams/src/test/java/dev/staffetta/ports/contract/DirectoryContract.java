@@ -2,13 +2,13 @@ package dev.staffetta.ports.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases.Alias;
 import dev.staffetta.ports.Aliases.Forward;
 import dev.staffetta.ports.Aliases.Postmaster;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Refusal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +75,7 @@ public interface DirectoryContract extends PortsUnderTest {
         .containsExactly(new Alias(team, List.of(toBob)));
     assertThat(await(directory().forwards(bob.domain()))).isEmpty();
     await(directory().addAccount(alice, "secret"));
-    assertThat(await(directory().leadsTo(team, alice))).isFalse();
+    assertThat(await(directory().resolvesTo(team, alice))).isFalse();
   }
 
   @Test
@@ -102,9 +102,9 @@ public interface DirectoryContract extends PortsUnderTest {
     await(directory().addAlias(second, List.of(first)));
     await(directory().addAlias(first, List.of(second, target)));
     MailAddress shouted = new MailAddress("SECOND", alice.domain());
-    assertThat(await(directory().leadsTo(shouted, alice))).isTrue();
-    assertThat(await(directory().leadsTo(shouted, bob))).isFalse();
-    assertThat(await(directory().leadsTo(new MailAddress("a", "far.example"), alice))).isFalse();
+    assertThat(await(directory().resolvesTo(shouted, alice))).isTrue();
+    assertThat(await(directory().resolvesTo(shouted, bob))).isFalse();
+    assertThat(await(directory().resolvesTo(new MailAddress("a", "far.example"), alice))).isFalse();
   }
 
   @Test
@@ -135,9 +135,9 @@ public interface DirectoryContract extends PortsUnderTest {
     Forward alone = new Forward(alice, List.of(second), false);
     await(directory().forward(alone));
     assertThat(await(directory().forwards(alice.domain()))).containsExactly(alone);
-    await(directory().endForward(alice));
+    await(directory().removeForward(alice));
     assertThat(await(directory().forwards(alice.domain()))).isEmpty();
-    assertRefused(directory().endForward(alice), Refusal.Code.NONEXISTENT);
+    assertRefused(directory().removeForward(alice), Refusal.Code.NONEXISTENT);
     AccountId nobody = new AccountId("nobody@" + alice.domain());
     assertRefused(
         directory().forward(new Forward(nobody, List.of(first), true)), Refusal.Code.NONEXISTENT);
@@ -151,10 +151,10 @@ public interface DirectoryContract extends PortsUnderTest {
     MailAddress first = new MailAddress("alice", domain);
     assertThat(await(directory().postmaster(domain)))
         .isEqualTo(new Postmaster(domain, List.of(first), false));
-    assertThat(await(directory().leadsTo(postmaster, alice))).isFalse();
+    assertThat(await(directory().resolvesTo(postmaster, alice))).isFalse();
     await(directory().addAlias(postmaster, List.of(first)));
     assertThat(await(directory().postmaster(domain)))
         .isEqualTo(new Postmaster(domain, List.of(first), true));
-    assertThat(await(directory().leadsTo(postmaster, alice))).isTrue();
+    assertThat(await(directory().resolvesTo(postmaster, alice))).isTrue();
   }
 }

@@ -2,14 +2,14 @@ package dev.staffetta.ports.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.FolderTree;
-import dev.staffetta.ports.FolderTree.Folder;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.FolderTree.Folder;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Mailboxes.Access;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.SpecialUse;
 import dev.staffetta.ports.SpooledMessage;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +136,7 @@ public interface FoldersContract extends PortsUnderTest {
     MailboxId below = await(folders().create(account, "a/one/below", Optional.empty()));
     MailboxId other = await(folders().create(account, "other", Optional.empty()));
     await(folders().subscribe(account, "a/one/below"));
-    await(folders().exchange(account, "a/one", "other"));
+    await(folders().swapNames(account, "a/one", "other"));
     FolderTree tree = tree(account);
     assertThat(tree.mailbox("other")).contains(one);
     assertThat(tree.mailbox("other/below")).contains(below);
@@ -144,9 +144,9 @@ public interface FoldersContract extends PortsUnderTest {
     assertThat(tree.folders()).hasSize(6 + 4);
     assertThat(tree.subscriptions()).contains("other/below").doesNotContain("a/one/below");
     for (String wrong : List.of("INBOX", "other/below", "other")) {
-      assertRefused(folders().exchange(account, "other", wrong), Refusal.Code.CANNOT);
+      assertRefused(folders().swapNames(account, "other", wrong), Refusal.Code.CANNOT);
     }
-    assertRefused(folders().exchange(account, "other", "none"), Refusal.Code.NONEXISTENT);
+    assertRefused(folders().swapNames(account, "other", "none"), Refusal.Code.NONEXISTENT);
   }
 
   @Test
@@ -154,8 +154,10 @@ public interface FoldersContract extends PortsUnderTest {
     AccountId account = newAccount();
     MailboxId mailbox = await(folders().create(account, "Old/2025", Optional.empty()));
     await(
-        folders().arrange(account, "Old/2025", Optional.of(SpecialUse.ARCHIVE), OptionalInt.of(7)));
-    await(folders().arrange(account, "Old", Optional.empty(), OptionalInt.of(0)));
+        folders()
+            .setUseAndSortOrder(
+                account, "Old/2025", Optional.of(SpecialUse.ARCHIVE), OptionalInt.of(7)));
+    await(folders().setUseAndSortOrder(account, "Old", Optional.empty(), OptionalInt.of(0)));
     FolderTree tree = tree(account);
     assertThat(tree.folders().get("Old/2025"))
         .isEqualTo(
@@ -164,11 +166,12 @@ public interface FoldersContract extends PortsUnderTest {
     assertThat(tree.folders().get("Archive").use()).isEmpty();
     for (String name : List.of("Inbox", "Old")) {
       assertRefused(
-          folders().arrange(account, name, Optional.of(SpecialUse.JUNK), OptionalInt.empty()),
+          folders()
+              .setUseAndSortOrder(account, name, Optional.of(SpecialUse.JUNK), OptionalInt.empty()),
           Refusal.Code.CANNOT);
     }
     assertRefused(
-        folders().arrange(account, "none", Optional.empty(), OptionalInt.empty()),
+        folders().setUseAndSortOrder(account, "none", Optional.empty(), OptionalInt.empty()),
         Refusal.Code.NONEXISTENT);
     await(folders().rename(account, "Old/2025", "Kept"));
     assertThat(tree(account).folders().get("Kept").use()).contains(SpecialUse.ARCHIVE);

@@ -3,21 +3,23 @@ package dev.staffetta.ports.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.AppPasswords.AppPassword;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.PageLogins;
-import dev.staffetta.ports.PageLogins.Outcome;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.BrowserSessions.Outcome;
 import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What {@link AppPasswords} and {@link PageLogins} do, and what {@link Accounts} make of it. */
+/**
+ * What {@link AppPasswords} and {@link BrowserSessions} do, and what {@link Accounts} make of it.
+ */
 public interface LoginsContract extends PortsUnderTest {
   InetAddress CLIENT = InetAddress.getLoopbackAddress();
 
@@ -26,9 +28,9 @@ public interface LoginsContract extends PortsUnderTest {
 
   AppPasswords appPasswords();
 
-  PageLogins pageLogins();
+  BrowserSessions pageLogins();
 
-  private Accounts.Admission logIn(
+  private Accounts.AuthenticatedSession logIn(
       AccountId account, MailProtocol protocol, String password, Runnable end) {
     return await(accounts(protocol).authenticate(account.address(), password, CLIENT, end));
   }

@@ -2,27 +2,27 @@ package dev.staffetta.ports.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Flags;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes.Access;
 import dev.staffetta.ports.Mailboxes.Appended;
 import dev.staffetta.ports.Mailboxes.Copied;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.ports.Mailboxes.Expunged;
 import dev.staffetta.ports.Mailboxes.Stored;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -98,7 +98,7 @@ public interface MailboxesContract extends PortsUnderTest {
     }
     // The second time the old one was gone already.
     assertThat(uids(inbox)).containsExactly(second, second + 1, second + 2);
-    assertThat(view(inbox).messages().get(2).flags()).isEqualTo(Flags.DRAFT);
+    assertThat(view(inbox).messages().get(2).flags()).isEqualTo(SystemFlags.DRAFT);
   }
 
   @Test
@@ -230,8 +230,8 @@ public interface MailboxesContract extends PortsUnderTest {
         await(store(inbox, UidSet.of(first, second), StoreMode.ADD, Optional.of(seen), "\\Seen"));
     assertThat(stored.modified()).isEqualTo(UidSet.of(first));
     assertThat(stored.modseq()).isEqualTo(view(inbox).highestModseq());
-    assertThat(view(inbox).messages().get(1).flags()).isEqualTo(Flags.FLAGGED);
-    assertThat(view(inbox).messages().get(2).flags()).isEqualTo(Flags.SEEN);
+    assertThat(view(inbox).messages().get(1).flags()).isEqualTo(SystemFlags.FLAGGED);
+    assertThat(view(inbox).messages().get(2).flags()).isEqualTo(SystemFlags.SEEN);
     assertThat(view(inbox).messages().get(2).modseq()).isEqualTo(view(inbox).highestModseq());
   }
 
@@ -299,7 +299,7 @@ public interface MailboxesContract extends PortsUnderTest {
     assertThat(uids(inbox)).containsExactly(second);
     assertThat(moved.sourceModseq()).isEqualTo(view(inbox).highestModseq());
     assertThat(text(trash, moved.target().get(0))).isEqualTo("one");
-    assertThat(view(trash).messages().get(1).flags()).isEqualTo(Flags.ANSWERED);
+    assertThat(view(trash).messages().get(1).flags()).isEqualTo(SystemFlags.ANSWERED);
     assertThat(await(mailboxes().move(inbox, UidSet.of(first), trash, operation)).target())
         .isEqualTo(moved.target());
     assertThat(view(trash).messages().size()).isEqualTo(1);

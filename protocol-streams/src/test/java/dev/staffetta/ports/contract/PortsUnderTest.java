@@ -3,18 +3,18 @@ package dev.staffetta.ports.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.FolderTree;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import java.nio.charset.StandardCharsets;
@@ -38,11 +38,11 @@ public interface PortsUnderTest {
 
   Mailboxes mailboxes();
 
-  Contents contents();
+  ContentStore contents();
 
   Spool spool();
 
-  Deliveries deliveries();
+  DeliveryService deliveries();
 
   Directory directory();
 

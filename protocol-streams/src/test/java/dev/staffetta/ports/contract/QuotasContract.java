@@ -2,18 +2,18 @@ package dev.staffetta.ports.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Deliveries.Recipient;
-import dev.staffetta.ports.Envelope;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailboxId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Quotas.Quota;
-import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.ports.UidSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,14 +51,14 @@ public interface QuotasContract extends PortsUnderTest {
     assertThat(quota(alice)).isEqualTo(new Quota(0, 10));
     assertThat(await(directory().hasRoom(alice, 10))).isTrue();
     assertThat(await(directory().hasRoom(alice, 11))).isFalse();
-    assertThat(await(deliveries().find(address))).isEqualTo(Recipient.LOCAL);
+    assertThat(await(deliveries().find(address))).isEqualTo(RecipientStatus.LOCAL);
     SpooledMessage message = spool("twelve bytes");
     await(deliveries().deliver(new Envelope(Optional.empty(), List.of(address)), message));
     message.release();
     assertThat(quota(alice)).isEqualTo(new Quota(12, 10));
-    assertThat(await(deliveries().find(address))).isEqualTo(Recipient.FULL);
+    assertThat(await(deliveries().find(address))).isEqualTo(RecipientStatus.FULL);
     await(directory().setQuota(alice, OptionalLong.of(Quotas.UNLIMITED)));
-    assertThat(await(deliveries().find(address))).isEqualTo(Recipient.LOCAL);
+    assertThat(await(deliveries().find(address))).isEqualTo(RecipientStatus.LOCAL);
   }
 
   @Test

@@ -1,16 +1,16 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.jmap.mail.index.MailMemory;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree.Folder;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.AppPasswords.AppPassword;
-import dev.staffetta.ports.ContentId;
 import dev.staffetta.ports.Directory.LastLogin;
-import dev.staffetta.ports.FolderTree.Folder;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Passage;
 import dev.staffetta.ports.Quotas;
-import dev.staffetta.ports.SpecialUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.pekko.util.ByteString;
 
-/** What one account owns. Only touched under the lock of its {@link MemoryMail}. */
+/** What one account owns. Only touched under the lock of its {@link MemoryMailSystem}. */
 final class MemoryAccount {
   record Content(ByteString bytes, MessageSummary summary) {}
 
@@ -40,10 +40,10 @@ final class MemoryAccount {
   final TreeSet<String> subscriptions = new TreeSet<>();
   final Map<Long, MemoryMailbox> mailboxes = new HashMap<>();
   final Map<ContentId, Content> contents = new HashMap<>();
-  final Map<ContentId, MailMemory.Threaded> threads = new HashMap<>();
+  final Map<ContentId, EmailMetadataStore.ThreadAssignment> threads = new HashMap<>();
 
   /** What went out of sight, or came back, by the numbers of mailboxes that are or were. */
-  final Map<Long, List<Passage>> passages = new HashMap<>();
+  final Map<Long, List<VisibilityChange>> passages = new HashMap<>();
 
   /** By password. */
   final Map<String, AppPassword> appPasswords = new LinkedHashMap<>();
@@ -54,11 +54,11 @@ final class MemoryAccount {
   String password;
   long quota = Quotas.UNLIMITED;
   boolean maildropLocked;
-  private final Collection<Subscription> told;
+  private final Collection<MemoryMailboxSubscription> told;
   private long lastMailbox;
   private long lastUidValidity = 1000;
 
-  MemoryAccount(AccountId id, String password, Collection<Subscription> told) {
+  MemoryAccount(AccountId id, String password, Collection<MemoryMailboxSubscription> told) {
     this.id = id;
     this.password = password;
     this.told = told;
@@ -75,7 +75,8 @@ final class MemoryAccount {
 
   MailboxId addFolder(String name, Optional<SpecialUse> use) {
     MailboxId mailbox = new MailboxId(id, ++lastMailbox);
-    List<Passage> passed = passages.computeIfAbsent(mailbox.number(), n -> new ArrayList<>());
+    List<VisibilityChange> passed =
+        passages.computeIfAbsent(mailbox.number(), n -> new ArrayList<>());
     mailboxes.put(mailbox.number(), new MemoryMailbox(mailbox, ++lastUidValidity, told, passed));
     OptionalInt sortOrder =
         Optional.ofNullable(folders.get(name)).map(Folder::sortOrder).orElse(OptionalInt.empty());

@@ -1,11 +1,11 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords.AppPassword;
 import dev.staffetta.ports.Directory.LastLogin;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.Refusal;
 import java.net.InetAddress;
 import java.time.LocalDate;
 import java.util.HashSet;
@@ -16,16 +16,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 final class MemoryAccounts implements Accounts {
-  private final MemoryMail mail;
+  private final MemoryMailSystem mail;
   private final MailProtocol protocol;
 
-  MemoryAccounts(MemoryMail mail, MailProtocol protocol) {
+  MemoryAccounts(MemoryMailSystem mail, MailProtocol protocol) {
     this.mail = mail;
     this.protocol = protocol;
   }
 
   @Override
-  public CompletionStage<Admission> authenticate(
+  public CompletionStage<AuthenticatedSession> authenticate(
       String user, String password, InetAddress client, Runnable end) {
     return mail.call(
         PortCall.AUTHENTICATE,
@@ -45,7 +45,7 @@ final class MemoryAccounts implements Accounts {
         });
   }
 
-  private Admission admit(MemoryAccount account, String means, Runnable end) {
+  private AuthenticatedSession admit(MemoryAccount account, String means, Runnable end) {
     account.lastLogin = Optional.of(new LastLogin(LocalDate.EPOCH, protocol));
     return mail.sessions.admit(account.id, means, end);
   }
@@ -61,7 +61,7 @@ final class MemoryAccounts implements Accounts {
         PortCall.AUTHENTICATE,
         () -> {
           Set<String> valid = new HashSet<>(mail.account(id).appPasswords.keySet());
-          valid.add(Admission.OWN_PASSWORD);
+          valid.add(AuthenticatedSession.OWN_PASSWORD);
           mail.pages.keySet().stream()
               .filter(token -> mail.pages.get(token).equals(id))
               .forEach(valid::add);

@@ -1,9 +1,9 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.Refusal;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 abstract class MemoryAliases implements Aliases {
-  final MemoryMail mail;
+  final MemoryMailSystem mail;
 
-  MemoryAliases(MemoryMail mail) {
+  MemoryAliases(MemoryMailSystem mail) {
     this.mail = mail;
   }
 
@@ -29,7 +29,7 @@ abstract class MemoryAliases implements Aliases {
     return call(
         () -> {
           List<MailAddress> before =
-              mail.aliases.getOrDefault(MemoryDeliveries.lowerCase(address), List.of());
+              mail.aliases.getOrDefault(MemoryDeliveryService.lowerCase(address), List.of());
           return lead(address, union(before, targets));
         });
   }
@@ -37,7 +37,7 @@ abstract class MemoryAliases implements Aliases {
   private Alias lead(MailAddress address, List<MailAddress> targets) {
     existing(address.domain());
     List<MailAddress> checked = checked(targets);
-    MailAddress name = MemoryDeliveries.lowerCase(address);
+    MailAddress name = MemoryDeliveryService.lowerCase(address);
     if (mail.accounts.containsKey(name.toString())) {
       throw new Refusal(Refusal.Code.ALREADYEXISTS, name + " is an account");
     }
@@ -52,7 +52,7 @@ abstract class MemoryAliases implements Aliases {
               if (!mail.domains.contains(target.domain())) {
                 return target;
               }
-              MailAddress ours = MemoryDeliveries.lowerCase(target);
+              MailAddress ours = MemoryDeliveryService.lowerCase(target);
               if (!mail.accounts.containsKey(ours.toString()) && !mail.aliases.containsKey(ours)) {
                 throw new Refusal(Refusal.Code.NONEXISTENT, "nobody is " + target);
               }
@@ -83,7 +83,7 @@ abstract class MemoryAliases implements Aliases {
   public CompletionStage<Void> removeAlias(MailAddress address) {
     return change(
         () -> {
-          if (mail.aliases.remove(MemoryDeliveries.lowerCase(address)) == null) {
+          if (mail.aliases.remove(MemoryDeliveryService.lowerCase(address)) == null) {
             throw new Refusal(Refusal.Code.NONEXISTENT, "no alias " + address);
           }
         });
@@ -129,7 +129,7 @@ abstract class MemoryAliases implements Aliases {
   }
 
   @Override
-  public CompletionStage<Void> endForward(AccountId account) {
+  public CompletionStage<Void> removeForward(AccountId account) {
     return change(
         () -> {
           if (mail.forwards.remove(account) == null) {
@@ -162,12 +162,12 @@ abstract class MemoryAliases implements Aliases {
   }
 
   @Override
-  public CompletionStage<Boolean> leadsTo(MailAddress address, AccountId account) {
+  public CompletionStage<Boolean> resolvesTo(MailAddress address, AccountId account) {
     return call(() -> leadsTo(address, account, new HashSet<>()));
   }
 
   private boolean leadsTo(MailAddress address, AccountId account, Set<MailAddress> seen) {
-    MailAddress name = MemoryDeliveries.lowerCase(address);
+    MailAddress name = MemoryDeliveryService.lowerCase(address);
     return name.toString().equals(account.address())
         || (seen.add(name)
             && mail.aliases.getOrDefault(name, List.of()).stream()

@@ -1,9 +1,9 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.MailProtocol;
-import dev.staffetta.ports.Refusal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 
 /** The n-th one made for an account is {@code app-password-n}. */
 final class MemoryAppPasswords implements AppPasswords {
-  private final MemoryMail mail;
+  private final MemoryMailSystem mail;
 
-  MemoryAppPasswords(MemoryMail mail) {
+  MemoryAppPasswords(MemoryMailSystem mail) {
     this.mail = mail;
   }
 

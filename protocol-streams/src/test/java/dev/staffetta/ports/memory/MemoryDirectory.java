@@ -1,12 +1,12 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.dkim.DkimAlgorithm;
-import dev.staffetta.ports.AccountId;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.smtp.message.SenderRights;
+import dev.staffetta.smtp.message.SenderAuthorization;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 final class MemoryDirectory extends MemoryAliases implements Directory {
   private final Map<String, Map<String, Key>> dkimKeys = new ConcurrentHashMap<>();
 
-  MemoryDirectory(MemoryMail mail) {
+  MemoryDirectory(MemoryMailSystem mail) {
     super(mail);
   }
 
@@ -115,7 +115,8 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
 
   private void dropTargets(AccountId account) {
     UnaryOperator<List<MailAddress>> rest =
-        targets -> targets.stream().filter(target -> !SenderRights.isOwn(target, account)).toList();
+        targets ->
+            targets.stream().filter(target -> !SenderAuthorization.isOwn(target, account)).toList();
     mail.aliases.replaceAll((alias, targets) -> rest.apply(targets));
     mail.aliases.values().removeIf(List::isEmpty);
     mail.forwards.remove(account);
@@ -150,7 +151,7 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
                   name,
                   algorithm,
                   isFirst,
-                  algorithm.record(algorithm.generate().getPublic()));
+                  algorithm.dnsRecord(algorithm.generate().getPublic()));
           if (keys.putIfAbsent(name, key) != null) {
             throw new Refusal(Refusal.Code.ALREADYEXISTS, "key " + name + " exists");
           }

@@ -1,16 +1,16 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.Flags;
-import dev.staffetta.ports.FolderTree;
-import dev.staffetta.ports.FolderTree.Folder;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.FolderTree.Folder;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.SpecialUse;
-import dev.staffetta.ports.UidSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +23,9 @@ final class MemoryFolders implements Folders {
   private static final Folder PARENT =
       new Folder(Optional.empty(), Optional.empty(), OptionalInt.empty());
 
-  private final MemoryMail mail;
+  private final MemoryMailSystem mail;
 
-  MemoryFolders(MemoryMail mail) {
+  MemoryFolders(MemoryMailSystem mail) {
     this.mail = mail;
   }
 
@@ -114,7 +114,7 @@ final class MemoryFolders implements Folders {
           boolean isEmpty =
               mailbox
                   .map(id -> owner.mailboxes.get(id.number()).view().messages())
-                  .filter(messages -> messages.countWithout(Flags.DELETED) > 0)
+                  .filter(messages -> messages.countWithout(SystemFlags.DELETED) > 0)
                   .isEmpty();
           if (!isEmpty && !withMessages) {
             return false;
@@ -148,7 +148,7 @@ final class MemoryFolders implements Folders {
   }
 
   @Override
-  public CompletionStage<Void> exchange(AccountId account, String one, String other) {
+  public CompletionStage<Void> swapNames(AccountId account, String one, String other) {
     return mail.call(
         PortCall.RENAME,
         () -> {
@@ -206,7 +206,7 @@ final class MemoryFolders implements Folders {
   }
 
   @Override
-  public CompletionStage<Void> arrange(
+  public CompletionStage<Void> setUseAndSortOrder(
       AccountId account, String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
     return mail.call(
         PortCall.ARRANGE,

@@ -1,22 +1,22 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Flags;
-import dev.staffetta.ports.Keywords;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.Mailboxes.Access;
 import dev.staffetta.ports.Mailboxes.Appended;
 import dev.staffetta.ports.Mailboxes.Copied;
 import dev.staffetta.ports.Mailboxes.Stored;
-import dev.staffetta.ports.Message;
-import dev.staffetta.ports.MessageTable;
-import dev.staffetta.ports.Passage;
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,15 +27,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One mailbox. Only touched under the lock of its {@link MemoryMail}, which hands the events to the
- * subscriptions afterwards.
+ * One mailbox. Only touched under the lock of its {@link MemoryMailSystem}, which hands the events
+ * to the subscriptions afterwards.
  */
 final class MemoryMailbox {
-  final Set<Subscription> subscriptions = new LinkedHashSet<>();
+  final Set<MemoryMailboxSubscription> subscriptions = new LinkedHashSet<>();
   final Map<ContentId, Appended> appended = new HashMap<>();
   final Map<ContentId, Copied> copied = new HashMap<>();
-  private final Collection<Subscription> told;
-  private final List<Passage> passages;
+  private final Collection<MemoryMailboxSubscription> told;
+  private final List<VisibilityChange> passages;
   private MailboxView view;
   private long recentFrom = 1;
 
@@ -44,7 +44,10 @@ final class MemoryMailbox {
    * @param passages gets what goes out of sight, or comes back
    */
   MemoryMailbox(
-      MailboxId id, long uidValidity, Collection<Subscription> told, List<Passage> passages) {
+      MailboxId id,
+      long uidValidity,
+      Collection<MemoryMailboxSubscription> told,
+      List<VisibilityChange> passages) {
     this.told = told;
     this.passages = passages;
     view = new MailboxView(id, uidValidity, 1, 1, List.of(), MessageTable.EMPTY);
@@ -170,7 +173,7 @@ final class MemoryMailbox {
     List<String> keywords = new ArrayList<>(view.keywords());
     for (String name : names) {
       if (name.startsWith("\\")) {
-        if (Flags.system(name).isEmpty()) {
+        if (SystemFlags.system(name).isEmpty()) {
           throw new Refusal(Refusal.Code.CANNOT, "no flag " + name);
         }
       } else if (keywords.stream().noneMatch(name::equalsIgnoreCase)) {
@@ -196,11 +199,12 @@ final class MemoryMailbox {
   /** It is no more, and all that is in it. */
   void delete() {
     view.messages().stream()
-        .filter(row -> (row.flags() & Flags.DELETED) == 0)
+        .filter(row -> (row.flags() & SystemFlags.DELETED) == 0)
         .forEach(
             row ->
                 passages.add(
-                    new Passage(view.highestModseq() + 1, row.uid(), row.content(), true)));
+                    new VisibilityChange(
+                        view.highestModseq() + 1, row.uid(), row.content(), true)));
     tell(new MailboxEvent.Deleted());
   }
 
@@ -223,9 +227,12 @@ final class MemoryMailbox {
     changed.forEach(row -> view.messages().find(row.uid()).ifPresent(before::add));
     for (Message row : before) {
       boolean isSeen =
-          messages.find(row.uid()).filter(now -> (now.flags() & Flags.DELETED) == 0).isPresent();
-      if (isSeen != ((row.flags() & Flags.DELETED) == 0)) {
-        passages.add(new Passage(modseq, row.uid(), row.content(), !isSeen));
+          messages
+              .find(row.uid())
+              .filter(now -> (now.flags() & SystemFlags.DELETED) == 0)
+              .isPresent();
+      if (isSeen != ((row.flags() & SystemFlags.DELETED) == 0)) {
+        passages.add(new VisibilityChange(modseq, row.uid(), row.content(), !isSeen));
       }
     }
     long sinceModseq = view.highestModseq();

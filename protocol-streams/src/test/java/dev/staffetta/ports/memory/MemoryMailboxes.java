@@ -1,19 +1,19 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.ContentId;
-import dev.staffetta.ports.FlagSet;
-import dev.staffetta.ports.Flags;
-import dev.staffetta.ports.MailboxEvent;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.MailboxStatus;
-import dev.staffetta.ports.MailboxView;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Message;
 import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.ports.Refusal;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.ports.StoreMode;
-import dev.staffetta.ports.UidSet;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 final class MemoryMailboxes implements Mailboxes {
-  private final MemoryMail mail;
+  private final MemoryMailSystem mail;
 
-  MemoryMailboxes(MemoryMail mail) {
+  MemoryMailboxes(MemoryMailSystem mail) {
     this.mail = mail;
   }
 
@@ -35,7 +35,7 @@ final class MemoryMailboxes implements Mailboxes {
         PortCall.OPEN,
         () -> {
           MemoryMailbox mailbox = mail.mailbox(id);
-          Subscription subscription = new Subscription(access, listener);
+          MemoryMailboxSubscription subscription = new MemoryMailboxSubscription(access, listener);
           mailbox.subscriptions.add(subscription);
           return new Opened(mailbox, subscription, mailbox.view(), mailbox.takeRecent(access));
         });
@@ -160,7 +160,8 @@ final class MemoryMailboxes implements Mailboxes {
     if (which instanceof Expunge.Exactly exactly) {
       return exactly.uids();
     }
-    UidSet deleted = UidSet.ofAscending(mailbox.view().messages().uidsWithFlags(Flags.DELETED));
+    UidSet deleted =
+        UidSet.ofAscending(mailbox.view().messages().uidsWithFlags(SystemFlags.DELETED));
     if (which instanceof Expunge.DeletedAmong among) {
       return UidSet.ofAscending(deleted.stream().filter(among.uids()::contains));
     }
@@ -209,11 +210,15 @@ final class MemoryMailboxes implements Mailboxes {
 
   private final class Opened implements OpenMailbox {
     private final MemoryMailbox mailbox;
-    private final Subscription subscription;
+    private final MemoryMailboxSubscription subscription;
     private final MailboxView view;
     private final long recentFrom;
 
-    Opened(MemoryMailbox mailbox, Subscription subscription, MailboxView view, long recentFrom) {
+    Opened(
+        MemoryMailbox mailbox,
+        MemoryMailboxSubscription subscription,
+        MailboxView view,
+        long recentFrom) {
       this.mailbox = mailbox;
       this.subscription = subscription;
       this.view = view;

@@ -1,28 +1,28 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.Absence;
+import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
-import dev.staffetta.ports.Contents;
-import dev.staffetta.ports.Deliveries;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.MailProtocol;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Mails;
-import dev.staffetta.ports.PageLogins;
-import dev.staffetta.ports.Scripts;
+import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.ports.contract.AccountsContract;
-import dev.staffetta.ports.contract.ContentsContract;
-import dev.staffetta.ports.contract.DeliveriesContract;
+import dev.staffetta.ports.contract.ContentStoreContract;
+import dev.staffetta.ports.contract.DeliveryServiceContract;
 import dev.staffetta.ports.contract.DirectoryContract;
+import dev.staffetta.ports.contract.EmailIndexContract;
 import dev.staffetta.ports.contract.FoldersContract;
 import dev.staffetta.ports.contract.LoginsContract;
 import dev.staffetta.ports.contract.MailboxesContract;
-import dev.staffetta.ports.contract.MailsContract;
 import dev.staffetta.ports.contract.QuotasContract;
-import dev.staffetta.ports.contract.RulesContract;
+import dev.staffetta.ports.contract.SieveAndVacationContract;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.ActorSystem;
@@ -37,18 +37,18 @@ class MemoryPortsTest
         FoldersContract,
         LoginsContract,
         MailboxesContract,
-        MailsContract,
-        ContentsContract,
-        DeliveriesContract,
+        EmailIndexContract,
+        ContentStoreContract,
+        DeliveryServiceContract,
         DirectoryContract,
         QuotasContract,
-        RulesContract {
+        SieveAndVacationContract {
   private static final ExecutorService THREADS = Executors.newFixedThreadPool(4);
-  private static final MemoryMail MAIL = new MemoryMail(THREADS);
-  private static final MemoryScripts SCRIPTS = new MemoryScripts();
-  private static final MemoryAbsence ABSENCE = new MemoryAbsence();
+  private static final MemoryMailSystem MAIL = new MemoryMailSystem(THREADS);
+  private static final MemorySieveScriptStore SCRIPTS = new MemorySieveScriptStore();
+  private static final MemoryVacationSettingsStore ABSENCE = new MemoryVacationSettingsStore();
   private static ActorSystem system;
-  private static Mails mails;
+  private static EmailIndex mails;
 
   @BeforeAll
   static void start() {
@@ -79,7 +79,7 @@ class MemoryPortsTest
   }
 
   @Override
-  public PageLogins pageLogins() {
+  public BrowserSessions pageLogins() {
     return MAIL.pageLogins();
   }
 
@@ -94,12 +94,12 @@ class MemoryPortsTest
   }
 
   @Override
-  public Mails mails() {
+  public EmailIndex mails() {
     return mails;
   }
 
   @Override
-  public Contents contents() {
+  public ContentStore contents() {
     return MAIL.contents();
   }
 
@@ -109,7 +109,7 @@ class MemoryPortsTest
   }
 
   @Override
-  public Deliveries deliveries() {
+  public DeliveryService deliveries() {
     return MAIL.deliveries();
   }
 
@@ -119,12 +119,12 @@ class MemoryPortsTest
   }
 
   @Override
-  public Scripts scripts() {
+  public SieveScriptStore scripts() {
     return SCRIPTS;
   }
 
   @Override
-  public Absence absence() {
+  public VacationSettingsStore absence() {
     return ABSENCE;
   }
 

@@ -1,7 +1,7 @@
 package dev.staffetta.ports.memory;
 
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Accounts.Admission;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /** Who is logged in to accounts, and by what. For any thread. */
 final class MemorySessions {
   /** What the account's own password is called here. */
-  static final String PASSWORD = Admission.OWN_PASSWORD;
+  static final String PASSWORD = AuthenticatedSession.OWN_PASSWORD;
 
   private final Set<Session> all = ConcurrentHashMap.newKeySet();
 
@@ -27,10 +27,10 @@ final class MemorySessions {
     }
   }
 
-  Admission admit(AccountId account, String means, Runnable end) {
+  AuthenticatedSession admit(AccountId account, String means, Runnable end) {
     Session session = new Session(account, means, end);
     all.add(session);
-    return new Admission(account, () -> all.remove(session), means, true);
+    return new AuthenticatedSession(account, () -> all.remove(session), means, true);
   }
 
   /** Ends those of an account that came by some means. */

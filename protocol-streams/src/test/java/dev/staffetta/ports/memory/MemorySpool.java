@@ -1,7 +1,7 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import java.util.Optional;
@@ -12,12 +12,12 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 final class MemorySpool implements Spool {
-  private final MemoryMail mail;
+  private final MemoryMailSystem mail;
 
   /** Messages that nobody has discarded or released yet. */
   final AtomicInteger held = new AtomicInteger();
 
-  MemorySpool(MemoryMail mail) {
+  MemorySpool(MemoryMailSystem mail) {
     this.mail = mail;
   }
 

@@ -1,15 +1,15 @@
 package dev.staffetta.smtp.client;
 
-import static dev.staffetta.smtp.client.ClientFixture.await;
-import static dev.staffetta.smtp.client.ClientFixture.mail;
+import static dev.staffetta.smtp.client.SmtpClientFixture.await;
+import static dev.staffetta.smtp.client.SmtpClientFixture.mail;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
-import dev.staffetta.wire.Asked;
+import dev.staffetta.wire.PendingEffect;
 import dev.staffetta.wire.SessionEffect;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.Step;
+import dev.staffetta.wire.SessionStep;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -72,15 +72,17 @@ class ClientFuzzTest {
   @Property(tries = 3000)
   void everyRecipientHasOneOutcome(
       @ForAll("servers") List<String> answers, @ForAll boolean isLmtp, @ForAll List<Integer> cuts) {
-    Hop hop = ClientFixture.lmtp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 25));
+    NextHop hop =
+        SmtpClientFixture.lmtp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 25));
     if (!isLmtp) {
-      hop = ClientFixture.hop(hop.address(), HopSecurity.OPPORTUNISTIC);
+      hop = SmtpClientFixture.hop(hop.address(), HopSecurity.OPPORTUNISTIC);
     }
-    ClientSession session =
-        new ClientSession(new ClientRules("client.example.org", hop, ClientFixture.settings("")));
-    ReplyFramer framer = new ReplyFramer(4096, 200);
-    Deque<SessionInput<Turn>> inputs = new ArrayDeque<>();
-    ClientState state = ClientState.opening(false);
+    SmtpClientSession session =
+        new SmtpClientSession(
+            new SmtpClientOptions("client.example.org", hop, SmtpClientFixture.settings("")));
+    SmtpReplyFramer framer = new SmtpReplyFramer(4096, 200);
+    Deque<SessionInput<SmtpClientStepBuilder>> inputs = new ArrayDeque<>();
+    SmtpClientState state = SmtpClientState.opening(false);
     String sent = String.join("\r\n", answers) + "\r\n";
     int[] at = cuts.stream().mapToInt(c -> Math.floorMod(c, sent.length() + 1)).sorted().toArray();
     int from = 0;
@@ -95,33 +97,37 @@ class ClientFuzzTest {
         framer.offer(ByteString.fromString(sent.substring(from, to)));
         from = to;
       } else {
-        inputs.add(ClientSession.lost("gone", false));
+        inputs.add(SmtpClientSession.lost("gone", false));
       }
       while (true) {
         if (inputs.isEmpty() && !isClosed) {
-          Optional<Heard> heard = framer.poll();
-          heard.map(ClientSession::heard).ifPresent(inputs::add);
+          Optional<SmtpReplyFrame> heard = framer.poll();
+          heard.map(SmtpClientSession::received).ifPresent(inputs::add);
         }
         if (inputs.isEmpty()) {
           break;
         }
-        Step<ClientState, ClientOutput, Asked<Turn, ClientSurroundings, ?>> step =
-            session.on(state, inputs.poll(), Instant.EPOCH);
+        SessionStep<
+                SmtpClientState,
+                SmtpClientOutput,
+                PendingEffect<SmtpClientStepBuilder, SmtpClientEnvironment, ?>>
+            step = session.on(state, inputs.poll(), Instant.EPOCH);
         state = step.state();
         assertThat(isClosed && !step.replies().isEmpty()).isFalse();
-        isClosed |= step.replies().contains(new ClientOutput.Close());
-        if (step.replies().contains(new ClientOutput.StartTls())) {
+        isClosed |= step.replies().contains(new SmtpClientOutput.Close());
+        if (step.replies().contains(new SmtpClientOutput.StartTls())) {
           framer.reset();
         }
-        for (Asked<Turn, ClientSurroundings, ?> asked : step.effects()) {
-          SessionEffect<ClientSurroundings, ?> effect = asked.effect();
-          if (effect instanceof ClientEffect.Opened) {
+        for (PendingEffect<SmtpClientStepBuilder, SmtpClientEnvironment, ?> asked :
+            step.effects()) {
+          SessionEffect<SmtpClientEnvironment, ?> effect = asked.effect();
+          if (effect instanceof SmtpClientEffect.Opened) {
             opened++;
-          } else if (effect instanceof ClientEffect.OpenFailed) {
+          } else if (effect instanceof SmtpClientEffect.OpenFailed) {
             failed++;
-          } else if (effect instanceof ClientEffect.Scan scan) {
+          } else if (effect instanceof SmtpClientEffect.Scan scan) {
             inputs.add(scanned(asked, scan));
-          } else if (effect instanceof ClientEffect.Finished done) {
+          } else if (effect instanceof SmtpClientEffect.Finished done) {
             finished++;
             assertThat(done.outcomes())
                 .extracting(o -> o.recipient().localPart())
@@ -130,7 +136,7 @@ class ClientFuzzTest {
         }
         if (opened == 1 && begun == finished && begun < 2) {
           begun++;
-          inputs.add(ClientSession.send(mail("b@x.example", "c@x.example", "d@x.example")));
+          inputs.add(SmtpClientSession.send(mail("b@x.example", "c@x.example", "d@x.example")));
         }
       }
     }
@@ -140,10 +146,12 @@ class ClientFuzzTest {
 
   /** An answer has the type of its effect. */
   @SuppressWarnings("unchecked")
-  static SessionInput<Turn> scanned(
-      Asked<Turn, ClientSurroundings, ?> asked, ClientEffect.Scan scan) {
-    return ((Asked<Turn, ClientSurroundings, ClientEffect.Scanned>) asked)
-        .answered(new ClientEffect.Scanned(scan.mail(), ContentScan.ASCII));
+  static SessionInput<SmtpClientStepBuilder> scanned(
+      PendingEffect<SmtpClientStepBuilder, SmtpClientEnvironment, ?> asked,
+      SmtpClientEffect.Scan scan) {
+    return ((PendingEffect<SmtpClientStepBuilder, SmtpClientEnvironment, SmtpClientEffect.Scanned>)
+            asked)
+        .answered(new SmtpClientEffect.Scanned(scan.mail(), ContentScanResult.ASCII));
   }
 
   @Property(tries = 60)
@@ -160,13 +168,13 @@ class ClientFuzzTest {
                             next.get() < answers.size()
                                 ? answers.get(next.getAndIncrement()).replace("\r\n", "\n")
                                 : SinkScript.SWALLOW));
-    try (ClientFixture client = new ClientFixture();
+    try (SmtpClientFixture client = new SmtpClientFixture();
         SmtpSink sink = SmtpSink.start(script)) {
       MailTransport transport =
           client.transport(
               "mail-timeout = 100ms, recipient-timeout = 100ms, hello-timeout = 2s,"
                   + " data-initiation-timeout = 100ms, data-termination-timeout = 100ms");
-      MailTransport.Channel channel = await(transport.open(ClientFixture.hop(sink.address())));
+      MailTransport.Channel channel = await(transport.open(SmtpClientFixture.hop(sink.address())));
       assertThat(await(channel.send(mail("b@x.example", "c@x.example")))).hasSize(2);
       assertThat(await(channel.send(mail("b@x.example", "c@x.example")))).hasSize(2);
       channel.close();

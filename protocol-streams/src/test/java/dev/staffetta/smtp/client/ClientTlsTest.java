@@ -1,10 +1,10 @@
 package dev.staffetta.smtp.client;
 
-import static dev.staffetta.smtp.client.ClientFixture.await;
-import static dev.staffetta.smtp.client.ClientFixture.failure;
-import static dev.staffetta.smtp.client.ClientFixture.hop;
-import static dev.staffetta.smtp.client.ClientFixture.mail;
-import static dev.staffetta.smtp.client.ClientFixture.told;
+import static dev.staffetta.smtp.client.SmtpClientFixture.await;
+import static dev.staffetta.smtp.client.SmtpClientFixture.failure;
+import static dev.staffetta.smtp.client.SmtpClientFixture.hop;
+import static dev.staffetta.smtp.client.SmtpClientFixture.mail;
+import static dev.staffetta.smtp.client.SmtpClientFixture.told;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.smtp.client.HopFailedException.Stage;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** TLS with servers good and bad. */
 class ClientTlsTest {
-  private static final ClientFixture CLIENT = new ClientFixture();
+  private static final SmtpClientFixture CLIENT = new SmtpClientFixture();
   private static final SinkCertificate GOOD = SinkCertificate.of("sink.example.net");
   private static final SinkCertificate EXPIRED = SinkCertificate.expired("sink.example.net");
   private static final SinkCertificate OTHER = SinkCertificate.of("other.example.com");
@@ -219,13 +219,13 @@ class ClientTlsTest {
 
   @Test
   void aPasswordIsSentOverTlsOnly() {
-    Hop.Login login = new Hop.Login("alice", "secret");
+    NextHop.AuthCredentials login = new NextHop.AuthCredentials("alice", "secret");
     assertThat(login.toString()).doesNotContain("secret");
     for (String mechanism : List.of("AUTH PLAIN LOGIN", "AUTH LOGIN", "AUTH=LOGIN")) {
       SinkScript script = new SinkScript().tls(Tls.STARTTLS, GOOD).offer(mechanism);
       try (SmtpSink sink = SmtpSink.start(script)) {
-        Hop hop = hop(sink.address(), HopSecurity.OPPORTUNISTIC);
-        Hop smarthost = login(hop, login);
+        NextHop hop = hop(sink.address(), HopSecurity.OPPORTUNISTIC);
+        NextHop smarthost = login(hop, login);
         await(transport().open(smarthost)).close();
         assertThat(sink.commands()).containsAnyOf("AUTH PLAIN AGFsaWNlAHNlY3JldA==", "c2VjcmV0");
         script.tls(Tls.NONE, GOOD);
@@ -238,8 +238,8 @@ class ClientTlsTest {
     }
   }
 
-  private static Hop login(Hop hop, Hop.Login login) {
-    return new Hop(
+  private static NextHop login(NextHop hop, NextHop.AuthCredentials login) {
+    return new NextHop(
         hop.host(), hop.address(), hop.dialect(), hop.security(), hop.source(), Optional.of(login));
   }
 

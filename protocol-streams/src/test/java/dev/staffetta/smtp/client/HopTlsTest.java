@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 /** What the handshake asks for, before anything is sent. */
 class HopTlsTest {
   private static List<String> asked(String host, HopSecurity security) {
-    Hop hop =
-        new Hop(
+    NextHop hop =
+        new NextHop(
             host,
             InetSocketAddress.createUnresolved(host, 25),
-            Hop.Dialect.SMTP,
+            NextHop.TransferProtocol.SMTP,
             security,
             Optional.empty(),
             Optional.empty());
-    return new HopTls(hop, SmtpTransport.platformAuthorities())
+    return new HopTls(hop, SmtpTransport.platformTrustManager())
         .engine().getSSLParameters().getServerNames().stream()
             .map(name -> ((SNIHostName) name).getAsciiName())
             .toList();

@@ -3,7 +3,7 @@ package dev.staffetta.smtp.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.config.RelayClientSettings;
-import dev.staffetta.wire.Asked;
+import dev.staffetta.wire.PendingEffect;
 import dev.staffetta.wire.SessionInput;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,22 +15,22 @@ import org.apache.pekko.util.ByteString;
 
 /** Runs the SMTP client's pure session against a fixed stream of replies. */
 public final class ScriptedServer {
-  private static final RelayClientSettings SETTINGS = ClientFixture.settings("");
+  private static final RelayClientSettings SETTINGS = SmtpClientFixture.settings("");
   private static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 25);
   private static final int MESSAGES = 2;
 
-  private final ClientSession session;
-  private final ReplyFramer framer = new ReplyFramer(4096, 200);
-  private final Deque<SessionInput<Turn>> inputs = new ArrayDeque<>();
-  private ClientState state = ClientState.opening(false);
+  private final SmtpClientSession session;
+  private final SmtpReplyFramer framer = new SmtpReplyFramer(4096, 200);
+  private final Deque<SessionInput<SmtpClientStepBuilder>> inputs = new ArrayDeque<>();
+  private SmtpClientState state = SmtpClientState.opening(false);
   private boolean isOpen;
   private boolean isClosed;
   private int begun;
   private int finished;
 
-  private ScriptedServer(Hop hop) {
-    session = new ClientSession(new ClientRules("client.example.org", hop, SETTINGS));
+  private ScriptedServer(NextHop hop) {
+    session = new SmtpClientSession(new SmtpClientOptions("client.example.org", hop, SETTINGS));
   }
 
   /**
@@ -40,15 +40,15 @@ public final class ScriptedServer {
     ScriptedServer server =
         new ScriptedServer(
             isLmtp
-                ? ClientFixture.lmtp(ADDRESS)
-                : ClientFixture.hop(ADDRESS, HopSecurity.OPPORTUNISTIC));
+                ? SmtpClientFixture.lmtp(ADDRESS)
+                : SmtpClientFixture.hop(ADDRESS, HopSecurity.OPPORTUNISTIC));
     for (ByteString segment : segments) {
       if (!server.isClosed) {
         server.framer.offer(segment);
         server.settle();
       }
     }
-    server.inputs.add(ClientSession.lost("gone", false));
+    server.inputs.add(SmtpClientSession.lost("gone", false));
     server.settle();
     assertThat(server.finished).as("messages finished").isEqualTo(server.begun);
   }
@@ -56,31 +56,31 @@ public final class ScriptedServer {
   private void settle() {
     while (true) {
       if (inputs.isEmpty() && !isClosed) {
-        framer.poll().map(ClientSession::heard).ifPresent(inputs::add);
+        framer.poll().map(SmtpClientSession::received).ifPresent(inputs::add);
       }
       if (inputs.isEmpty()) {
         return;
       }
       var step = session.on(state, inputs.poll(), Instant.EPOCH);
       state = step.state();
-      isClosed |= step.replies().contains(new ClientOutput.Close());
-      if (step.replies().contains(new ClientOutput.StartTls())) {
+      isClosed |= step.replies().contains(new SmtpClientOutput.Close());
+      if (step.replies().contains(new SmtpClientOutput.StartTls())) {
         framer.reset();
       }
       step.effects().forEach(this::run);
       if (isOpen && begun == finished && begun < MESSAGES) {
         begun++;
-        inputs.add(ClientSession.send(ClientFixture.mail("b@x.example", "c@x.example")));
+        inputs.add(SmtpClientSession.send(SmtpClientFixture.mail("b@x.example", "c@x.example")));
       }
     }
   }
 
-  private void run(Asked<Turn, ClientSurroundings, ?> asked) {
-    if (asked.effect() instanceof ClientEffect.Opened) {
+  private void run(PendingEffect<SmtpClientStepBuilder, SmtpClientEnvironment, ?> asked) {
+    if (asked.effect() instanceof SmtpClientEffect.Opened) {
       isOpen = true;
-    } else if (asked.effect() instanceof ClientEffect.Scan scan) {
+    } else if (asked.effect() instanceof SmtpClientEffect.Scan scan) {
       inputs.add(ClientFuzzTest.scanned(asked, scan));
-    } else if (asked.effect() instanceof ClientEffect.Finished done) {
+    } else if (asked.effect() instanceof SmtpClientEffect.Finished done) {
       finished++;
       assertThat(done.outcomes()).hasSize(2);
     }

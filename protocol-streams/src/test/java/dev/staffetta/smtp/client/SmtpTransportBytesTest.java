@@ -1,12 +1,12 @@
 package dev.staffetta.smtp.client;
 
-import static dev.staffetta.smtp.client.ClientFixture.await;
-import static dev.staffetta.smtp.client.ClientFixture.hop;
-import static dev.staffetta.smtp.client.ClientFixture.mail;
-import static dev.staffetta.smtp.client.ClientFixture.told;
+import static dev.staffetta.smtp.client.SmtpClientFixture.await;
+import static dev.staffetta.smtp.client.SmtpClientFixture.hop;
+import static dev.staffetta.smtp.client.SmtpClientFixture.mail;
+import static dev.staffetta.smtp.client.SmtpClientFixture.told;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.smtp.sink.ReceivedMail;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The octets of a message on their way: kept, encoded, in pieces, broken off. */
 class SmtpTransportBytesTest {
-  private static final ClientFixture CLIENT = new ClientFixture();
+  private static final SmtpClientFixture CLIENT = new SmtpClientFixture();
 
   @AfterAll
   static void stop() {
@@ -57,11 +57,11 @@ class SmtpTransportBytesTest {
   }
 
   /** A line of this character over and over. */
-  private static OutgoingMail large(char character, int lines) {
+  private static OutboundMessage large(char character, int lines) {
     ByteString line = ByteString.fromString(String.valueOf(character).repeat(998) + "\r\n");
     ByteString header = ByteString.fromString("Subject: a\r\n\r\n");
-    OutgoingMail small = mail("bob@example.net");
-    return new OutgoingMail(
+    OutboundMessage small = mail("bob@example.net");
+    return new OutboundMessage(
         small.reversePath(),
         small.recipients(),
         small.options(),
@@ -107,7 +107,7 @@ class SmtpTransportBytesTest {
 
   @Test
   void aLargeMessageFlowsInPieces() {
-    OutgoingMail large = large('.', 20_000);
+    OutboundMessage large = large('.', 20_000);
     for (String extension : List.of("PIPELINING", "CHUNKING")) {
       try (SmtpSink sink = SmtpSink.start(new SinkScript().offer(extension, "8BITMIME"))) {
         assertThat(CLIENT.send(sink, large)).allMatch(told -> told.contains("DELIVERED"));
@@ -120,9 +120,9 @@ class SmtpTransportBytesTest {
   void aServerThatTakesNothingOfAMessageIsLeft() {
     ByteString piece = ByteString.fromString(".".repeat(998) + "\r\n");
     AtomicLong read = new AtomicLong();
-    OutgoingMail small = mail("bob@example.net");
-    OutgoingMail large =
-        new OutgoingMail(
+    OutboundMessage small = mail("bob@example.net");
+    OutboundMessage large =
+        new OutboundMessage(
             small.reversePath(),
             small.recipients(),
             small.options(),
@@ -145,11 +145,11 @@ class SmtpTransportBytesTest {
 
   @Test
   void aMessageThatCannotBeReadIsNeverEnded() {
-    OutgoingMail small = mail("bob@example.net");
+    OutboundMessage small = mail("bob@example.net");
     for (String extension : List.of("8BITMIME", "8BITMIME CHUNKING")) {
       try (SmtpSink sink = SmtpSink.start(new SinkScript().offer(extension.split(" ")))) {
-        OutgoingMail broken =
-            new OutgoingMail(
+        OutboundMessage broken =
+            new OutboundMessage(
                 small.reversePath(),
                 small.recipients(),
                 small.options(),
@@ -191,9 +191,9 @@ class SmtpTransportBytesTest {
   @ValueSource(strings = {"PIPELINING 8BITMIME", "8BITMIME CHUNKING"})
   void aMessageThatIsWholeArrivesAsAStreamDoes(String extensions) {
     for (String text : List.of("A: b\r\n\r\n.a\r\n..\r\n.\r\n", "A: b\r\n\r\nno end", "A: b\r\n")) {
-      OutgoingMail streamed = mail(EnvelopeOptions.NONE, text, "bob@example.net");
-      OutgoingMail whole =
-          new OutgoingMail(
+      OutboundMessage streamed = mail(EnvelopeOptions.NONE, text, "bob@example.net");
+      OutboundMessage whole =
+          new OutboundMessage(
               streamed.reversePath(),
               streamed.recipients(),
               streamed.options(),
@@ -201,7 +201,7 @@ class SmtpTransportBytesTest {
               ByteString.fromString(text));
       try (SmtpSink sink = SmtpSink.start(new SinkScript().offer(extensions.split(" ")))) {
         MailTransport.Channel channel = await(CLIENT.transport().open(hop(sink.address())));
-        for (OutgoingMail mail : List.of(whole, streamed, whole)) {
+        for (OutboundMessage mail : List.of(whole, streamed, whole)) {
           assertThat(told(await(channel.send(mail)))).allMatch(told -> told.contains("DELIVERED"));
         }
         channel.close();

@@ -1,10 +1,10 @@
 package dev.staffetta.smtp.client;
 
-import static dev.staffetta.smtp.client.ClientFixture.await;
-import static dev.staffetta.smtp.client.ClientFixture.failure;
-import static dev.staffetta.smtp.client.ClientFixture.hop;
-import static dev.staffetta.smtp.client.ClientFixture.mail;
-import static dev.staffetta.smtp.client.ClientFixture.told;
+import static dev.staffetta.smtp.client.SmtpClientFixture.await;
+import static dev.staffetta.smtp.client.SmtpClientFixture.failure;
+import static dev.staffetta.smtp.client.SmtpClientFixture.hop;
+import static dev.staffetta.smtp.client.SmtpClientFixture.mail;
+import static dev.staffetta.smtp.client.SmtpClientFixture.told;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.smtp.client.HopFailedException.Stage;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers that break off, refuse, fall silent or talk nonsense, and connections that end. */
 class SmtpTransportFaultsTest {
-  private static final ClientFixture CLIENT = new ClientFixture();
+  private static final SmtpClientFixture CLIENT = new SmtpClientFixture();
 
   @AfterAll
   static void stop() {

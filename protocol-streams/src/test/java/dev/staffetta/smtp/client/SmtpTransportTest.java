@@ -1,12 +1,12 @@
 package dev.staffetta.smtp.client;
 
-import static dev.staffetta.smtp.client.ClientFixture.await;
-import static dev.staffetta.smtp.client.ClientFixture.hop;
-import static dev.staffetta.smtp.client.ClientFixture.mail;
-import static dev.staffetta.smtp.client.ClientFixture.told;
+import static dev.staffetta.smtp.client.SmtpClientFixture.await;
+import static dev.staffetta.smtp.client.SmtpClientFixture.hop;
+import static dev.staffetta.smtp.client.SmtpClientFixture.mail;
+import static dev.staffetta.smtp.client.SmtpClientFixture.told;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.ports.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.smtp.sink.ReceivedMail;
 import dev.staffetta.smtp.sink.SinkScript;
 import dev.staffetta.smtp.sink.SmtpSink;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mail over sockets to a server that does what a script says: what each recipient is told. */
 class SmtpTransportTest {
-  private static final ClientFixture CLIENT = new ClientFixture();
+  private static final SmtpClientFixture CLIENT = new SmtpClientFixture();
 
   @AfterAll
   static void stop() {
@@ -38,7 +38,7 @@ class SmtpTransportTest {
               "bob@example.net DELIVERED MESSAGE 250 2.0.0 taken",
               "carol@example.net DELIVERED MESSAGE 250 2.0.0 taken");
       ReceivedMail received = sink.received().get(0);
-      assertThat(received.bytes()).isEqualTo(ClientFixture.TEXT);
+      assertThat(received.bytes()).isEqualTo(SmtpClientFixture.TEXT);
       assertThat(received.recipients()).containsExactly("bob@example.net", "carol@example.net");
       assertThat(received.from()).startsWith("<alice@example.com>");
     }
@@ -146,7 +146,7 @@ class SmtpTransportTest {
             .recipient("no@example.net", "550 5.1.1 no such user");
     try (SmtpSink sink = SmtpSink.start(script)) {
       MailTransport.Channel channel =
-          await(CLIENT.transport().open(ClientFixture.lmtp(sink.address())));
+          await(CLIENT.transport().open(SmtpClientFixture.lmtp(sink.address())));
       assertThat(
               told(
                   await(
@@ -184,7 +184,7 @@ class SmtpTransportTest {
       EnvelopeOptions secret =
           new EnvelopeOptions(
               false, false, true, Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
-      assertThat(CLIENT.send(sink, mail(secret, ClientFixture.TEXT, "b@c")).get(0))
+      assertThat(CLIENT.send(sink, mail(secret, SmtpClientFixture.TEXT, "b@c")).get(0))
           .startsWith("b@c PERMANENT MESSAGE 5.7.30 ");
       assertThat(sink.received()).hasSize(1);
     }

@@ -28,8 +28,8 @@ class SmtpFramerTest {
     framer.offer(bytes("NOOP\r\n\r\nA\nB\r\nC\rD\r\nE\r"));
     assertThat(framer.poll()).contains(line("NOOP"));
     assertThat(framer.poll()).contains(line(""));
-    assertThat(framer.poll()).contains(new BadLine(BadLine.Fault.BARE_CR_OR_LF));
-    assertThat(framer.poll()).contains(new BadLine(BadLine.Fault.BARE_CR_OR_LF));
+    assertThat(framer.poll()).contains(new BadLine(BadLine.Reason.BARE_CR_OR_LF));
+    assertThat(framer.poll()).contains(new BadLine(BadLine.Reason.BARE_CR_OR_LF));
     assertThat(framer.poll()).isEmpty();
     framer.offer(bytes("\n"));
     assertThat(framer.poll()).contains(line("E"));
@@ -40,7 +40,7 @@ class SmtpFramerTest {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
     framer.offer(bytes("a".repeat(MAX_LINE) + "\r\n" + "a".repeat(MAX_LINE + 1)));
     assertThat(framer.poll()).contains(line("a".repeat(MAX_LINE)));
-    assertThat(framer.poll()).contains(new BadLine(BadLine.Fault.TOO_LONG));
+    assertThat(framer.poll()).contains(new BadLine(BadLine.Reason.TOO_LONG));
     for (int i = 0; i < 1000; i++) {
       framer.offer(bytes("\n\r" + "a".repeat(MAX_LINE)));
       assertThat(framer.poll()).isEmpty();
@@ -65,7 +65,7 @@ class SmtpFramerTest {
   @Test
   void afterTheEndOfDataThereAreLines() {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
-    framer.mode(new SmtpMode.Data());
+    framer.mode(new SmtpFramingMode.Data());
     framer.offer(bytes("a\r\n..b\r\n.\r\nQUIT\r\n"));
     assertThat(framer.poll()).contains(new Chunk(bytes("a\r\n.b\r\n")));
     assertThat(framer.poll()).contains(new End(true));
@@ -75,7 +75,7 @@ class SmtpFramerTest {
   @Test
   void aMessageMayBeEmpty() {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
-    framer.mode(new SmtpMode.Data());
+    framer.mode(new SmtpFramingMode.Data());
     framer.offer(bytes(".\r\n"));
     assertThat(framer.poll()).contains(new End(true));
   }
@@ -84,7 +84,7 @@ class SmtpFramerTest {
   void aMessageWithoutDotsIsNotCopied() {
     byte[] segment = ("line\r\n".repeat(100) + ".\r\n").getBytes(StandardCharsets.US_ASCII);
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
-    framer.mode(new SmtpMode.Data());
+    framer.mode(new SmtpFramingMode.Data());
     framer.offer(ByteString.fromArrayUnsafe(segment));
     Chunk chunk = (Chunk) framer.poll().orElseThrow();
     segment[0] = 'L';
@@ -94,7 +94,7 @@ class SmtpFramerTest {
   @Test
   void aLargeSegmentIsCutIntoChunks() {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
-    framer.mode(new SmtpMode.Counted(150_000, false));
+    framer.mode(new SmtpFramingMode.BdatChunk(150_000, false));
     framer.offer(bytes("a".repeat(150_000) + "NOOP\r\n"));
     assertThat(frames(framer))
         .extracting(f -> f instanceof Chunk chunk ? chunk.octets().length() : -1)
@@ -128,7 +128,7 @@ class SmtpFramerTest {
       @ForAll("streams") String sent, @ForAll List<Integer> cuts) {
     String framed = "\r\n" + sent;
     int end = framed.indexOf("\r\n.\r\n");
-    List<SmtpFrame> frames = cut(new SmtpMode.Data(), sent + ".\r\n", cuts);
+    List<SmtpFrame> frames = cut(new SmtpFramingMode.Data(), sent + ".\r\n", cuts);
     if (end < 0) {
       // The stream may not have ended the message; then the dot that follows does, or nothing.
       return;
@@ -150,7 +150,7 @@ class SmtpFramerTest {
   @Property(tries = 2000)
   void dataHasNoEndWithoutALoneDot(@ForAll("streams") String sent, @ForAll List<Integer> cuts) {
     boolean ends = ("\r\n" + sent).contains("\r\n.\r\n");
-    List<SmtpFrame> frames = cut(new SmtpMode.Data(), sent, cuts);
+    List<SmtpFrame> frames = cut(new SmtpFramingMode.Data(), sent, cuts);
     assertThat(frames.stream().anyMatch(f -> f instanceof End)).isEqualTo(ends);
   }
 
@@ -158,7 +158,7 @@ class SmtpFramerTest {
   void dotStuffingIsUndone(@ForAll("streams") String any, @ForAll List<Integer> cuts) {
     String message = any.replaceAll("[\r\n]+", "\r\n") + "\r\n";
     String stuffed = ("\r\n" + message).replace("\r\n.", "\r\n..").substring(2);
-    List<SmtpFrame> frames = cut(new SmtpMode.Data(), stuffed + ".\r\n", cuts);
+    List<SmtpFrame> frames = cut(new SmtpFramingMode.Data(), stuffed + ".\r\n", cuts);
     assertThat(octets(frames)).isEqualTo(message);
     assertThat(frames.get(frames.size() - 1)).isEqualTo(new End(true));
   }
@@ -170,7 +170,7 @@ class SmtpFramerTest {
       return;
     }
     List<SmtpFrame> frames =
-        cut(new SmtpMode.Counted(sent.length(), afterCr), sent + "NOOP\r\n", cuts);
+        cut(new SmtpFramingMode.BdatChunk(sent.length(), afterCr), sent + "NOOP\r\n", cuts);
     String seen = (afterCr ? "\r" : "") + sent;
     // A CR at the very end may yet be followed by its LF.
     String whole = seen.endsWith("\r") ? seen.substring(0, seen.length() - 1) : seen;
@@ -188,7 +188,8 @@ class SmtpFramerTest {
     if (sent.isEmpty()) {
       return;
     }
-    List<SmtpFrame> frames = cut(new SmtpMode.Skipped(sent.length()), sent + "NOOP\r\n", cuts);
+    List<SmtpFrame> frames =
+        cut(new SmtpFramingMode.SkippedBdatChunk(sent.length()), sent + "NOOP\r\n", cuts);
     assertThat(frames.get(frames.size() - 2)).isEqualTo(new End(true));
     assertThat(frames.get(frames.size() - 1)).isEqualTo(line("NOOP"));
     assertThat(octets(frames)).isEmpty();
@@ -215,7 +216,7 @@ class SmtpFramerTest {
       // A CR at the very end may yet be followed by its LF.
       String judged = isWhole ? pieces[i] : pieces[i].replaceFirst("\r\\z", "");
       if (judged.contains("\r") || judged.contains("\n")) {
-        expected.add(new BadLine(BadLine.Fault.BARE_CR_OR_LF));
+        expected.add(new BadLine(BadLine.Reason.BARE_CR_OR_LF));
       } else if (isWhole) {
         expected.add(line(pieces[i]));
       }
@@ -223,7 +224,7 @@ class SmtpFramerTest {
     assertThat(frames(offered(new SmtpFramer(MAX_LINE), sent))).isEqualTo(expected);
   }
 
-  private static List<SmtpFrame> cut(SmtpMode mode, String sent, List<Integer> cuts) {
+  private static List<SmtpFrame> cut(SmtpFramingMode mode, String sent, List<Integer> cuts) {
     SmtpFramer framer = new SmtpFramer(MAX_LINE);
     framer.mode(mode);
     List<SmtpFrame> frames = new ArrayList<>();

@@ -3,10 +3,10 @@ package dev.staffetta.smtp.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.config.DomainName;
-import dev.staffetta.mime.Address;
 import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.EncodedWords;
-import dev.staffetta.ports.MailAddress;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.model.MailAddress;
 import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import java.nio.charset.StandardCharsets;
@@ -111,15 +111,15 @@ class AuthorFieldTest {
         ByteString.fromString("From: " + value + "\r\n", StandardCharsets.ISO_8859_1);
     AuthorField read = AuthorField.read("from", field, SELF).orElseThrow();
     String written = text(read).substring("From: ".length()).replace("\r\n", "");
-    List<Address> again = AddressParser.parse(written, 100);
-    assertThat(again).isNotEmpty().noneMatch(Address::isGroupMark);
+    List<HeaderAddress> again = AddressParser.parse(written, 100);
+    assertThat(again).isNotEmpty().noneMatch(HeaderAddress::isGroupMark);
     assertThat(
             again.stream()
                 .map(
                     address ->
                         new MailAddress(
                             EncodedWords.decode(address.mailbox().orElse("")),
-                            DomainName.of(EncodedWords.decode(address.host().orElse("")))))
+                            DomainName.normalize(EncodedWords.decode(address.host().orElse("")))))
                 .distinct()
                 .toList())
         .isEqualTo(read.addresses());
@@ -138,7 +138,7 @@ class AuthorFieldTest {
         localPart.startsWith("\"")
             ? localPart.substring(1, localPart.length() - 1).replaceAll("\\\\(.)", "$1")
             : localPart,
-        DomainName.of(address.substring(at + 1)));
+        DomainName.normalize(address.substring(at + 1)));
   }
 
   private static String text(AuthorField field) {

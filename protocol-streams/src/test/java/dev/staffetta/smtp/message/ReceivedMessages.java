@@ -1,6 +1,6 @@
 package dev.staffetta.smtp.message;
 
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.model.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ public final class ReceivedMessages {
 
   /** What goes into the spool; empty: it has more hops than these. */
   public static Optional<List<ByteString>> spooled(List<ByteString> message, int maxHops) {
-    ReceivedHeader header = new ReceivedHeader(maxHops);
+    InboundHeaderFilter header = new InboundHeaderFilter(maxHops);
     List<ByteString> spooled = new ArrayList<>();
     try {
       message.forEach(chunk -> spooled.add(header.take(chunk)));

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.dialogue.Dialogue;
 import dev.staffetta.dialogue.DialogueScript;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.dialogue.SocketConnection;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.LocalServer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -51,11 +51,11 @@ class SmtpDialogueTest {
   @MethodSource("scripts")
   void theDialogueGoesAsWritten(DialogueScript script) {
     SmtpFixture fixture = new SmtpFixture();
-    Connection from =
-        isFromAfar(script) ? PureConnection.fromAfar(false) : PureConnection.fromLoopback();
+    ConnectionInfo from =
+        isFromAfar(script) ? InMemoryConnection.fromAfar(false) : InMemoryConnection.fromLoopback();
     Dialogue.run(
         script,
-        PureConnection.open(new SmtpProtocol(fixture.service(role(script)), code -> {}), from));
+        InMemoryConnection.open(new SmtpProtocol(fixture.service(role(script)), code -> {}), from));
     assertThat(fixture.mail.spooled()).isZero();
   }
 

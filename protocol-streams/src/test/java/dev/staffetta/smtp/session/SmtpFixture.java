@@ -3,16 +3,16 @@ package dev.staffetta.smtp.session;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.SmtpSettings;
-import dev.staffetta.dialogue.PureConnection;
-import dev.staffetta.ports.AccountId;
-import dev.staffetta.ports.Examiner;
-import dev.staffetta.ports.MailAddress;
-import dev.staffetta.ports.MailboxId;
-import dev.staffetta.ports.Signatures;
-import dev.staffetta.ports.memory.MemoryMail;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
-import dev.staffetta.wire.Connection;
+import dev.staffetta.wire.ConnectionInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,12 +35,12 @@ public final class SmtpFixture {
       ConfigFactory.parseResources("reference.conf").resolve().getConfig("staffetta.smtp");
   private static final SmtpSettings DEFAULTS = SmtpSettings.from(REFERENCE);
 
-  public final MemoryMail mail = new MemoryMail();
+  public final MemoryMailSystem mail = new MemoryMailSystem();
   public final AccountId alice = mail.addAccount("alice@example.com", "secret");
   public final AccountId bob = mail.addAccount("bob@example.com", "hidden");
   public final SmtpSettings settings;
-  public Signatures signatures = Signatures.NONE;
-  public Optional<Examiner> examiner = Optional.empty();
+  public DkimSigningService signatures = DkimSigningService.NONE;
+  public Optional<InboundChecker> examiner = Optional.empty();
 
   public SmtpFixture() {
     this("");
@@ -96,12 +96,12 @@ public final class SmtpFixture {
 
   /** A client on the same machine, greeted. */
   public Client connect(SmtpRole role) {
-    return connect(role, PureConnection.fromLoopback());
+    return connect(role, InMemoryConnection.fromLoopback());
   }
 
-  public Client connect(SmtpRole role, Connection from) {
+  public Client connect(SmtpRole role, ConnectionInfo from) {
     Client client =
-        new Client(PureConnection.open(new SmtpProtocol(service(role), code -> {}), from));
+        new Client(InMemoryConnection.open(new SmtpProtocol(service(role), code -> {}), from));
     client.replies();
     return client;
   }
@@ -117,9 +117,9 @@ public final class SmtpFixture {
 
   /** One that sends and reads. */
   public static final class Client {
-    public final PureConnection<SmtpState, ?, ?, ?, ?> connection;
+    public final InMemoryConnection<SmtpState, ?, ?, ?, ?> connection;
 
-    Client(PureConnection<SmtpState, ?, ?, ?, ?> connection) {
+    Client(InMemoryConnection<SmtpState, ?, ?, ?, ?> connection) {
       this.connection = connection;
     }
 

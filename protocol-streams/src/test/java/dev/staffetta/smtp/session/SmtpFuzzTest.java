@@ -2,16 +2,16 @@ package dev.staffetta.smtp.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.dialogue.PureConnection;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.framing.SmtpFrame;
 import dev.staffetta.smtp.grammar.SmtpOutput;
 import dev.staffetta.smtp.session.SmtpFixture.Client;
-import dev.staffetta.wire.Asked;
-import dev.staffetta.wire.Backchannel;
+import dev.staffetta.wire.PendingEffect;
+import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionInput;
-import dev.staffetta.wire.Step;
+import dev.staffetta.wire.SessionStep;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -146,16 +146,16 @@ class SmtpFuzzTest {
       @ForAll SmtpRole role, @ForAll("inputs") List<FuzzedInput> inputs) {
     SmtpFixture fixture = new SmtpFixture();
     SmtpSession session =
-        new SmtpSession(new SmtpRules(role, SmtpFixture.HOST, fixture.settings, true));
-    SmtpSurroundings surroundings =
+        new SmtpSession(new SmtpListenerOptions(role, SmtpFixture.HOST, fixture.settings, true));
+    SmtpEnvironment surroundings =
         new SmtpProtocol(fixture.service(role), code -> {})
-            .surroundings(new Backchannel<>(event -> {}, () -> {}));
+            .environment(new SessionBackchannel<>(event -> {}, () -> {}));
     Instant now = Instant.EPOCH;
-    SmtpState state = session.start(PureConnection.fromLoopback(), now).state();
-    Deque<Asked<Turn, SmtpSurroundings, ?>> asked = new ArrayDeque<>();
+    SmtpState state = session.start(InMemoryConnection.fromLoopback(), now).state();
+    Deque<PendingEffect<SmtpStepBuilder, SmtpEnvironment, ?>> asked = new ArrayDeque<>();
     boolean closed = false;
     for (FuzzedInput input : inputs) {
-      Step<SmtpState, SmtpOutput, Asked<Turn, SmtpSurroundings, ?>> step =
+      SessionStep<SmtpState, SmtpOutput, PendingEffect<SmtpStepBuilder, SmtpEnvironment, ?>> step =
           session.on(state, input.of(session, asked, surroundings), now);
       assertThat(closed && !step.replies().isEmpty()).isFalse();
       closed |= step.replies().contains(new SmtpOutput.Close());
@@ -166,30 +166,32 @@ class SmtpFuzzTest {
 
   /** An input that may depend on what was asked before. */
   private interface FuzzedInput {
-    SessionInput<Turn> of(
+    SessionInput<SmtpStepBuilder> of(
         SmtpSession session,
-        Deque<Asked<Turn, SmtpSurroundings, ?>> asked,
-        SmtpSurroundings surroundings);
+        Deque<PendingEffect<SmtpStepBuilder, SmtpEnvironment, ?>> asked,
+        SmtpEnvironment surroundings);
   }
 
   /** The answer of the ports to the oldest question, or nothing. */
-  private static SessionInput<Turn> answer(
-      Deque<Asked<Turn, SmtpSurroundings, ?>> asked, SmtpSurroundings surroundings) {
+  private static SessionInput<SmtpStepBuilder> answer(
+      Deque<PendingEffect<SmtpStepBuilder, SmtpEnvironment, ?>> asked,
+      SmtpEnvironment surroundings) {
     return asked.isEmpty()
         ? turn -> {}
         : asked.poll().run(surroundings).toCompletableFuture().join();
   }
 
   /** The answer no to the oldest question, or nothing. */
-  private static SessionInput<Turn> refusal(Deque<Asked<Turn, SmtpSurroundings, ?>> asked) {
+  private static SessionInput<SmtpStepBuilder> refusal(
+      Deque<PendingEffect<SmtpStepBuilder, SmtpEnvironment, ?>> asked) {
     return asked.isEmpty()
         ? turn -> {}
         : refusal(asked.poll(), new Refusal(Refusal.Code.UNAVAILABLE, "no"));
   }
 
-  private static <A> SessionInput<Turn> refusal(
-      Asked<Turn, SmtpSurroundings, A> asked, Refusal refusal) {
-    return turn -> asked.refused().go(turn, refusal);
+  private static <A> SessionInput<SmtpStepBuilder> refusal(
+      PendingEffect<SmtpStepBuilder, SmtpEnvironment, A> asked, Refusal refusal) {
+    return turn -> asked.refused().resume(turn, refusal);
   }
 
   @Provide
@@ -198,8 +200,8 @@ class SmtpFuzzTest {
         Arbitraries.of(LINES).map(line -> frame(line(line.replaceAll("\r.*", ""))));
     Arbitrary<FuzzedInput> others =
         Arbitraries.of(
-            frame(new SmtpFrame.BadLine(SmtpFrame.BadLine.Fault.TOO_LONG)),
-            frame(new SmtpFrame.BadLine(SmtpFrame.BadLine.Fault.BARE_CR_OR_LF)),
+            frame(new SmtpFrame.BadLine(SmtpFrame.BadLine.Reason.TOO_LONG)),
+            frame(new SmtpFrame.BadLine(SmtpFrame.BadLine.Reason.BARE_CR_OR_LF)),
             frame(new SmtpFrame.Chunk(ByteString.fromString("A: b\r\n\r\n"))),
             frame(new SmtpFrame.Dropped()),
             frame(new SmtpFrame.End(true)),

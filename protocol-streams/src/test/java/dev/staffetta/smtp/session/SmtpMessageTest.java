@@ -5,7 +5,7 @@ import static dev.staffetta.smtp.session.SmtpFixture.ENVELOPE;
 import static dev.staffetta.smtp.session.SmtpFixture.crlf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.session.SmtpFixture.Client;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +24,7 @@ class SmtpMessageTest {
 
   @Test
   void aMessageIsStoredWithItsTrace() {
-    Client client = fixture.connect(SmtpRole.RECEIVE, PureConnection.fromAfar(true));
+    Client client = fixture.connect(SmtpRole.RECEIVE, InMemoryConnection.fromAfar(true));
     client.send("EHLO client.example.net\r\n" + ENVELOPE);
     client.lines("DATA", "Subject: a", "", "..dots", "b", ".");
     assertThat(fixture.inbox(fixture.alice))
@@ -74,7 +74,8 @@ class SmtpMessageTest {
   void theTraceSaysByWhichProtocol(
       SmtpRole role, boolean tls, String hello, String parameter, String protocol) {
     Client client =
-        fixture.connect(role, tls ? PureConnection.fromAfar(true) : PureConnection.fromLoopback());
+        fixture.connect(
+            role, tls ? InMemoryConnection.fromAfar(true) : InMemoryConnection.fromLoopback());
     client.lines(hello);
     client.send(AUTH);
     client.lines(("MAIL FROM:<alice@example.com> " + parameter).trim());

@@ -5,9 +5,9 @@ import static dev.staffetta.smtp.session.SmtpFixture.ENVELOPE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.staffetta.ports.Refusal;
-import dev.staffetta.ports.memory.Faults;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.ports.memory.PortFaultInjector;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.session.SmtpFixture.Client;
 import java.time.Duration;
@@ -129,7 +129,7 @@ class SmtpPortFaultsTest {
   void aMessageThatIsWholeIsDeliveredThoughItsClientIsGone() {
     Client client = fixture.connect(SmtpRole.RECEIVE);
     client.send("EHLO a\r\n" + ENVELOPE + "DATA\r\n");
-    Faults.Held held = fixture.mail.faults().holdNext(PortCall.DELIVER);
+    PortFaultInjector.Held held = fixture.mail.faults().holdNext(PortCall.DELIVER);
     assertThat(client.send("A: b\r\n.\r\n")).isEmpty();
     client.connection.close();
     held.release();
@@ -141,7 +141,7 @@ class SmtpPortFaultsTest {
     SmtpFixture hasty = new SmtpFixture("delivery-timeout = 1s");
     Client client = hasty.connect(SmtpRole.RECEIVE);
     client.send("EHLO a\r\n" + ENVELOPE + "DATA\r\n");
-    Faults.Held held = hasty.mail.faults().holdNext(PortCall.DELIVER);
+    PortFaultInjector.Held held = hasty.mail.faults().holdNext(PortCall.DELIVER);
     assertThat(client.send("A: b\r\n.\r\n")).isEmpty();
     await()
         .untilAsserted(

@@ -2,8 +2,8 @@ package dev.staffetta.smtp.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.dialogue.Manual;
-import dev.staffetta.dialogue.PureConnection;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.dialogue.ProtocolManualPage;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.session.SmtpFixture.Client;
 import java.time.Duration;
@@ -177,9 +177,9 @@ class SmtpSessionTest {
   @Test
   void whatIsOfferedIsInTheManual() {
     SmtpFixture fixture = new SmtpFixture();
-    Manual.names(
+    ProtocolManualPage.names(
         Stream.of(false, true)
-            .map(tls -> fixture.connect(SmtpRole.SUBMISSION, PureConnection.fromAfar(tls)))
+            .map(tls -> fixture.connect(SmtpRole.SUBMISSION, InMemoryConnection.fromAfar(tls)))
             .flatMap(client -> client.send("EHLO a\r\n").stream().skip(1))
             .map(line -> line.substring("250-".length()).replaceFirst(" .*", "")));
   }
@@ -189,7 +189,8 @@ class SmtpSessionTest {
   void aClientMayBeSilentForMinutes() {
     SmtpFixture fixture = new SmtpFixture();
     SmtpProtocol protocol = new SmtpProtocol(fixture.service(SmtpRole.RECEIVE), code -> {});
-    Client client = new Client(PureConnection.open(protocol, PureConnection.fromLoopback()));
+    Client client =
+        new Client(InMemoryConnection.open(protocol, InMemoryConnection.fromLoopback()));
     assertThat(protocol.timeout(client.connection.state())).isEqualTo(Duration.ofMinutes(5));
     client.send(Situation.RCPT.dialogue + "DATA\r\n");
     assertThat(protocol.timeout(client.connection.state())).isEqualTo(Duration.ofMinutes(3));

@@ -6,10 +6,10 @@ import static dev.staffetta.smtp.session.SmtpFixture.crlf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.staffetta.dialogue.PureConnection;
-import dev.staffetta.ports.EnvelopeOptions;
-import dev.staffetta.ports.EnvelopeOptions.Notify;
-import dev.staffetta.ports.Refusal;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions.Notify;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.session.SmtpFixture.Client;
@@ -50,7 +50,7 @@ class SmtpSubmissionTest {
     assertThat(busy.connection.isEnded()).isTrue();
 
     SmtpProtocol protocol = new SmtpProtocol(fixture.service(SmtpRole.SUBMISSION), code -> {});
-    Client user = new Client(PureConnection.open(protocol, PureConnection.fromLoopback()));
+    Client user = new Client(InMemoryConnection.open(protocol, InMemoryConnection.fromLoopback()));
     assertThat(protocol.timeout(user.connection.state())).isEqualTo(Duration.ofMinutes(2));
     user.send("EHLO a\r\n" + AUTH);
     assertThat(protocol.timeout(user.connection.state())).isEqualTo(Duration.ofMinutes(5));
@@ -299,7 +299,7 @@ class SmtpSubmissionTest {
           return message
               .runWith(
                   Sink.fold(ByteString.emptyByteString(), ByteString::concat),
-                  PureConnection.materializer())
+                  InMemoryConnection.materializer())
               .thenApply(
                   bytes -> {
                     signed.add(bytes.utf8String());

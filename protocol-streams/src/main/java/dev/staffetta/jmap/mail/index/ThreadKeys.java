@@ -3,10 +3,10 @@ package dev.staffetta.jmap.mail.index;
 import com.google.common.hash.Hashing;
 import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.sort.BaseSubject;
-import dev.staffetta.imap.sort.References;
-import dev.staffetta.jmap.mail.index.MailMemory.Threaded;
+import dev.staffetta.imap.sort.ReferencesThreader;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore.ThreadAssignment;
 import dev.staffetta.mime.MessageEnvelope;
-import dev.staffetta.ports.ContentId;
+import dev.staffetta.model.ContentId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 record ThreadKeys(ContentId mail, List<Long> mentioned) {
   /** Kept of each mail: its own identifier, its parent's, and that of the thread's beginning. */
-  private static final int MOST_LINKS = 3;
+  private static final int MAX_LINKS = 3;
 
   private static final Pattern SPACE = Pattern.compile("\\s+");
 
@@ -44,15 +44,15 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
             .transform(Unicode::toLowerCase);
     Set<Long> mentioned = new LinkedHashSet<>();
     envelope.messageId().stream()
-        .flatMap(field -> References.ids(field).stream().limit(1))
+        .flatMap(field -> ReferencesThreader.ids(field).stream().limit(1))
         .forEach(id -> mentioned.add(hash(id, subject)));
     if (mentioned.isEmpty()) {
       mentioned.add(hash(mail.toString(), ""));
     }
     envelope.inReplyTo().stream()
-        .flatMap(field -> References.ids(field).stream())
+        .flatMap(field -> ReferencesThreader.ids(field).stream())
         .forEach(id -> mentioned.add(hash(id, subject)));
-    List<String> earlier = References.ids(references);
+    List<String> earlier = ReferencesThreader.ids(references);
     for (int i = earlier.size() - 1; i >= 0; i--) {
       mentioned.add(hash(earlier.get(i), subject));
     }
@@ -60,7 +60,7 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
   }
 
   /** Of a mail whose content is gone: it is a thread of its own. */
-  static ThreadKeys ofLost(ContentId mail) {
+  static ThreadKeys ofMissingContent(ContentId mail) {
     return new ThreadKeys(mail, List.of(hash(mail.toString(), "")));
   }
 
@@ -70,7 +70,7 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
   }
 
   /** Puts the mail into the thread of who mentions the same, or into a new one. */
-  Threaded join(LinkTable links) {
+  ThreadAssignment assignThread(ThreadLinkTable links) {
     long thread = mentioned.get(mentioned.size() - 1);
     for (long key : mentioned) {
       OptionalLong found = links.find(key);
@@ -80,12 +80,12 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
       }
     }
     List<Long> kept = new ArrayList<>(mentioned.subList(0, Math.min(2, mentioned.size())));
-    if (mentioned.size() >= MOST_LINKS) {
+    if (mentioned.size() >= MAX_LINKS) {
       kept.add(mentioned.get(mentioned.size() - 1));
     }
     for (long key : kept) {
       links.putIfAbsent(key, thread);
     }
-    return new Threaded(mail, thread, kept);
+    return new ThreadAssignment(mail, thread, kept);
   }
 }

@@ -1,0 +1,102 @@
+package dev.staffetta.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Maps former setting names to the current ones, so that older settings files keep working. */
+final class LegacySettingNames {
+  private static final Logger log = LoggerFactory.getLogger(LegacySettingNames.class);
+
+  /** A star stands for names that an operator chooses. */
+  private static final String WILDCARD = ".*.";
+
+  private static final Map<String, String> CURRENT_NAMES =
+      Map.ofEntries(
+          Map.entry("smtp.max-command-line", "smtp.max-line-size"),
+          Map.entry("smtp.max-faults", "smtp.max-bad-commands"),
+          Map.entry("smtp.max-failed-authentications", "smtp.max-failed-logins"),
+          Map.entry("pop3.max-line-length", "pop3.max-line-size"),
+          Map.entry("pop3.max-errors", "pop3.max-bad-commands"),
+          Map.entry("incoming.rspamd.max-bytes", "incoming.rspamd.max-message-size"),
+          Map.entry("accounts.max-folder-name-length", "accounts.max-folder-name-size"),
+          Map.entry("mailboxes.renew-after", "mailboxes.renew-interval"),
+          Map.entry("delivery.max-returned-bytes", "delivery.max-returned-size"),
+          Map.entry("relay.client.max-reply-line", "relay.client.max-line-size"),
+          Map.entry("relay.limits.messages-a-connection", "relay.limits.messages-per-connection"),
+          Map.entry("relay.limits.messages-a-minute", "relay.limits.messages-per-minute"),
+          Map.entry(
+              "relay.limits.by-domain.*.messages-a-connection",
+              "relay.limits.by-domain.*.messages-per-connection"),
+          Map.entry(
+              "relay.limits.by-domain.*.messages-a-minute",
+              "relay.limits.by-domain.*.messages-per-minute"),
+          Map.entry("relay.tls.report", "relay.tls.reports"),
+          Map.entry("admin.host", "admin.address"));
+
+  private LegacySettingNames() {}
+
+  /** The same settings under today's names; where both are there, today's counts. */
+  static Config migrate(Config own) {
+    Config result = own;
+    for (Map.Entry<String, String> name : in(own).entrySet()) {
+      log.warn(
+          "{}: {} is called {} now{}",
+          own.getValue(name.getKey()).origin().description(),
+          name.getKey(),
+          name.getValue(),
+          own.hasPath(name.getValue()) ? ", which is set too and counts" : "");
+      result = result.withoutPath(name.getKey());
+    }
+    return result.withFallback(translateLegacyKeys(own));
+  }
+
+  /** What a file says under former names, under today's. */
+  static Config translateLegacyKeys(Config own) {
+    Config result = ConfigFactory.empty();
+    for (Map.Entry<String, String> name : in(own).entrySet()) {
+      result = result.withValue(name.getValue(), own.getValue(name.getKey()));
+    }
+    return result;
+  }
+
+  /** The former names that stand in a file, with today's: both are whole paths. */
+  private static Map<String, String> in(Config own) {
+    Map<String, String> names = new TreeMap<>();
+    CURRENT_NAMES.forEach(
+        (before, now) -> {
+          int star = before.indexOf(WILDCARD);
+          String section = Settings.ROOT + "." + before.substring(0, Math.max(0, star));
+          if (star < 0) {
+            names.put(Settings.ROOT + "." + before, Settings.ROOT + "." + now);
+          } else if (own.hasPath(section) && own.getValue(section) instanceof ConfigObject all) {
+            for (String key : all.keySet()) {
+              String chosen = "." + ConfigUtil.joinPath(key) + ".";
+              names.put(
+                  Settings.ROOT + "." + before.replace(WILDCARD, chosen),
+                  Settings.ROOT + "." + now.replace(WILDCARD, chosen));
+            }
+          }
+        });
+    names.keySet().removeIf(before -> !own.hasPath(before));
+    return names;
+  }
+
+  /** What {@code ${staffetta.admin.host}} and the like stand for in a file. */
+  static Config references() {
+    return ConfigFactory.parseString(
+        CURRENT_NAMES.entrySet().stream()
+            .filter(name -> !name.getKey().contains(WILDCARD))
+            .map(
+                name ->
+                    "%1$s.%2$s = ${%1$s.%3$s}"
+                        .formatted(Settings.ROOT, name.getKey(), name.getValue()))
+            .collect(Collectors.joining("\n")));
+  }
+}

@@ -1,0 +1,84 @@
+package dev.staffetta.account;
+
+import dev.staffetta.config.DomainName;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Validates domain names and account addresses. Invalid ones are never looked up, so arbitrary
+ * input from an unauthenticated client never becomes an entity id or a key.
+ */
+public final class AccountAddressValidator {
+  private static final int MAX_DOMAIN_LENGTH = 253;
+  private static final int MAX_LOCAL_PART_BYTES = 64;
+
+  /** RFC 5321 4.1.2: letters, digits and inner hyphens; at most 63 a label (RFC 1035 2.3.4). */
+  private static final Pattern DOMAIN =
+      Pattern.compile(
+          "(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\\.)*+[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?");
+
+  /** RFC 5321 4.1.2, Dot-string; RFC 6531 3.3 adds what is not ASCII. */
+  private static final Pattern LOCAL_PART =
+      Pattern.compile(
+          "(?:[a-z0-9!#$%&'*+/=?^_`{|}~-]|[^\\x00-\\x7F])++"
+              + "(?:\\.(?:[a-z0-9!#$%&'*+/=?^_`{|}~-]|[^\\x00-\\x7F])++)*+");
+
+  private AccountAddressValidator() {}
+
+  /** Whether there can be a domain of this name, in lower case. */
+  public static boolean isDomain(String domain) {
+    return domain.length() <= MAX_DOMAIN_LENGTH && DOMAIN.matcher(domain).matches();
+  }
+
+  /** The account that an address names; empty: there can be none. */
+  public static Optional<AccountId> account(String address) {
+    int at = address.lastIndexOf('@');
+    return at < 1 || at == address.length() - 1
+        ? Optional.empty()
+        : Optional.of(new AccountId(address))
+            .filter(account -> isDomain(account.domain()) && isLocalPart(account.localPart()));
+  }
+
+  /** The domain's name as it is kept; refuses what can be none. */
+  public static String domain(String domain) {
+    String name = DomainName.normalize(domain);
+    if (!isDomain(name)) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "'%s' is no domain: labels of letters, digits and hyphens, such as example.com"
+              .formatted(domain));
+    }
+    return name;
+  }
+
+  /** Refuses what can be no address of an account. */
+  public static void requireValid(AccountId account) {
+    domain(account.domain());
+    requireLocalPart(account.localPart());
+  }
+
+  /** The local part as accounts have it; refuses what can be none. */
+  public static String localPart(String localPart) {
+    String folded = AccountId.fold(localPart);
+    requireLocalPart(folded);
+    return folded;
+  }
+
+  private static boolean isLocalPart(String localPart) {
+    return localPart.length() <= MAX_LOCAL_PART_BYTES
+        && localPart.getBytes(StandardCharsets.UTF_8).length <= MAX_LOCAL_PART_BYTES
+        && LOCAL_PART.matcher(localPart).matches();
+  }
+
+  private static void requireLocalPart(String localPart) {
+    if (!isLocalPart(localPart)) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "'%s' can be no name of an account: letters, digits, and in between . _ - and the like"
+              .formatted(localPart));
+    }
+  }
+}

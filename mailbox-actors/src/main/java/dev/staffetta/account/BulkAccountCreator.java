@@ -1,0 +1,57 @@
+package dev.staffetta.account;
+
+import dev.staffetta.account.AccountCommand.Create;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.config.AccountSettings;
+import dev.staffetta.journal.InitialEventWriter;
+import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.sharding.EntitySharding;
+import java.time.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Creates accounts in bulk by writing their first events directly, which avoids the main cost:
+ * starting the entities. If an account exists or once existed, or the outcome of the write is
+ * unknown, the entity decides.
+ */
+public final class BulkAccountCreator {
+  private final ActorSystem<?> system;
+  private final EntitySharding shards;
+  private final AccountSettings settings;
+  private final Clock clock;
+  private final InitialEventWriter events;
+  private final long epoch;
+
+  public BulkAccountCreator(
+      ActorSystem<?> system, EntitySharding shards, AccountSettings settings, Clock clock) {
+    this.system = system;
+    this.shards = shards;
+    this.settings = settings;
+    this.clock = clock;
+    this.events = new InitialEventWriter(system);
+    this.epoch = StoreExtension.of(system).store().recoveryEpoch();
+  }
+
+  /** Makes an account; whether it is new. */
+  public CompletionStage<Boolean> create(AccountId account, PasswordHash hash) {
+    // By this id the entity knows again what was written here.
+    ContentId operation = ContentId.random();
+    Create create = new Create(operation, hash.toString(), system.ignoreRef());
+    AccountContext context = new AccountContext(clock.instant(), settings, 0, epoch);
+    return events
+        .write(
+            Account.persistenceId(account),
+            create.decide(AccountState.absent(account), context).changes())
+        .thenCompose(
+            isWritten ->
+                isWritten
+                    ? CompletableFuture.completedStage(true)
+                    : shards.ask(
+                        shards.entity(Account.TYPE, account.address()),
+                        replyTo -> new Create(operation, hash.toString(), replyTo)));
+  }
+}

@@ -1,0 +1,119 @@
+package dev.staffetta.account;
+
+import dev.staffetta.account.AccountCommand.GetCredentials;
+import dev.staffetta.account.LoginCommand.BrowserLoginResult;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Directory.LastLogin;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+
+/** Reads and updates credentials in the account entities. Thread-safe. */
+public final class CredentialStore {
+  /** What nobody waits for is written when the client that has just logged in has what it wants. */
+  private static final Duration WRITE_DELAY = Duration.ofSeconds(2);
+
+  private final ActorSystem<?> system;
+  private final EntitySharding shards;
+
+  public CredentialStore(ActorSystem<?> system, EntitySharding shards) {
+    this.system = system;
+    this.shards = shards;
+  }
+
+  /** Refused with NONEXISTENT where there is no such account. */
+  public CompletionStage<Credentials> of(AccountId account) {
+    return shards.ask(entity(account), GetCredentials::new);
+  }
+
+  /** When an account was used last; empty: that is not known. */
+  public static CompletionStage<Optional<LastLogin>> last(
+      EntitySharding shards, AccountId account) {
+    return shards
+        .ask(shards.entity(Account.TYPE, account.address()), GetCredentials::new)
+        .thenApply(known -> known.logins().last());
+  }
+
+  /** Empty: there is no such account. */
+  public CompletionStage<Optional<Credentials>> find(AccountId account) {
+    return of(account)
+        .handle(
+            (known, failure) -> {
+              if (failure == null) {
+                return Optional.of(known);
+              }
+              Refusal refusal = Refusal.of(failure);
+              if (refusal.code() == Refusal.Code.NONEXISTENT) {
+                return Optional.empty();
+              }
+              throw refusal;
+            });
+  }
+
+  /** Changes something. */
+  public CompletionStage<Done> change(
+      AccountId account, Function<ActorRef<EntityReply<Done>>, AccountCommand> command) {
+    return shards.ask(entity(account), command);
+  }
+
+  /** Lets a browser in, or says why not. */
+  public CompletionStage<BrowserLoginResult> openBrowserSession(
+      AccountId account,
+      Function<ActorRef<EntityReply<BrowserLoginResult>>, AccountCommand> command) {
+    return shards.ask(entity(account), command);
+  }
+
+  /** Changes something that nobody waits for: what does not work now works after a later login. */
+  public void changeLater(
+      AccountId account, Function<ActorRef<EntityReply<Done>>, AccountCommand> command) {
+    var unused =
+        CompletableFuture.supplyAsync(
+                () -> change(account, command),
+                CompletableFuture.delayedExecutor(
+                    WRITE_DELAY.toMillis(),
+                    TimeUnit.MILLISECONDS,
+                    system.executionContext()::execute))
+            .thenCompose(changed -> changed)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    system.log().debug("{} does not remember a login", account, failure);
+                  }
+                });
+  }
+
+  /** Keeps a password by a better hash; nobody waits for that either. */
+  public void upgradeHash(
+      AccountId account, PasswordHash old, CompletionStage<PasswordHash> better) {
+    var unused =
+        better
+            .thenCompose(
+                hash ->
+                    shards.<AccountCommand, Done>ask(
+                        entity(account),
+                        replyTo ->
+                            new AccountCommand.ChangePassword(
+                                hash.toString(), Optional.of(old.toString()), replyTo)))
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    system.log().debug("the password of {} is not hashed anew", account, failure);
+                  }
+                });
+  }
+
+  private EntityRef<AccountCommand> entity(AccountId account) {
+    return shards.entity(Account.TYPE, account.address());
+  }
+}

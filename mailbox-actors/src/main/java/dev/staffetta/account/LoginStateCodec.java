@@ -1,0 +1,123 @@
+package dev.staffetta.account;
+
+import dev.staffetta.account.LoginState.LdapPassword;
+import dev.staffetta.account.LoginState.StoredAppPassword;
+import dev.staffetta.account.LoginState.StoredBrowserSession;
+import dev.staffetta.account.proto.AccountProto;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.ports.Directory.LastLogin;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** {@link LoginState} to and from the messages of {@code account.proto}. */
+final class LoginStateCodec {
+  private LoginStateCodec() {}
+
+  static AccountProto.Logins logins(LoginState logins) {
+    AccountProto.Logins.Builder result = AccountProto.Logins.newBuilder();
+    logins.appPasswords().forEach(kept -> result.addAppPasswords(appPassword(kept)));
+    logins
+        .pages()
+        .forEach(
+            page ->
+                result.addPages(
+                    AccountProto.Logins.Page.newBuilder()
+                        .setToken(page.token())
+                        .setUntil(page.until().getEpochSecond())));
+    logins
+        .secondFactor()
+        .ifPresent(
+            factor ->
+                result.setSecondFactor(
+                    AccountProto.Logins.SecondFactor.newBuilder()
+                        .setSecret(factor.secret())
+                        .setOn(factor.isOn())
+                        .setLastStep(factor.lastStep())
+                        .addAllRecovery(factor.recovery())));
+    logins
+        .last()
+        .ifPresent(
+            last ->
+                result.setLast(
+                    AccountProto.Logins.LastLogin.newBuilder()
+                        .setDay((int) last.day().toEpochDay())
+                        .setProtocol(protocol(last.protocol()))));
+    logins
+        .elsewhere()
+        .ifPresent(
+            elsewhere ->
+                result.setElsewhere(
+                    AccountProto.Logins.Elsewhere.newBuilder()
+                        .setPasswordHash(elsewhere.passwordHash())
+                        .setTaken(elsewhere.taken().getEpochSecond())));
+    return result.build();
+  }
+
+  static LoginState logins(AccountProto.Logins logins) {
+    return new LoginState(
+        logins.getAppPasswordsList().stream().map(LoginStateCodec::appPassword).toList(),
+        logins.getPagesList().stream()
+            .map(
+                page ->
+                    new StoredBrowserSession(
+                        page.getToken(), Instant.ofEpochSecond(page.getUntil())))
+            .toList(),
+        logins.hasSecondFactor()
+            ? Optional.of(secondFactor(logins.getSecondFactor()))
+            : Optional.empty(),
+        protocol(logins.getLast().getProtocol())
+            .map(by -> new LastLogin(LocalDate.ofEpochDay(logins.getLast().getDay()), by)),
+        logins.hasElsewhere()
+            ? Optional.of(
+                new LdapPassword(
+                    logins.getElsewhere().getPasswordHash(),
+                    Instant.ofEpochSecond(logins.getElsewhere().getTaken())))
+            : Optional.empty());
+  }
+
+  private static AccountProto.Logins.AppPassword appPassword(StoredAppPassword kept) {
+    return AccountProto.Logins.AppPassword.newBuilder()
+        .setName(kept.shown().name())
+        .addAllOpens(kept.shown().opens().stream().sorted().map(LoginStateCodec::protocol).toList())
+        .setMade(kept.shown().made().getEpochSecond())
+        .setLastUsedDay(
+            kept.shown().lastUsed().map(LocalDate::toEpochDay).map(Long::intValue).orElse(0))
+        .setDigest(kept.digest())
+        .build();
+  }
+
+  private static StoredAppPassword appPassword(AccountProto.Logins.AppPassword kept) {
+    return new StoredAppPassword(
+        new AppPassword(
+            kept.getName(),
+            kept.getOpensList().stream()
+                .flatMap(protocol -> protocol(protocol).stream())
+                .collect(Collectors.toSet()),
+            Instant.ofEpochSecond(kept.getMade()),
+            Optional.of(kept.getLastUsedDay()).filter(day -> day > 0).map(LocalDate::ofEpochDay)),
+        kept.getDigest());
+  }
+
+  private static TotpEnrollment secondFactor(AccountProto.Logins.SecondFactor factor) {
+    return new TotpEnrollment(
+        factor.getSecret(), factor.getOn(), factor.getLastStep(), factor.getRecoveryList());
+  }
+
+  static AccountProto.MailProtocol protocol(MailProtocol protocol) {
+    return AccountProto.MailProtocol.valueOf(protocol.name());
+  }
+
+  /** Empty: a later version knows it. */
+  static Optional<MailProtocol> protocol(AccountProto.MailProtocol protocol) {
+    return switch (protocol) {
+      case IMAP -> Optional.of(MailProtocol.IMAP);
+      case POP3 -> Optional.of(MailProtocol.POP3);
+      case SMTP -> Optional.of(MailProtocol.SMTP);
+      case JMAP -> Optional.of(MailProtocol.JMAP);
+      case UNKNOWN, UNRECOGNIZED -> Optional.empty();
+    };
+  }
+}

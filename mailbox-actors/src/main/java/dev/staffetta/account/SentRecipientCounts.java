@@ -1,0 +1,68 @@
+package dev.staffetta.account;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The number of recipients an account has recently sent to, in slots of a few minutes: enough for
+ * the hourly and daily totals.
+ *
+ * @param slots of the last day, ascending
+ */
+record SentRecipientCounts(List<Slot> slots) {
+  static final SentRecipientCounts NONE = new SentRecipientCounts(List.of());
+
+  private static final Duration SLOT = Duration.ofMinutes(10);
+  private static final long SLOTS_PER_HOUR = 6;
+  private static final long SLOTS_PER_DAY = 24 * SLOTS_PER_HOUR;
+
+  /**
+   * Some minutes.
+   *
+   * @param number since 1970
+   */
+  record Slot(long number, int recipients) {}
+
+  SentRecipientCounts {
+    slots = List.copyOf(slots);
+  }
+
+  /** The number of the slot of a time. */
+  static long slot(Instant time) {
+    return time.getEpochSecond() / SLOT.toSeconds();
+  }
+
+  /**
+   * With more in a slot; what is a day older is forgotten, and what a clock that was ahead has left
+   * in the time to come.
+   */
+  SentRecipientCounts plus(long slot, int recipients) {
+    List<Slot> result = new ArrayList<>();
+    int there = 0;
+    for (Slot old : slots) {
+      if (old.number == slot) {
+        there = old.recipients;
+      } else if (old.number > slot - SLOTS_PER_DAY && old.number < slot + SLOTS_PER_HOUR) {
+        result.add(old);
+      }
+    }
+    result.add(new Slot(slot, there + recipients));
+    return new SentRecipientCounts(result);
+  }
+
+  /** In the hour that ends with a slot. */
+  int lastHour(long slot) {
+    return since(slot - SLOTS_PER_HOUR);
+  }
+
+  /** In the day that ends with a slot. */
+  int lastDay(long slot) {
+    return since(slot - SLOTS_PER_DAY);
+  }
+
+  private int since(long before) {
+    return slots.stream().filter(slot -> slot.number > before).mapToInt(Slot::recipients).sum();
+  }
+}

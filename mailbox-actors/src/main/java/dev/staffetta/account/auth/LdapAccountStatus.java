@@ -1,0 +1,55 @@
+package dev.staffetta.account.auth;
+
+import com.unboundid.ldap.sdk.Entry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tells from a directory entry whether its user is disabled or expired. A lockout after failed
+ * logins does not count: anybody can cause one, and it would take the user's app passwords too.
+ */
+final class LdapAccountStatus {
+  /** What {@link #isDisabled} reads; some are operational, so they must be asked for by name. */
+  static final List<String> ATTRIBUTES =
+      List.of(
+          "userAccountControl",
+          "accountExpires",
+          "pwdAccountLockedTime",
+          "pwdEndTime",
+          "nsAccountLock",
+          "shadowExpire");
+
+  /** Active Directory's flag ACCOUNTDISABLE. */
+  private static final long DISABLED = 2;
+
+  /** Active Directory counts time from here, in units of 100 ns. */
+  private static final Instant WINDOWS_EPOCH = Instant.parse("1601-01-01T00:00:00Z");
+
+  private static final long WINDOWS_TICKS_PER_SECOND = 10_000_000;
+
+  /** OpenLDAP's password policy: locked until an administrator unlocks it. */
+  private static final String LOCKED_PERMANENTLY = "00000101";
+
+  private LdapAccountStatus() {}
+
+  static boolean isDisabled(Entry entry, Instant now) {
+    long windowsNow = Duration.between(WINDOWS_EPOCH, now).toSeconds() * WINDOWS_TICKS_PER_SECOND;
+    long today = Duration.between(Instant.EPOCH, now).toDays();
+    return number(entry, "userAccountControl").filter(flags -> (flags & DISABLED) != 0).isPresent()
+        || number(entry, "accountExpires").filter(end -> end > 0 && end <= windowsNow).isPresent()
+        || Optional.ofNullable(entry.getAttributeValue("pwdAccountLockedTime"))
+            .filter(time -> time.startsWith(LOCKED_PERMANENTLY))
+            .isPresent()
+        || Optional.ofNullable(entry.getAttributeValueAsDate("pwdEndTime"))
+            .filter(end -> !end.toInstant().isAfter(now))
+            .isPresent()
+        || "true".equalsIgnoreCase(entry.getAttributeValue("nsAccountLock"))
+        || number(entry, "shadowExpire").filter(day -> day > 0 && day <= today).isPresent();
+  }
+
+  private static Optional<Long> number(Entry entry, String attribute) {
+    return Optional.ofNullable(entry.getAttributeValueAsLong(attribute));
+  }
+}

@@ -1,0 +1,20 @@
+package dev.staffetta.account.auth;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.sharding.EntityMessage;
+import java.util.Collections;
+import java.util.Set;
+
+/**
+ * Tells nodes to end the sessions that logged in to an account with one of these credentials.
+ *
+ * @param means as {@link CredentialTags} names them; empty: whatever it was
+ */
+@JsonTypeName("Revoked")
+public record SessionRevocation(AccountId account, Set<String> means) implements EntityMessage {
+  /** Whether it ends a session that came by these. */
+  boolean ends(Set<String> sessionsMeans) {
+    return means.isEmpty() || !Collections.disjoint(means, sessionsMeans);
+  }
+}

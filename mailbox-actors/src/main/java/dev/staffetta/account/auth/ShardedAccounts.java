@@ -1,0 +1,152 @@
+package dev.staffetta.account.auth;
+
+import dev.staffetta.account.Account;
+import dev.staffetta.account.AccountCommand;
+import dev.staffetta.account.CredentialIds;
+import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.LoginCommand.RecordLogin;
+import dev.staffetta.account.LoginState;
+import dev.staffetta.account.MaildropLease;
+import dev.staffetta.account.auth.Authenticator.LoginAttempt;
+import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
+import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.sharding.EntitySharding;
+import java.net.InetAddress;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+
+/** {@link Accounts} over the {@link Account} entities, for one protocol. */
+public final class ShardedAccounts implements Accounts {
+
+  private final MailProtocol protocol;
+  private final ActorSystem<?> system;
+  private final EntitySharding shards;
+  private final EntitySharding.Timeouts patience;
+  private final Authenticator entrance;
+  private final CredentialStore stored;
+  private final Clock clock;
+
+  public ShardedAccounts(
+      MailProtocol protocol,
+      ActorSystem<?> system,
+      EntitySharding shards,
+      EntitySharding.Timeouts patience,
+      Authenticator entrance,
+      CredentialStore stored,
+      Clock clock) {
+    this.protocol = protocol;
+    this.system = system;
+    this.shards = shards;
+    this.patience = patience;
+    this.entrance = entrance;
+    this.stored = stored;
+    this.clock = clock;
+  }
+
+  @Override
+  public CompletionStage<AuthenticatedSession> authenticate(
+      String user, String password, InetAddress client, Runnable end) {
+    LoginAttempt visitor = entrance.loginAttempt(user, client);
+    return entrance
+        .attempt(visitor, () -> admitted(visitor, password, end))
+        .thenApply(
+            admission -> {
+              Authenticator.logLogin(admission.account(), client);
+              return admission;
+            });
+  }
+
+  private CompletionStage<AuthenticatedSession> admitted(
+      LoginAttempt visitor, String password, Runnable end) {
+    return entrance
+        .identify(visitor, password)
+        .thenCompose(
+            who ->
+                entrance
+                    .admit(
+                        who.account(), visitor.client(), means(who), who.lasts(), who.began(), end)
+                    .<CompletionStage<AuthenticatedSession>>map(
+                        admission -> {
+                          note(who);
+                          return CompletableFuture.completedStage(
+                              who.appPassword()
+                                  .map(app -> admission.limitedTo(app.opens()))
+                                  .orElse(admission)
+                                  .withCredential(credentialId(who, password)));
+                        })
+                    .orElseGet(() -> admitted(visitor, password, end)));
+  }
+
+  private static String credentialId(VerifiedLogin who, String password) {
+    return who.appPassword().isPresent()
+        ? CredentialIds.ofAppPassword(RandomSecret.digestOfLetters(password))
+        : AuthenticatedSession.OWN_PASSWORD;
+  }
+
+  /** By what somebody comes; refused where that does not open this protocol. */
+  private Set<String> means(VerifiedLogin who) {
+    Optional<AppPassword> used = who.appPassword();
+    if (used.isPresent()) {
+      if (!used.get().opens().contains(protocol)) {
+        throw new Refusal(
+            Refusal.Code.NOPERM, "this app password is for other protocols than " + protocol);
+      }
+      return CredentialTags.appPassword(used.get().name());
+    }
+    if (who.credentials().logins().requiresSecondFactor()) {
+      throw new Refusal(
+          Refusal.Code.NOPERM,
+          "the account has a second factor: " + protocol + " wants an app password");
+    }
+    return CredentialTags.password();
+  }
+
+  /** Remembers that the account was used; nobody waits for it. */
+  private void note(VerifiedLogin who) {
+    LoginState before = who.credentials().logins();
+    Optional<String> appPassword = who.appPassword().map(AppPassword::name);
+    if (!before.afterLogin(protocol, appPassword, clock.instant()).equals(before)) {
+      stored.changeLater(who.account(), replyTo -> new RecordLogin(protocol, appPassword, replyTo));
+    }
+  }
+
+  @Override
+  public CompletionStage<Set<String>> validCredentials(AccountId account) {
+    return stored.of(account).thenApply(known -> CredentialIds.of(known.logins(), clock.instant()));
+  }
+
+  @Override
+  public CompletionStage<MaildropLock> lockMaildrop(AccountId account) {
+    CompletableFuture<MaildropLock> locked = new CompletableFuture<>();
+    system.systemActorOf(
+        MaildropLease.create(entity(account), locked, patience),
+        "maildrop-" + UUID.randomUUID(),
+        Props.empty());
+    return locked;
+  }
+
+  @Override
+  public CompletionStage<Void> countRecipient(AccountId account) {
+    return shards
+        .<AccountCommand, Done>ask(
+            entity(account), replyTo -> new AccountCommand.CountRecipients(1, replyTo))
+        .thenAccept(counted -> {});
+  }
+
+  private EntityRef<AccountCommand> entity(AccountId account) {
+    return shards.entity(Account.TYPE, account.address());
+  }
+}

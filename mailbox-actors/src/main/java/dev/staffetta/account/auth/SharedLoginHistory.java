@@ -1,0 +1,91 @@
+package dev.staffetta.account.auth;
+
+import dev.staffetta.account.auth.LoginEvent.Outcome;
+import dev.staffetta.config.AccountSettings.Throttle;
+import dev.staffetta.model.AccountId;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.UUID;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.pubsub.Topic;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's {@link LoginHistory}, updated with the logins on all other nodes, so that an attacker
+ * gains nothing by switching nodes. An unreachable node misses those updates and counts on its own.
+ * Thread-safe.
+ */
+final class SharedLoginHistory {
+  private static final Logger log = LoggerFactory.getLogger(SharedLoginHistory.class);
+
+  private final String node = UUID.randomUUID().toString();
+  private final LoginHistory history;
+  private final ActorRef<Topic.Command<LoginEvent>> everywhere;
+
+  SharedLoginHistory(ActorSystem<?> system, Throttle settings, MeterRegistry meters) {
+    history = new LoginHistory(settings.failures(), settings.forget(), System::nanoTime);
+    everywhere =
+        system.systemActorOf(Topic.create(LoginEvent.class, "logins"), "logins", Props.empty());
+    ActorRef<LoginEvent> here =
+        system.systemActorOf(
+            Behaviors.receive(LoginEvent.class)
+                .onMessage(
+                    LoginEvent.class,
+                    seen -> {
+                      hear(seen);
+                      return Behaviors.same();
+                    })
+                .build(),
+            "logins-here",
+            Props.empty());
+    everywhere.tell(Topic.subscribe(here));
+    Gauge.builder("staffetta.accounts.guessed", history, LoginHistory::accountsUnderAttack)
+        .description("Accounts at whose passwords somebody guesses just now, on any node")
+        .register(meters);
+  }
+
+  private void hear(LoginEvent seen) {
+    if (seen.node().equals(node)) {
+      return;
+    }
+    if (seen.outcome() == Outcome.RIGHT) {
+      var unused = history.recordSuccess(seen.account(), seen.client());
+      return;
+    }
+    history.recordFailure(seen.account(), seen.client());
+    if (seen.outcome() == Outcome.TOLD) {
+      history.markAttackReported(seen.account());
+    }
+  }
+
+  void recordSuccess(AccountId account, String client) {
+    if (history.recordSuccess(account, client)) {
+      tell(account, client, Outcome.RIGHT);
+    }
+  }
+
+  void recordFailure(AccountId account, String client) {
+    history.recordFailure(account, client);
+    boolean isTold = history.shouldReportAttack(account);
+    if (isTold) {
+      log.warn(
+          "somebody guesses the password of {}: who logs in as it from where it is not known has to"
+              + " wait a little",
+          account);
+    }
+    tell(account, client, isTold ? Outcome.TOLD : Outcome.WRONG);
+  }
+
+  private void tell(AccountId account, String client, Outcome outcome) {
+    everywhere.tell(Topic.publish(new LoginEvent(node, account, client, outcome)));
+  }
+
+  /** What is known by now. */
+  LoginHistory current() {
+    return history;
+  }
+}

@@ -1,0 +1,106 @@
+package dev.staffetta.account.password;
+
+import dev.staffetta.config.AccountSettings.Passwords;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A stored password hash. New hashes are Argon2id. Imported accounts keep the other server's hash
+ * until the user logs in, except that weak hashes ({@link #isWeak}) are replaced earlier by a
+ * background job.
+ *
+ * <p>Hashing and verifying can take tens of milliseconds and megabytes, so they must not run on a
+ * thread that may not block.
+ */
+public interface PasswordHash {
+  /** Whether this is the password. */
+  boolean verify(String password);
+
+  /** Whether a new hash under these settings would be no better. */
+  boolean isAsGoodAs(Passwords settings);
+
+  /** As it is kept, and read again by {@link #parse}. */
+  @Override
+  String toString();
+
+  /** Hashes a new password with a new salt. */
+  static PasswordHash of(String password, Passwords settings) {
+    return Argon2Hash.of(password, settings);
+  }
+
+  /**
+   * Hashes a new password in a few microseconds: for many that come at once, until there is time to
+   * do better.
+   */
+  static PasswordHash weak(String password) {
+    return SaltedDigest.of(password);
+  }
+
+  /**
+   * Whether a hash, as it is kept, is so quick to compute that whoever gets it can try billions of
+   * passwords.
+   */
+  static boolean isWeak(String hash) {
+    return SaltedDigest.isSaltedDigest(hash);
+  }
+
+  /**
+   * Reads a hash: a PHC or crypt(3) string, perhaps after its scheme in braces as Dovecot writes it
+   * ({@code {BLF-CRYPT}$2y$…}), or a digest or PBKDF2 after its scheme. DES of crypt(3) has no form
+   * of its own, and looks like any password of 13 letters: it is known by its scheme only.
+   *
+   * @return empty: it is none that is known, or would cost too much to verify
+   */
+  static Optional<PasswordHash> parse(String text) {
+    Matcher matcher = Schemes.PREFIXED.matcher(text);
+    if (!matcher.matches()) {
+      return text.startsWith("$") ? unnamed(text) : Optional.empty();
+    }
+    String scheme = matcher.group(1).toUpperCase(Locale.ROOT);
+    String value = matcher.group(2);
+    if (scheme.startsWith(WrappedDigest.PREFIX)) {
+      return WrappedDigest.parse(scheme.substring(WrappedDigest.PREFIX.length()), value);
+    }
+    return switch (scheme) {
+      case "ARGON2ID", "ARGON2I" -> Argon2Hash.parse(value).map(hash -> hash);
+      case "CRYPT", "BLF-CRYPT", "SHA256-CRYPT", "SHA512-CRYPT", "MD5-CRYPT", "DES-CRYPT" ->
+          CryptHash.parse(value).or(() -> SaltedDigest.ofCrypt(value));
+      case "SSHA", "SSHA256", "SSHA512", "SMD5", "SHA", "SHA256", "SHA512", "LDAP-MD5" ->
+          SaltedDigest.parse(scheme, value);
+      case "SHA1" -> SaltedDigest.parse("SHA", value);
+      // Dovecot takes both for it.
+      case "MD5" ->
+          value.startsWith("$")
+              ? SaltedDigest.ofCrypt(value)
+              : SaltedDigest.parse("LDAP-MD5", value);
+      case "PLAIN-MD5" -> hexadecimal(value);
+      case "PBKDF2" -> Pbkdf2Hash.parse(value);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<PasswordHash> unnamed(String text) {
+    return Argon2Hash.parse(text)
+        .<PasswordHash>map(hash -> hash)
+        .or(() -> CryptHash.parse(text))
+        .or(() -> SaltedDigest.ofCrypt(text));
+  }
+
+  private static Optional<PasswordHash> hexadecimal(String md5) {
+    return md5.matches("[0-9A-Fa-f]{32}")
+        ? SaltedDigest.parse(
+            "LDAP-MD5", Base64.getEncoder().encodeToString(HexFormat.of().parseHex(md5)))
+        : Optional.empty();
+  }
+
+  /** What stands before a hash. */
+  final class Schemes {
+    private static final Pattern PREFIXED = Pattern.compile("\\{([A-Za-z0-9.-]{1,20})\\}(.*)");
+
+    private Schemes() {}
+  }
+}

@@ -1,0 +1,420 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.incoming.learning.LazyMessageFeatures;
+import dev.staffetta.incoming.learning.SpamFilterService;
+import dev.staffetta.incoming.reports.DmarcReportReceiver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.relay.DsnRequest.ReportedRecipient;
+import dev.staffetta.relay.DsnSender;
+import dev.staffetta.relay.RelayQueues;
+import dev.staffetta.rules.SieveFilterRunner;
+import dev.staffetta.rules.VacationReplySender;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster's {@link DeliveryService}. A message goes to the INBOX of each local account once,
+ * however many of the addresses resolve to it, and to the relay queues of remote domains.
+ *
+ * <p>A message is accepted when every copy is stored or the sender has been notified of the
+ * recipients that failed. Retrying the same message keeps what was stored before and creates no
+ * duplicates, because mailboxes and queues recognize the content ids.
+ */
+public final class ClusterDeliveryService implements DeliveryService {
+  private static final Logger log = LoggerFactory.getLogger(ClusterDeliveryService.class);
+
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final RecipientResolver recipients;
+  private final Quotas quotas;
+  private final Accounts accounts;
+  private final ForwardingGuard guard;
+  private final LocalDelivery placement;
+  private final SpamFilterService readers;
+  private final DeliveryFanOut distribution;
+  private final Materializer materializer;
+  private final Clock clock;
+  private final SrsRewriter rewriting;
+  private final DeliveringDsnSender reports;
+  private final SenderNotifier news;
+  private final SieveDelivery ruled;
+
+  /** Set once, when the queues are there. */
+  private volatile Optional<RelayQueues> queues = Optional.empty();
+
+  /**
+   * @param accounts count the recipients of Sieve redirects
+   * @param incomingReports looks for reports in what strangers send
+   * @param distribution how a message is brought to all its mailboxes and queues
+   * @param rules of accounts that have some
+   * @param answers sends by these deliveries what is answered for who is away
+   * @param forwarding key of rewritten senders; empty: none is
+   * @param meters where is told how long it takes
+   */
+  public ClusterDeliveryService(
+      RecipientResolver recipients,
+      Quotas quotas,
+      Accounts accounts,
+      Mailboxes mailboxes,
+      Folders folders,
+      SpamFilterService readers,
+      DmarcReportReceiver incomingReports,
+      Materializer materializer,
+      Clock clock,
+      DeliveryFanOut distribution,
+      SieveFilterRunner rules,
+      Function<DeliveryService, VacationReplySender> answers,
+      String forwarding,
+      DeliveringDsnSender.Settings reports,
+      MeterRegistry meters) {
+    this.recipients = recipients;
+    this.quotas = quotas;
+    this.accounts = accounts;
+    this.guard = new ForwardingGuard(recipients);
+    this.placement = new LocalDelivery(mailboxes, folders, readers, incomingReports, meters);
+    this.readers = readers;
+    this.distribution = distribution;
+    this.materializer = materializer;
+    this.clock = clock;
+    this.rewriting = new SrsRewriter(forwarding);
+    this.reports = new DeliveringDsnSender(this, reports, materializer, clock);
+    this.news = new SenderNotifier(this.reports, distribution);
+    this.ruled = new SieveDelivery(rules, answers.apply(this), placement, folders, distribution);
+  }
+
+  /** Sends mail for other domains through these queues from now on. */
+  public void relayThrough(RelayQueues relay) {
+    queues = Optional.of(relay);
+  }
+
+  /** Reports go the way of all mail. */
+  public DsnSender reports() {
+    return reports;
+  }
+
+  @Override
+  public boolean isRelaying() {
+    return queues.isPresent();
+  }
+
+  @Override
+  public CompletionStage<RecipientStatus> find(MailAddress recipient) {
+    Optional<MailAddress> sender = rewriting.original(recipient, clock.instant());
+    if (sender.isPresent()) {
+      return leadsSomewhere(sender.get())
+          .thenApply(who -> who == RecipientStatus.UNKNOWN ? who : RecipientStatus.RETURN);
+    }
+    return recipients
+        .resolve(recipient)
+        .thenCompose(
+            resolution -> {
+              if (resolution instanceof AddressResolution.NoSuchDomain) {
+                return CompletableFuture.completedStage(RecipientStatus.REMOTE);
+              }
+              if (resolution instanceof AddressResolution.Account found) {
+                return localIfRoom(found.account());
+              }
+              if (resolution instanceof AddressResolution.Forwarded forwarded
+                  && forwarded.keepsCopy()) {
+                return localIfRoom(forwarded.account());
+              }
+              return resolution instanceof AddressResolution.Unknown
+                  ? CompletableFuture.completedStage(RecipientStatus.UNKNOWN)
+                  : leadsSomewhere(recipient);
+            });
+  }
+
+  /** What leads to others may lead to accounts that are no more. */
+  private CompletionStage<RecipientStatus> leadsSomewhere(MailAddress address) {
+    return recipients
+        .destinations(List.of(address))
+        .thenCompose(
+            all -> {
+              if (all.isEmpty()) {
+                return CompletableFuture.completedStage(RecipientStatus.UNKNOWN);
+              }
+              // Where others are behind it too, they are to have their mail.
+              return all.remote().isEmpty() && all.accounts().size() == 1
+                  ? localIfRoom(all.accounts().keySet().iterator().next())
+                  : CompletableFuture.completedStage(RecipientStatus.LOCAL);
+            });
+  }
+
+  private CompletionStage<RecipientStatus> localIfRoom(AccountId account) {
+    return quotas
+        .hasRoom(account, 1)
+        .thenApply(hasRoom -> hasRoom ? RecipientStatus.LOCAL : RecipientStatus.FULL);
+  }
+
+  @Override
+  public CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
+    Instant now = clock.instant();
+    return destinations(envelope, now)
+        .thenCompose(
+            all -> {
+              if (all.isEmpty()) {
+                throw new Refusal(Refusal.Code.UNAVAILABLE, "no recipient is here any more");
+              }
+              return bring(
+                  new DeliveryProgress(envelope, message, message, now, Set.of()), all, () -> DONE);
+            })
+        .thenRun(
+            () ->
+                envelope
+                    .options()
+                    .submitter()
+                    .ifPresent(
+                        owner ->
+                            readers
+                                .contacts()
+                                .recordSent(
+                                    owner, envelope.recipients(), message.summary().envelope())));
+  }
+
+  /**
+   * A message on its way, and how far it has come.
+   *
+   * @param onward the same by the name under which it goes to other servers
+   * @param passed accounts whose rules have sent it on
+   */
+  private record DeliveryProgress(
+      Envelope envelope,
+      SpooledMessage message,
+      SpooledMessage onward,
+      Instant now,
+      Set<AccountId> passed) {}
+
+  /**
+   * Places a message here and queues it for other servers.
+   *
+   * @param limit is asked before anything is queued, and may refuse
+   */
+  private CompletionStage<Void> bring(
+      DeliveryProgress mail, ResolvedRecipients all, Supplier<CompletionStage<Void>> limit) {
+    if (!all.remote().isEmpty() && queues.isEmpty()) {
+      throw new Refusal(
+          Refusal.Code.UNAVAILABLE, "mail to other servers cannot be sent from here yet");
+    }
+    if (all.remote().isEmpty()) {
+      return place(mail, all, places(mail, all, List.of()));
+    }
+    return guard
+        .isForgery(mail.envelope(), all)
+        .thenCompose(
+            isForgery ->
+                isForgery
+                    ? keepHere(mail, all)
+                    : limit.get().thenCompose(allowed -> forward(mail, all)));
+  }
+
+  /** An account keeps what it would forward; an alias refuses it for its addresses elsewhere. */
+  private CompletionStage<Void> keepHere(DeliveryProgress mail, ResolvedRecipients all) {
+    log.info("{} fails DMARC for a local domain and is not forwarded", mail.message().content());
+    ResolvedRecipients kept = all.withoutLoops(account -> true);
+    List<DeliveryFanOut.Destination> places = places(mail, kept, List.of());
+    if (!kept.remote().isEmpty()) {
+      places.add(
+          new DeliveryFanOut.Destination(
+              kept.remote().values().stream().distinct().toList(),
+              () -> CompletableFuture.failedStage(ForwardingGuard.refusal())));
+    }
+    return place(mail, kept, places);
+  }
+
+  private CompletionStage<Void> forward(DeliveryProgress mail, ResolvedRecipients all) {
+    return RelayHeaderInfo.of(mail.message(), materializer)
+        .thenCompose(
+            start -> {
+              ResolvedRecipients open =
+                  all.withoutLoops(account -> start.wasForwardedBy(account.address()));
+              List<RelayedMessage> onward =
+                  RelayedMessage.of(
+                      mail.envelope(), open, mail.onward(), start, rewriting, mail.now());
+              return place(mail, open, places(mail, open, onward));
+            });
+  }
+
+  private CompletionStage<Void> place(
+      DeliveryProgress mail, ResolvedRecipients all, List<DeliveryFanOut.Destination> places) {
+    Envelope envelope = mail.envelope();
+    SpooledMessage message = mail.message();
+    Instant now = mail.now();
+    return distribution
+        .deliverAll(places)
+        .thenCompose(
+            refused -> {
+              List<ReportedRecipient> failed = SenderNotifier.failed(all, refused, now);
+              return news.reportFailures(envelope, all, failed, message, now)
+                  .thenCompose(told -> news.reportSuccess(envelope, all, failed, message, now));
+            });
+  }
+
+  /**
+   * Also who is behind an address that we made of a sender. That is nobody else's, not even where a
+   * domain has an alias for all that is nobody's, and takes only what comes back to the sender:
+   * whoever got his mail knows the address, and could send to him through us.
+   */
+  private CompletionStage<ResolvedRecipients> destinations(Envelope envelope, Instant now) {
+    List<MailAddress> addresses = envelope.recipients();
+    Optional<MailAddress> sender =
+        addresses.stream().flatMap(address -> rewriting.original(address, now).stream()).findAny();
+    if (sender.isEmpty()) {
+      return recipients.destinations(addresses);
+    }
+    if (envelope.reversePath().isPresent() || addresses.size() > 1) {
+      return CompletableFuture.failedStage(
+          new Refusal(
+              Refusal.Code.NOPERM,
+              "the sender of a forwarded mail gets reports only, each by itself"));
+    }
+    return recipients
+        .destinations(List.of(sender.get()))
+        .thenApply(all -> all.withOrigin(addresses.get(0)));
+  }
+
+  /** Where it goes: the INBOXes of accounts here, and the queues of other domains. */
+  private List<DeliveryFanOut.Destination> places(
+      DeliveryProgress mail, ResolvedRecipients all, List<RelayedMessage> onward) {
+    List<DeliveryFanOut.Destination> places = new ArrayList<>();
+    LazyMessageFeatures reading = readers.featuresOf(mail.message());
+    all.accounts()
+        .forEach(
+            (account, recipient) ->
+                places.add(
+                    new DeliveryFanOut.Destination(
+                        List.of(recipient), way(mail, all, account, recipient, reading))));
+    for (RelayedMessage copy : onward) {
+      places.add(
+          new DeliveryFanOut.Destination(
+              copy.outbound().recipients(),
+              () ->
+                  queues
+                      .orElseThrow()
+                      .accept(copy.outbound(), copy.message())
+                      .whenComplete(
+                          (accepted, failure) -> logged(copy, mail.message(), failure == null))));
+    }
+    return places;
+  }
+
+  private Supplier<CompletionStage<Void>> way(
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      AccountId account,
+      MailAddress recipient,
+      LazyMessageFeatures reading) {
+    if (mail.envelope().isJunkFor(recipient)) {
+      return () -> placement.deliver(account, mail.message(), true, mail.now());
+    }
+    Supplier<CompletionStage<Void>> good =
+        all.ruled().contains(account) && !mail.passed().contains(account)
+            ? ruled.newTask(arrival(mail, all, account, recipient))::execute
+            : () -> placement.deliver(account, mail.message(), false, mail.now());
+    return SanitizedEnvelope.isInbound(mail.envelope().options())
+        ? placement.spamFilteredDelivery(account, mail.message(), reading, good, mail.now())
+        : good;
+  }
+
+  private SieveDelivery.Arrival arrival(
+      DeliveryProgress mail, ResolvedRecipients all, AccountId account, MailAddress recipient) {
+    return new SieveDelivery.Arrival(
+        account,
+        mail.envelope(),
+        recipient,
+        all.expanded().contains(recipient),
+        mail.message(),
+        mail.now(),
+        targets -> sendOn(mail, all, account, recipient, targets));
+  }
+
+  /** As if the account forwarded its mail there: but what comes back to it stays in its INBOX. */
+  private CompletionStage<Void> sendOn(
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      AccountId account,
+      MailAddress recipient,
+      List<MailAddress> targets) {
+    SpooledMessage message = mail.message();
+    Set<AccountId> passed = new HashSet<>(mail.passed());
+    passed.add(account);
+    DeliveryProgress further =
+        new DeliveryProgress(
+            new SanitizedEnvelope(mail.envelope().options(), all)
+                .forwardedEnvelope(mail.envelope(), recipient),
+            message,
+            // Where the account forwards its mail, too, the queues know that by its own name.
+            all.forwarders().containsValue(account)
+                ? new HeaderRewrittenMessage(
+                    message, message.content().derived("rules"), ByteString.emptyByteString(), 0)
+                : message,
+            mail.now(),
+            passed);
+    return recipients
+        .destinations(targets)
+        .thenCompose(
+            found -> {
+              if (found.isEmpty()) {
+                throw new Refusal(Refusal.Code.NONEXISTENT, "nobody is at " + targets);
+              }
+              return bring(
+                      further,
+                      found.forwardedBy(account, recipient, all.name(recipient)),
+                      () -> count(account, found))
+                  .thenRun(
+                      () -> {
+                        if (!found.nowhere().isEmpty()) {
+                          throw new Refusal(
+                              Refusal.Code.NONEXISTENT, "nobody is at " + found.nowhere());
+                        }
+                      });
+            });
+  }
+
+  /** As for submitted mail, the addresses in other domains that the account itself names. */
+  private CompletionStage<Void> count(AccountId account, ResolvedRecipients targets) {
+    CompletionStage<Void> counted = DONE;
+    for (Map.Entry<MailAddress, MailAddress> remote : targets.remote().entrySet()) {
+      if (remote.getKey().equals(remote.getValue())) {
+        counted = counted.thenCompose(before -> accounts.countRecipient(account));
+      }
+    }
+    return counted;
+  }
+
+  private static void logged(RelayedMessage mail, SpooledMessage message, boolean isAccepted) {
+    log.info(
+        "{} {} the queue for {} as {}",
+        message.content(),
+        isAccepted ? "is in" : "could not be placed in",
+        mail.outbound().destination(),
+        mail.message().content());
+  }
+}

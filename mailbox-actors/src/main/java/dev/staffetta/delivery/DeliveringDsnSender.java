@@ -1,0 +1,282 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.mime.MessageParser;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions.Notify;
+import dev.staffetta.model.EnvelopeOptions.Returned;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.relay.DsnRequest;
+import dev.staffetta.relay.DsnRequest.ReportedRecipient;
+import dev.staffetta.relay.DsnSender;
+import dev.staffetta.report.DeliveryStatusNotification;
+import dev.staffetta.report.DeliveryStatusNotification.Action;
+import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
+import dev.staffetta.report.DeliveryStatusNotification.ReturnedContent;
+import dev.staffetta.report.DsnComposer;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link DsnSender} that are delivered like any other message, from the null sender (RFC 3461 6).
+ *
+ * <p>An inbound message can name anyone as its sender. That sender is therefore notified only of
+ * failure, with the message's header and no text from the envelope; otherwise an attacker could
+ * make us send arbitrary text to arbitrary addresses.
+ *
+ * <p>No report is sent about a message from the null sender, which may itself be a report. Such a
+ * failure is logged, and reported to the postmaster if one is configured.
+ */
+public final class DeliveringDsnSender implements DsnSender {
+  private static final Logger log = LoggerFactory.getLogger(DeliveringDsnSender.class);
+
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final DeliveryService deliveries;
+  private final Settings settings;
+  private final Materializer materializer;
+  private final Clock clock;
+
+  DeliveringDsnSender(
+      DeliveryService deliveries, Settings settings, Materializer materializer, Clock clock) {
+    this.deliveries = deliveries;
+    this.settings = settings;
+    this.materializer = materializer;
+    this.clock = clock;
+  }
+
+  @Override
+  public CompletionStage<Void> send(DsnRequest report) {
+    return send(report, Set.of());
+  }
+
+  /**
+   * @param expanded recipients of it that are aliases with many behind them (RFC 3461 5.2.7.3)
+   */
+  CompletionStage<Void> send(DsnRequest report, Set<MailAddress> expanded) {
+    EnvelopeOptions options = report.mail().options();
+    if (report.kind() != DsnRequest.Kind.FAILURE && SanitizedEnvelope.isInbound(options)) {
+      return DONE;
+    }
+    Notify kind = Notify.valueOf(report.kind().name());
+    List<ReportedRecipient> wanted =
+        report.recipients().stream()
+            .filter(recipient -> options.of(recipient.recipient()).wants(kind))
+            .toList();
+    if (wanted.isEmpty()) {
+      return DONE;
+    }
+    Optional<MailAddress> sender = report.mail().reversePath();
+    if (sender.isEmpty()) {
+      return undeliverable(report, wanted);
+    }
+    return deliveries
+        .find(sender.get())
+        .thenCompose(
+            who ->
+                who == DeliveryService.RecipientStatus.UNKNOWN
+                    ? undeliverable(report, wanted)
+                    : send(report, wanted, expanded, sender.get()));
+  }
+
+  /** A double bounce, or the like. */
+  private CompletionStage<Void> undeliverable(
+      DsnRequest report, List<ReportedRecipient> recipients) {
+    if (report.kind() != DsnRequest.Kind.FAILURE) {
+      return DONE;
+    }
+    log.warn(
+        "{} from <{}> could not be delivered to {} and its sender cannot be told: {}",
+        report.content(),
+        report.mail().reversePath().map(MailAddress::toString).orElse(""),
+        recipients.stream().map(r -> r.recipient().toString()).toList(),
+        recipients.get(0).reply());
+    Optional<MailAddress> postmaster = settings.postmaster();
+    boolean isForPostmaster =
+        postmaster.isPresent()
+            && recipients.stream().anyMatch(r -> r.recipient().equals(postmaster.get()));
+    if (postmaster.isEmpty() || isForPostmaster) {
+      return DONE;
+    }
+    return deliveries
+        .find(postmaster.get())
+        .thenCompose(
+            who ->
+                who == DeliveryService.RecipientStatus.UNKNOWN
+                    ? DONE
+                    : send(report, recipients, Set.of(), postmaster.get()));
+  }
+
+  private CompletionStage<Void> send(
+      DsnRequest report,
+      List<ReportedRecipient> recipients,
+      Set<MailAddress> expanded,
+      MailAddress to) {
+    ContentId content = content(report, recipients);
+    return returned(report)
+        .thenCompose(
+            returned -> {
+              ByteString text =
+                  DsnComposer.compose(report(report, recipients, expanded, to, content, returned));
+              MessageParser parser = new MessageParser();
+              parser.offer(text);
+              SpooledMessage message =
+                  new MemorySpooledMessage(content, parser.finish(), text, () -> {});
+              EnvelopeOptions options =
+                  new EnvelopeOptions(
+                      isEightBit(text),
+                      report.mail().options().isUtf8(),
+                      report.mail().options().requiresTls(),
+                      Optional.empty(),
+                      Optional.empty(),
+                      Optional.empty(),
+                      Map.of());
+              return deliveries.deliver(
+                  new Envelope(Optional.empty(), List.of(to), options), message);
+            })
+        .thenAccept(
+            sent ->
+                log.info(
+                    "{}: report of {} on {} to {}", content, report.kind(), report.content(), to));
+  }
+
+  /** The same for the same report, so that a repeat is known. */
+  private static ContentId content(DsnRequest report, List<ReportedRecipient> recipients) {
+    String about =
+        recipients.stream()
+            .map(recipient -> recipient.recipient().toString())
+            .sorted()
+            .collect(Collectors.joining("\n"));
+    return report
+        .content()
+        .derived("report", report.kind().name(), report.mail().destination(), about);
+  }
+
+  /**
+   * All of it if the sender wants that (a failure, RFC 3461 4.3), is the one who wrote it, and it
+   * is not too large.
+   */
+  private CompletionStage<ReturnedContent> returned(DsnRequest report) {
+    if (report.summary().isEmpty()) {
+      return CompletableFuture.completedStage(ReturnedContent.NOTHING);
+    }
+    MessageSummary summary = report.summary().get();
+    Optional<Returned> wanted = report.mail().options().returned();
+    boolean isWhole =
+        report.kind() == DsnRequest.Kind.FAILURE
+            && !SanitizedEnvelope.isInbound(report.mail().options())
+            && wanted.filter(Returned.HDRS::equals).isEmpty()
+            && summary.size() <= settings.maxReturnedBytes();
+    long bytes =
+        isWhole ? summary.size() : Math.min(summary.headerSize(), settings.maxReturnedBytes());
+    if (bytes == 0) {
+      return CompletableFuture.completedStage(
+          new ReturnedContent(isWhole, ByteString.emptyByteString()));
+    }
+    return report
+        .bytes()
+        .scan(ByteString.emptyByteString(), ByteString::concat)
+        .takeWhile(sofar -> sofar.size() < bytes, true)
+        .runWith(Sink.last(), materializer)
+        .thenApply(all -> new ReturnedContent(isWhole, all.take((int) bytes).compact()))
+        .exceptionallyCompose(
+            failure ->
+                Refusal.of(failure).code() == Refusal.Code.NONEXISTENT
+                    ? CompletableFuture.completedStage(ReturnedContent.NOTHING)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private DeliveryStatusNotification report(
+      DsnRequest report,
+      List<ReportedRecipient> recipients,
+      Set<MailAddress> expanded,
+      MailAddress to,
+      ContentId content,
+      ReturnedContent returned) {
+    EnvelopeOptions options = report.mail().options();
+    boolean isOurs = !SanitizedEnvelope.isInbound(options);
+    return new DeliveryStatusNotification(
+        settings.hostName(),
+        to,
+        content.toString(),
+        clock.instant(),
+        options.envelopeId().filter(id -> isOurs),
+        Optional.of(report.arrival()),
+        report.summary().flatMap(summary -> summary.envelope().messageId()).filter(id -> isOurs),
+        options.isUtf8(),
+        recipients.stream()
+            .map(
+                recipient -> recipient(report, recipient, expanded.contains(recipient.recipient())))
+            .toList(),
+        returned);
+  }
+
+  private static RecipientReport recipient(
+      DsnRequest report, ReportedRecipient recipient, boolean isExpanded) {
+    boolean isSuccess = report.kind() == DsnRequest.Kind.SUCCESS;
+    return new RecipientReport(
+        recipient.recipient(),
+        report.mail().options().of(recipient.recipient()).originalRecipient(),
+        switch (report.kind()) {
+          case FAILURE -> Action.FAILED;
+          case DELAY -> Action.DELAYED;
+          case SUCCESS -> isExpanded ? Action.EXPANDED : success(recipient);
+        },
+        status(report.kind(), recipient.reply().status()),
+        recipient.remoteHost(),
+        isSuccess && recipient.remoteHost().isEmpty()
+            ? Optional.empty()
+            : Optional.of(recipient.reply().toString()),
+        Optional.of(recipient.lastAttempt()),
+        report.willRetryUntil());
+  }
+
+  private static Action success(ReportedRecipient recipient) {
+    return recipient.isRelayed() ? Action.RELAYED : Action.DELIVERED;
+  }
+
+  /** Its class is that of the action (RFC 3464 2.3.4): what was temporary is no more, given up. */
+  private static String status(DsnRequest.Kind kind, String status) {
+    String rest = status.matches("[245]\\.\\d{1,3}\\.\\d{1,3}") ? status.substring(1) : ".0.0";
+    return switch (kind) {
+      case FAILURE -> "5" + rest;
+      case DELAY -> "4" + rest;
+      case SUCCESS -> "2" + rest;
+    };
+  }
+
+  private static boolean isEightBit(ByteString text) {
+    for (byte b : text.toArrayUnsafe()) {
+      if (b < 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * What reports are written by.
+   *
+   * @param hostName of this node
+   * @param postmaster hears of failures that no sender can be told of
+   * @param maxReturnedBytes of a message that comes back with its report; of a larger one, the
+   *     header
+   */
+  public record Settings(String hostName, Optional<MailAddress> postmaster, int maxReturnedBytes) {}
+}

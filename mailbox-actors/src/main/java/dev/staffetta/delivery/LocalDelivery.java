@@ -1,0 +1,182 @@
+package dev.staffetta.delivery;
+
+import com.google.common.base.Suppliers;
+import dev.staffetta.incoming.learning.LazyMessageFeatures;
+import dev.staffetta.incoming.learning.SpamClassification;
+import dev.staffetta.incoming.learning.SpamFilterService;
+import dev.staffetta.incoming.reports.DmarcReportReceiver;
+import dev.staffetta.junk.SpamVerdict;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.SpooledMessage;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Delivers messages to the INBOXes of local accounts.
+ *
+ * <p>Every mailbox is given the same content id, so it recognizes a retry, whether its own reply
+ * was lost or another mailbox was unreachable.
+ */
+final class LocalDelivery {
+  private static final String JUNK = "Junk";
+  private static final int MAX_REASONS = 5;
+
+  private final Mailboxes mailboxes;
+  private final Folders folders;
+  private final SpamFilterService readers;
+  private final DmarcReportReceiver reports;
+  private final Timer placed;
+  private final Timer failed;
+
+  /**
+   * @param reports are looked for among what strangers send
+   */
+  LocalDelivery(
+      Mailboxes mailboxes,
+      Folders folders,
+      SpamFilterService readers,
+      DmarcReportReceiver reports,
+      MeterRegistry meters) {
+    this.reports = reports;
+    this.readers = readers;
+    this.folders = folders;
+    this.placed = timer(meters, "placed");
+    this.failed = timer(meters, "failed");
+    this.mailboxes = mailboxes;
+  }
+
+  private static Timer timer(MeterRegistry meters, String result) {
+    return Timer.builder("staffetta.local.deliveries")
+        .description("Placing a message in one mailbox here")
+        .tag("result", result)
+        .serviceLevelObjectives(
+            IntStream.of(2, 5, 10, 20, 50, 100, 250, 500, 1000, 2500, 10_000)
+                .mapToObj(Duration::ofMillis)
+                .toArray(Duration[]::new))
+        .register(meters);
+  }
+
+  /** Into INBOX, or into Junk, which is made where there is none. */
+  CompletionStage<Void> deliver(
+      AccountId account, SpooledMessage message, boolean isJunk, Instant now) {
+    return isJunk
+        ? measured(
+            () ->
+                junk(account)
+                    .thenCompose(junk -> orLater(mailboxes.append(junk, message, Set.of(), now))))
+        : deliverTo(MailboxId.inboxOf(account), message, Set.of(), now);
+  }
+
+  /** Into a mailbox, which may be gone: then it is refused. */
+  CompletionStage<Void> deliverTo(
+      MailboxId mailbox, SpooledMessage message, Set<String> flags, Instant now) {
+    return measured(() -> mailboxes.append(mailbox, message, flags, now));
+  }
+
+  private CompletionStage<Void> measured(Supplier<CompletionStage<Mailboxes.Appended>> append) {
+    long begin = System.nanoTime();
+    return append
+        .get()
+        .whenComplete(
+            (appended, failure) ->
+                (failure == null ? placed : failed)
+                    .record(Duration.ofNanos(System.nanoTime() - begin)))
+        .thenAccept(appended -> {});
+  }
+
+  /**
+   * The way of a stranger's message to a reader: into Junk where he taught that such mail is. It is
+   * the same at each attempt, or the message could come twice.
+   *
+   * @param reading of the message, for all its readers
+   * @param good places it where it goes if it is no junk
+   */
+  Supplier<CompletionStage<Void>> spamFilteredDelivery(
+      AccountId account,
+      SpooledMessage message,
+      LazyMessageFeatures reading,
+      Supplier<CompletionStage<Void>> good,
+      Instant now) {
+    Supplier<CompletionStage<SpamClassification>> hearing =
+        Suppliers.memoize(() -> readers.classify(account, reading));
+    return () ->
+        hearing
+            .get()
+            .thenCompose(heard -> placed(account, message, reading, heard, good, now))
+            .thenRun(() -> reports.onDelivered(account, message.content(), message.summary()));
+  }
+
+  private CompletionStage<Void> placed(
+      AccountId account,
+      SpooledMessage message,
+      LazyMessageFeatures reading,
+      SpamClassification heard,
+      Supplier<CompletionStage<Void>> good,
+      Instant now) {
+    boolean isJunk = heard.verdict().isJunk();
+    SpooledMessage kept = isJunk ? explained(message, heard.verdict()) : message;
+    return (isJunk ? deliver(account, kept, true, now) : good.get())
+        .thenRun(() -> readers.onDelivered(account, kept.content(), heard, reading));
+  }
+
+  private static SpooledMessage explained(SpooledMessage message, SpamVerdict verdict) {
+    String why =
+        verdict.reasons().stream()
+            .filter(SpamVerdict.Reason::indicatesSpam)
+            .map(SpamVerdict.Reason::toString)
+            // In a header others would need an encoding that hides them.
+            .filter(reason -> reason.chars().allMatch(c -> c >= ' ' && c <= '~'))
+            .limit(MAX_REASONS)
+            .collect(Collectors.joining(",\r\n "));
+    return new HeaderRewrittenMessage(
+        message,
+        message.content().derived("junk"),
+        ByteString.fromString(
+            "X-Staffetta-Junk: by what you taught" + (why.isEmpty() ? "" : ":\r\n " + why) + "\r\n",
+            StandardCharsets.UTF_8),
+        0);
+  }
+
+  /** Its owner may have deleted the folder just now: at the next attempt there is another one. */
+  private static <T> CompletionStage<T> orLater(CompletionStage<T> appended) {
+    return appended.exceptionally(
+        failure -> {
+          if (Refusal.of(failure).code() == Refusal.Code.NONEXISTENT) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, "the folder for junk was deleted just now");
+          }
+          throw new CompletionException(failure);
+        });
+  }
+
+  private CompletionStage<MailboxId> junk(AccountId account) {
+    return folders
+        .tree(account)
+        .thenCompose(
+            tree ->
+                tree.folders().values().stream()
+                    .filter(folder -> folder.use().equals(Optional.of(SpecialUse.JUNK)))
+                    .flatMap(folder -> folder.mailbox().stream())
+                    .findFirst()
+                    .or(() -> tree.mailbox(JUNK))
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> folders.create(account, JUNK, Optional.of(SpecialUse.JUNK))));
+  }
+}

@@ -1,0 +1,144 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions.ForRecipient;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.relay.OutboundEnvelope;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A message to be relayed to other servers: one for each destination domain and each alias that
+ * leads there.
+ *
+ * <p>The relayed copy differs from the one delivered locally. It has no Return-Path (RFC 5321 4.4),
+ * and an alias adds a Delivered-To field for loop detection. It therefore has its own content ids,
+ * which are the same on every attempt.
+ */
+record RelayedMessage(OutboundEnvelope outbound, SpooledMessage message) {
+
+  /**
+   * All mails of a message.
+   *
+   * @param all remote addresses, and the recipient of the envelope that led to each
+   * @throws Refusal if it was forwarded from one of the aliases before
+   */
+  static List<RelayedMessage> of(
+      Envelope envelope,
+      ResolvedRecipients all,
+      SpooledMessage message,
+      RelayHeaderInfo start,
+      SrsRewriter rewriting,
+      Instant now) {
+    Map<RouteKey, Map<MailAddress, MailAddress>> byWay = new LinkedHashMap<>();
+    all.remote()
+        .forEach(
+            (address, origin) ->
+                byWay
+                    .computeIfAbsent(RouteKey.of(address, all), way -> new LinkedHashMap<>())
+                    .put(address, origin));
+    return byWay.entrySet().stream()
+        .map(
+            entry ->
+                new RelayedMessage(
+                    outbound(
+                        envelope,
+                        entry.getKey(),
+                        entry.getValue(),
+                        all,
+                        start.isTlsOptional(),
+                        rewriting,
+                        now),
+                    entry.getKey().message(message, start)))
+        .toList();
+  }
+
+  /**
+   * A destination domain, and the address of ours that sends the message on to it.
+   *
+   * @param alias or the account that forwards its mail; empty: the sender named it
+   */
+  private record RouteKey(String destination, Optional<MailAddress> alias) {
+    static RouteKey of(MailAddress address, ResolvedRecipients all) {
+      MailAddress origin = all.remote().get(address);
+      Optional<MailAddress> forwarder =
+          Optional.ofNullable(all.forwarders().get(address))
+              .map(account -> new MailAddress(account.localPart(), account.domain()));
+      return new RouteKey(
+          address.domain().toLowerCase(Locale.ROOT),
+          forwarder.or(() -> Optional.of(origin).filter(led -> !led.equals(address))));
+    }
+
+    SpooledMessage message(SpooledMessage message, RelayHeaderInfo start) {
+      if (alias.isEmpty()) {
+        return new HeaderRewrittenMessage(
+            message,
+            OutboundEnvelope.contentOf(message.content()),
+            ByteString.emptyByteString(),
+            start.returnPath());
+      }
+      String name = RelayHeaderInfo.ascii(alias.get().toString());
+      if (start.wasForwardedBy(name)) {
+        throw new Refusal(
+            Refusal.Code.LOOP, "a mail loop: it was forwarded from " + name + " before");
+      }
+      return new HeaderRewrittenMessage(
+          message,
+          message.content().derived("forward", name),
+          ByteString.fromString("Delivered-To: " + name + "\r\n", StandardCharsets.UTF_8),
+          start.returnPath());
+    }
+  }
+
+  private static OutboundEnvelope outbound(
+      Envelope envelope,
+      RouteKey way,
+      Map<MailAddress, MailAddress> recipients,
+      ResolvedRecipients all,
+      boolean isTlsOptional,
+      SrsRewriter rewriting,
+      Instant now) {
+    EnvelopeOptions options = envelope.options();
+    SanitizedEnvelope known = new SanitizedEnvelope(options, all);
+    Set<MailAddress> expanded = all.expanded();
+    Map<MailAddress, ForRecipient> asked = new LinkedHashMap<>();
+    recipients.forEach(
+        (address, origin) -> {
+          ForRecipient passedOn = known.nextHopOptions(address, origin);
+          // RFC 3461 5.2.7.3 (b): of an alias with many behind it the sender hears once.
+          asked.put(
+              address,
+              expanded.contains(origin) ? SanitizedEnvelope.withoutSuccess(passedOn) : passedOn);
+        });
+    boolean isForeign =
+        way.alias().isPresent()
+            && options.submitter().isEmpty()
+            && envelope.reversePath().isPresent()
+            && !envelope.reversePath().get().domain().equals(way.alias().get().domain());
+    Optional<MailAddress> reversePath =
+        isForeign
+            ? envelope
+                .reversePath()
+                .map(sender -> rewriting.rewritten(sender, way.alias().get().domain(), now))
+            : envelope.reversePath();
+    return new OutboundEnvelope(
+        way.destination(),
+        reversePath,
+        List.copyOf(recipients.keySet()),
+        options.with(asked),
+        isTlsOptional,
+        now);
+  }
+}

@@ -1,0 +1,155 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions.Notify;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.relay.DsnRequest;
+import dev.staffetta.relay.DsnRequest.ReportedRecipient;
+import dev.staffetta.relay.OutboundEnvelope;
+import dev.staffetta.smtp.client.RemoteReply;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notifies the sender of a message of the outcome once its delivery has finished. */
+final class SenderNotifier {
+  private static final Logger log = LoggerFactory.getLogger(SenderNotifier.class);
+
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private static final RemoteReply GONE =
+      new RemoteReply(550, "5.1.1", "the account does not exist any more");
+
+  private final DeliveringDsnSender reports;
+  private final DeliveryFanOut distribution;
+
+  SenderNotifier(DeliveringDsnSender reports, DeliveryFanOut distribution) {
+    this.reports = reports;
+    this.distribution = distribution;
+  }
+
+  /**
+   * Others have it, so the client is told that it was accepted, and the sender of these by mail;
+   * whatever becomes of that, the others must not get it again.
+   */
+  CompletionStage<Void> reportFailures(
+      Envelope envelope,
+      ResolvedRecipients all,
+      List<ReportedRecipient> failed,
+      SpooledMessage message,
+      Instant now) {
+    if (failed.isEmpty()) {
+      return DONE;
+    }
+    SanitizedEnvelope known = new SanitizedEnvelope(envelope.options(), all);
+    DsnRequest report =
+        report(
+            DsnRequest.Kind.FAILURE,
+            new Envelope(envelope.reversePath(), envelope.recipients(), known.sanitized()),
+            failed.stream().map(known::sanitized).distinct().toList(),
+            message,
+            now);
+    return distribution
+        .runWithRetries(() -> reports.send(report))
+        .exceptionally(
+            failure -> {
+              log.error("{}: its sender cannot be told of {}", message.content(), failed, failure);
+              return null;
+            });
+  }
+
+  /** Those who were removed since the client named them, too. */
+  static List<ReportedRecipient> failed(
+      ResolvedRecipients all, List<DeliveryFanOut.FailedDestination> refused, Instant now) {
+    List<ReportedRecipient> failed = new ArrayList<>();
+    for (MailAddress recipient : all.nowhere()) {
+      failed.add(new ReportedRecipient(recipient, GONE, Optional.empty(), now, false));
+    }
+    for (DeliveryFanOut.FailedDestination place : refused) {
+      for (MailAddress recipient : place.destination().recipients()) {
+        RemoteReply reply = reply(place.refusal());
+        failed.add(new ReportedRecipient(recipient, reply, Optional.empty(), now, false));
+      }
+    }
+    return failed;
+  }
+
+  private static RemoteReply reply(Refusal refusal) {
+    return switch (refusal.code()) {
+      case NONEXISTENT -> GONE;
+      case OVERQUOTA, LIMIT -> new RemoteReply(552, "5.2.2", "the mailbox is full");
+      case NOPERM -> new RemoteReply(550, "5.7.1", refusal.getMessage());
+      default -> new RemoteReply(554, "5.3.0", refusal.getMessage());
+    };
+  }
+
+  private static DsnRequest report(
+      DsnRequest.Kind kind,
+      Envelope envelope,
+      List<ReportedRecipient> recipients,
+      SpooledMessage message,
+      Instant now) {
+    List<MailAddress> addresses = recipients.stream().map(ReportedRecipient::recipient).toList();
+    return new DsnRequest(
+        kind,
+        new OutboundEnvelope("", envelope.reversePath(), addresses, envelope.options(), now),
+        recipients,
+        message.content(),
+        Optional.of(message.summary()),
+        message.bytes(),
+        now,
+        Optional.empty());
+  }
+
+  /**
+   * To a sender who asked to hear of it (RFC 3461 5.2.2). The mail is delivered whether he does or
+   * not, so a report that cannot be sent is only logged.
+   */
+  CompletionStage<Void> reportSuccess(
+      Envelope envelope,
+      ResolvedRecipients all,
+      List<ReportedRecipient> failed,
+      SpooledMessage message,
+      Instant now) {
+    Set<MailAddress> expanded = all.expanded();
+    Set<MailAddress> delivered = new LinkedHashSet<>(all.accounts().values());
+    delivered.addAll(expanded);
+    failed.forEach(recipient -> delivered.remove(recipient.recipient()));
+    delivered.removeIf(
+        recipient ->
+            envelope
+                .options()
+                .of(recipient)
+                .reports()
+                .filter(asked -> asked.contains(Notify.SUCCESS))
+                .isEmpty());
+    if (delivered.isEmpty() || envelope.reversePath().isEmpty()) {
+      return DONE;
+    }
+    RemoteReply reply = new RemoteReply(0, "2.0.0", "delivered");
+    List<ReportedRecipient> told =
+        delivered.stream()
+            .map(to -> new ReportedRecipient(to, reply, Optional.empty(), now, false))
+            .toList();
+    DsnRequest report = report(DsnRequest.Kind.SUCCESS, envelope, told, message, now);
+    return reports
+        .send(report, expanded)
+        .handle(
+            (sent, failure) -> {
+              if (failure != null) {
+                log.warn("No report on {} could be sent", message.content(), failure);
+              }
+              return null;
+            });
+  }
+}

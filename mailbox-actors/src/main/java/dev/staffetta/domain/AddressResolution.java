@@ -1,0 +1,69 @@
+package dev.staffetta.domain;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import java.util.List;
+
+/** The result of looking up a local part in a domain. */
+@JsonTypeName("Resolution")
+public sealed interface AddressResolution {
+  /**
+   * An account.
+   *
+   * @param hasRules whether its mail is sorted by rules of its own
+   */
+  record Account(AccountId account, boolean hasRules) implements AddressResolution {
+    /** One whose mail goes into its INBOX. */
+    public Account(AccountId account) {
+      this(account, false);
+    }
+  }
+
+  /**
+   * An account whose mail goes elsewhere.
+   *
+   * @param keepsCopy whether it is in the account's mailbox too
+   * @param hasRules whether that copy is sorted by rules
+   */
+  record Forwarded(
+      AccountId account, List<MailAddress> targets, boolean keepsCopy, boolean hasRules)
+      implements AddressResolution {
+    public Forwarded {
+      targets = List.copyOf(targets);
+    }
+
+    /** One without rules. */
+    public Forwarded(AccountId account, List<MailAddress> targets, boolean keepsCopy) {
+      this(account, targets, keepsCopy, false);
+    }
+  }
+
+  /** Leads elsewhere. */
+  record Alias(List<MailAddress> targets, Kind kind) implements AddressResolution {
+    public Alias {
+      targets = List.copyOf(targets);
+    }
+
+    /** One that was made for this address. */
+    public Alias(List<MailAddress> targets) {
+      this(targets, Kind.NAMED);
+    }
+
+    /** By what an address leads elsewhere. */
+    public enum Kind {
+      /** Somebody said that it does. */
+      NAMED,
+      /** It is nobody's, and the domain has an alias for such. */
+      ANYBODY,
+      /** It is postmaster's, and nobody was named. */
+      FIRST_ACCOUNT
+    }
+  }
+
+  /** Nobody's. */
+  record Unknown() implements AddressResolution {}
+
+  /** The domain is not one of ours. */
+  record NoSuchDomain() implements AddressResolution {}
+}

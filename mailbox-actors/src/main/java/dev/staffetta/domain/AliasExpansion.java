@@ -1,0 +1,163 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The state of an alias expansion: the addresses looked up so far and the result for each, from
+ * which a message's destinations are derived. Immutable.
+ *
+ * @param steps in the order in which they were found
+ */
+record AliasExpansion(Map<MailAddress, Lookup> steps) {
+  static final AliasExpansion EMPTY = new AliasExpansion(Map.of());
+
+  AliasExpansion {
+    steps = Collections.unmodifiableMap(new LinkedHashMap<>(steps));
+  }
+
+  /**
+   * How an address was come by.
+   *
+   * @param origin the address of the envelope that led to it, or is it
+   * @param forwarder the last account on the way that forwards its mail
+   */
+  record Provenance(MailAddress origin, Optional<AccountId> forwarder) {
+    static Provenance from(MailAddress origin) {
+      return new Provenance(origin, Optional.empty());
+    }
+  }
+
+  /** An address, by what it was come by, and what its domain said of it. */
+  record Lookup(Provenance lead, AddressResolution resolution) {
+    /** Whether a message stays with it. */
+    private boolean isPlace() {
+      return resolution instanceof AddressResolution.Account
+          || resolution instanceof AddressResolution.NoSuchDomain
+          || (resolution instanceof AddressResolution.Forwarded forwarded && forwarded.keepsCopy());
+    }
+
+    private List<MailAddress> targets() {
+      if (resolution instanceof AddressResolution.Alias alias) {
+        return alias.targets();
+      }
+      return resolution instanceof AddressResolution.Forwarded forwarded
+          ? forwarded.targets()
+          : List.of();
+    }
+
+    private Provenance next() {
+      return resolution instanceof AddressResolution.Forwarded forwarded
+          ? new Provenance(lead.origin(), Optional.of(forwarded.account()))
+          : lead;
+    }
+  }
+
+  /** This, and what was said of further addresses. */
+  AliasExpansion with(Map<MailAddress, Lookup> more) {
+    Map<MailAddress, Lookup> all = new LinkedHashMap<>(steps);
+    all.putAll(more);
+    return new AliasExpansion(all);
+  }
+
+  /** Addresses that these lead to and that nobody has looked up yet. */
+  Map<MailAddress, Provenance> unresolved(Set<MailAddress> from) {
+    Map<MailAddress, Provenance> open = new LinkedHashMap<>();
+    for (MailAddress address : from) {
+      Lookup step = steps.get(address);
+      for (MailAddress target : step.targets()) {
+        if (!steps.containsKey(target)) {
+          open.putIfAbsent(target, step.next());
+        }
+      }
+    }
+    return open;
+  }
+
+  /** How many places a message goes to. */
+  long destinationCount() {
+    return steps.values().stream().filter(Lookup::isPlace).count();
+  }
+
+  /**
+   * Where a message goes.
+   *
+   * <p>An account that forwards its mail to where nobody is (an account that was removed, a circle)
+   * keeps it.
+   *
+   * @param origins the addresses of its envelope
+   */
+  ResolvedRecipients destinations(Set<MailAddress> origins) {
+    Set<MailAddress> leading = new HashSet<>();
+    steps.forEach(
+        (address, step) -> {
+          if (step.isPlace()) {
+            leading.add(address);
+          }
+        });
+    spread(leading);
+    Map<AccountId, MailAddress> accounts = new LinkedHashMap<>();
+    Map<MailAddress, MailAddress> remote = new LinkedHashMap<>();
+    Map<MailAddress, AccountId> forwarders = new LinkedHashMap<>();
+    Set<AccountId> ruled = new HashSet<>();
+    steps.forEach(
+        (address, step) -> {
+          MailAddress origin = step.lead().origin();
+          if (step.resolution() instanceof AddressResolution.Account found) {
+            accounts.putIfAbsent(found.account(), origin);
+            if (found.hasRules()) {
+              ruled.add(found.account());
+            }
+          } else if (step.resolution() instanceof AddressResolution.Forwarded forwarded) {
+            boolean isStranded = leading.add(address);
+            if (isStranded) {
+              spread(leading);
+            }
+            if (isStranded || forwarded.keepsCopy()) {
+              accounts.putIfAbsent(forwarded.account(), origin);
+            }
+            if (forwarded.hasRules()) {
+              ruled.add(forwarded.account());
+            }
+          } else if (step.resolution() instanceof AddressResolution.NoSuchDomain) {
+            remote.put(address, origin);
+            step.lead().forwarder().ifPresent(account -> forwarders.put(address, account));
+          }
+        });
+    Set<MailAddress> nowhere = new LinkedHashSet<>(origins);
+    nowhere.removeAll(leading);
+    return new ResolvedRecipients(accounts, remote, nowhere, forwarders, names(origins), ruled);
+  }
+
+  /** Adds the addresses that lead to one of these. */
+  private void spread(Set<MailAddress> leading) {
+    boolean isGrowing = true;
+    while (isGrowing) {
+      isGrowing = false;
+      for (Map.Entry<MailAddress, Lookup> step : steps.entrySet()) {
+        isGrowing |=
+            step.getValue().targets().stream().anyMatch(leading::contains)
+                && leading.add(step.getKey());
+      }
+    }
+  }
+
+  /** What the domains call the addresses, where a sender may have put more into them. */
+  private Map<MailAddress, MailAddress> names(Set<MailAddress> origins) {
+    Map<MailAddress, MailAddress> names = new LinkedHashMap<>();
+    for (MailAddress origin : origins) {
+      if (steps.containsKey(origin)) {
+        names.put(origin, DomainDecisions.name(origin, steps.get(origin).resolution()));
+      }
+    }
+    return names;
+  }
+}

@@ -1,0 +1,145 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Resolves recipient addresses to local accounts and remote addresses, expanding aliases
+ * recursively.
+ */
+public final class RecipientResolver {
+  /** Aliases that may lead to one another; what lies deeper is left out, so that no loop hurts. */
+  private static final int MAX_DEPTH = 10;
+
+  /** Accounts, and addresses elsewhere, that one address may come to. */
+  private static final int MAX_DESTINATIONS = 5000;
+
+  private final EntitySharding shards;
+  private final AccountLookupCache known = new AccountLookupCache(System::nanoTime);
+
+  public RecipientResolver(EntitySharding shards) {
+    this.shards = shards;
+  }
+
+  /** What the address's domain says of it. */
+  public CompletionStage<AddressResolution> resolve(MailAddress address) {
+    String domain = address.domain().toLowerCase(Locale.ROOT);
+    if (!AccountAddressValidator.isDomain(domain)) {
+      return CompletableFuture.completedStage(new AddressResolution.NoSuchDomain());
+    }
+    AccountId account = new AccountId(address.localPart() + "@" + domain);
+    Optional<AddressResolution.Account> heard = known.find(account);
+    if (heard.isPresent()) {
+      return CompletableFuture.completedStage(heard.get());
+    }
+    long asked = known.now();
+    return shards
+        .<DomainCommand, ResolveReply>ask(
+            shards.entity(ShardedDirectory.DOMAINS, domain),
+            replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
+        .thenApply(
+            resolved -> {
+              known.renewLease(domain, resolved.version(), asked);
+              // Only what is said of the address itself: of a plus-address or postmaster it changes
+              // with additions too.
+              if (resolved.resolution() instanceof AddressResolution.Account found
+                  && found.account().equals(account)) {
+                known.add(found, resolved.version());
+              } else if (resolved.resolution() instanceof AddressResolution.NoSuchDomain) {
+                known.addRemoteDomain(domain, resolved.version());
+              }
+              return resolved.resolution();
+            });
+  }
+
+  /**
+   * The same for an address that a client named a moment ago: that its domain is another server's
+   * need not be asked at the end of each message once more.
+   */
+  private CompletionStage<AddressResolution> resolveAgain(MailAddress address) {
+    return known.isRemoteDomain(address.domain().toLowerCase(Locale.ROOT))
+        ? CompletableFuture.completedStage(new AddressResolution.NoSuchDomain())
+        : resolve(address);
+  }
+
+  /** All that is behind these addresses, each once. */
+  public CompletionStage<ResolvedRecipients> destinations(Collection<MailAddress> addresses) {
+    Set<MailAddress> origins = new LinkedHashSet<>(addresses);
+    return follow(origins, this::resolveAgain).thenApply(trail -> trail.destinations(origins));
+  }
+
+  /** Whether the address was given to the account: by its name, or by aliases. */
+  CompletionStage<Boolean> isAssignedTo(MailAddress address, AccountId account) {
+    return follow(Set.of(address), any -> resolve(any).thenApply(RecipientResolver::given))
+        .thenApply(trail -> trail.destinations(Set.of()).accounts().containsKey(account));
+  }
+
+  /** What gives the right to write under an address, of what leads mail for it. */
+  private static AddressResolution given(AddressResolution resolution) {
+    if (resolution instanceof AddressResolution.Forwarded forwarded) {
+      return new AddressResolution.Account(forwarded.account());
+    }
+    return resolution instanceof AddressResolution.Alias alias
+            && alias.kind() == AddressResolution.Alias.Kind.FIRST_ACCOUNT
+        ? new AddressResolution.Unknown()
+        : resolution;
+  }
+
+  private CompletionStage<AliasExpansion> follow(
+      Set<MailAddress> origins,
+      Function<MailAddress, CompletionStage<AddressResolution>> resolver) {
+    Map<MailAddress, AliasExpansion.Provenance> open = new LinkedHashMap<>();
+    origins.forEach(address -> open.put(address, AliasExpansion.Provenance.from(address)));
+    return follow(AliasExpansion.EMPTY, open, resolver, 0);
+  }
+
+  /**
+   * @param before what is found so far
+   * @param open addresses to look up
+   * @param resolver tells what of a domain's word is followed
+   */
+  private CompletionStage<AliasExpansion> follow(
+      AliasExpansion before,
+      Map<MailAddress, AliasExpansion.Provenance> open,
+      Function<MailAddress, CompletionStage<AddressResolution>> resolver,
+      int depth) {
+    if (open.isEmpty() || depth > MAX_DEPTH || before.destinationCount() > MAX_DESTINATIONS) {
+      return CompletableFuture.completedStage(before);
+    }
+    List<MailAddress> addresses = List.copyOf(open.keySet());
+    return resolveAll(addresses, resolver)
+        .thenCompose(
+            resolutions -> {
+              Map<MailAddress, AliasExpansion.Lookup> steps = new LinkedHashMap<>();
+              for (int i = 0; i < addresses.size(); i++) {
+                MailAddress address = addresses.get(i);
+                steps.put(
+                    address, new AliasExpansion.Lookup(open.get(address), resolutions.get(i)));
+              }
+              AliasExpansion trail = before.with(steps);
+              return follow(trail, trail.unresolved(steps.keySet()), resolver, depth + 1);
+            });
+  }
+
+  private static CompletionStage<List<AddressResolution>> resolveAll(
+      List<MailAddress> addresses,
+      Function<MailAddress, CompletionStage<AddressResolution>> resolver) {
+    List<CompletableFuture<AddressResolution>> all =
+        addresses.stream().map(address -> resolver.apply(address).toCompletableFuture()).toList();
+    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+        .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+  }
+}

@@ -1,0 +1,107 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The destinations that a set of addresses resolves to, without duplicates.
+ *
+ * @param accounts those here, and the address that led to it
+ * @param remote addresses of other domains, and the address that led to it: itself, if no alias did
+ * @param nowhere addresses that nobody is behind
+ * @param forwarders of those of other domains, the account whose own mail goes there; none: it was
+ *     led there by aliases, or named
+ * @param names what their domains call the addresses that were asked for: without what a sender put
+ *     into them, such as the detail of a plus-address
+ * @param ruled accounts that sort by rules of their own what stays with them
+ */
+public record ResolvedRecipients(
+    Map<AccountId, MailAddress> accounts,
+    Map<MailAddress, MailAddress> remote,
+    Set<MailAddress> nowhere,
+    Map<MailAddress, AccountId> forwarders,
+    Map<MailAddress, MailAddress> names,
+    Set<AccountId> ruled) {
+  public ResolvedRecipients {
+    nowhere = Set.copyOf(nowhere);
+    forwarders = Map.copyOf(forwarders);
+    names = Map.copyOf(names);
+    ruled = Set.copyOf(ruled);
+    accounts = Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
+    remote = Collections.unmodifiableMap(new LinkedHashMap<>(remote));
+  }
+
+  /** Addresses that more than one place is behind: aliases all. */
+  public Set<MailAddress> expanded() {
+    Set<MailAddress> once = new HashSet<>();
+    return Stream.concat(accounts.values().stream(), remote.values().stream())
+        .filter(origin -> !once.add(origin))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** The same places, and one address that leads to them all. */
+  public ResolvedRecipients withOrigin(MailAddress address) {
+    Map<AccountId, MailAddress> here = new LinkedHashMap<>(accounts);
+    here.replaceAll((account, origin) -> address);
+    Map<MailAddress, MailAddress> elsewhere = new LinkedHashMap<>(remote);
+    elsewhere.replaceAll((target, origin) -> address);
+    return new ResolvedRecipients(
+        here,
+        elsewhere,
+        nowhere.isEmpty() ? Set.of() : Set.of(address),
+        forwarders,
+        Map.of(address, address),
+        ruled);
+  }
+
+  /**
+   * The same places for mail that an account sends on to them.
+   *
+   * @param origin the address that led to the account
+   * @param name what its domain calls that
+   */
+  public ResolvedRecipients forwardedBy(AccountId account, MailAddress origin, MailAddress name) {
+    Map<MailAddress, AccountId> senders = new LinkedHashMap<>();
+    remote.keySet().forEach(address -> senders.put(address, account));
+    senders.putAll(forwarders);
+    ResolvedRecipients all = withOrigin(origin);
+    return new ResolvedRecipients(
+        all.accounts, all.remote, Set.of(), senders, Map.of(origin, name), all.ruled);
+  }
+
+  /**
+   * The same, but for mail that comes back from where an account forwarded it to: that stays there.
+   *
+   * @param wasSentOnBy whether an account sent it on before
+   */
+  public ResolvedRecipients withoutLoops(Predicate<AccountId> wasSentOnBy) {
+    Map<AccountId, MailAddress> here = new LinkedHashMap<>(accounts);
+    Map<MailAddress, MailAddress> elsewhere = new LinkedHashMap<>(remote);
+    forwarders.forEach(
+        (target, account) -> {
+          if (wasSentOnBy.test(account)) {
+            MailAddress origin = elsewhere.remove(target);
+            here.putIfAbsent(account, origin);
+          }
+        });
+    return new ResolvedRecipients(here, elsewhere, nowhere, forwarders, names, ruled);
+  }
+
+  /** What its domain calls an address. */
+  public MailAddress name(MailAddress address) {
+    return names.getOrDefault(address, address);
+  }
+
+  /** Whether nobody is there. */
+  public boolean isEmpty() {
+    return accounts.isEmpty() && remote.isEmpty();
+  }
+}

@@ -1,0 +1,44 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.rules.FilterSettingsStore;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Tells domains which of their accounts have Sieve scripts. A domain includes that flag when it
+ * resolves a recipient, so mail for an account without a script costs no extra query.
+ *
+ * <p>Scripts are stored with the account, not the domain, and the two cannot be written atomically.
+ * So the flag is set before a script is stored and cleared after it is gone; a crash in between
+ * only causes needless script lookups. Each period in which an account has scripts is numbered, so
+ * that a late request to end one period does not end the next.
+ */
+public final class SieveFlagUpdater implements FilterSettingsStore.FilteredAccountRegistry {
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final EntitySharding shards;
+
+  public SieveFlagUpdater(EntitySharding shards) {
+    this.shards = shards;
+  }
+
+  @Override
+  public CompletionStage<Void> begin(AccountId account, long time) {
+    return shards
+        .<DomainCommand, Boolean>ask(
+            shards.entity(ShardedDirectory.DOMAINS, account.domain()),
+            replyTo -> new DomainCommand.EnableFiltering(account.localPart(), time, replyTo))
+        .thenCompose(hadNone -> hadNone ? AccountLookupCache.awaitLeaseExpiry() : DONE);
+  }
+
+  @Override
+  public CompletionStage<Void> end(AccountId account, long time) {
+    return shards
+        .<DomainCommand, Boolean>ask(
+            shards.entity(ShardedDirectory.DOMAINS, account.domain()),
+            replyTo -> new DomainCommand.DisableFiltering(account.localPart(), time, replyTo))
+        .thenAccept(ended -> {});
+  }
+}

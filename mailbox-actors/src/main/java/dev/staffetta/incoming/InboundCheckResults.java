@@ -1,0 +1,91 @@
+package dev.staffetta.incoming;
+
+import dev.staffetta.authentication.AuthMethodResult;
+import dev.staffetta.authentication.AuthenticationResultsWriter;
+import dev.staffetta.dkim.DkimResult;
+import dev.staffetta.dmarc.DmarcResult;
+import dev.staffetta.dmarc.DmarcVerdict;
+import dev.staffetta.dnsbl.DnsListResult;
+import dev.staffetta.junk.MessageOrigin;
+import dev.staffetta.ports.InboundChecker.Arrival;
+import dev.staffetta.spf.SpfIdentity;
+import dev.staffetta.spf.SpfResult;
+import dev.staffetta.spf.SpfVerdict;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The results of all checks on an inbound message. */
+record InboundCheckResults(
+    Arrival arrival,
+    SpfVerdict spf,
+    List<DkimResult> signatures,
+    DmarcResult author,
+    DnsListResult listings) {
+  /** Domains that are known to have sent or signed it. */
+  List<String> authenticatedDomains() {
+    return Stream.concat(
+            Stream.of(spf).filter(v -> v.result() == SpfResult.PASS).map(SpfVerdict::domain),
+            signers(signatures).stream())
+        .toList();
+  }
+
+  /** Domains whose signatures are good. */
+  static List<String> signers(List<DkimResult> signatures) {
+    return signatures.stream()
+        .filter(DkimResult::isPass)
+        .flatMap(signature -> signature.signer().stream())
+        .map(DkimResult.Signer::domain)
+        .toList();
+  }
+
+  /**
+   * The same as is read from the message once it is kept.
+   *
+   * @param list what a mailing list calls itself in it
+   */
+  MessageOrigin origin(Optional<String> list) {
+    Set<String> verified = new HashSet<>(authenticatedDomains());
+    author
+        .authorDomain()
+        .filter(domain -> author.verdict() == DmarcVerdict.PASS)
+        .ifPresent(verified::add);
+    return new MessageOrigin(Optional.of(arrival.client()), verified, list);
+  }
+
+  /** The field that tells all who read the message (RFC 8601). */
+  String authenticationResultsField(String hostName) {
+    List<AuthMethodResult> results = new ArrayList<>();
+    results.add(sender());
+    results.addAll(AuthMethodResult.of(signatures));
+    results.add(AuthMethodResult.of(author));
+    return AuthenticationResultsWriter.field(hostName, results);
+  }
+
+  private AuthMethodResult sender() {
+    return new AuthMethodResult(
+        "spf",
+        spf.result().toString(),
+        Optional.of(spf.reason()).filter(reason -> spf.result() != SpfResult.PASS),
+        List.of(
+            new AuthMethodResult.Property(
+                spf.identity().property(),
+                spf.identity() == SpfIdentity.MAIL_FROM
+                    ? arrival.sender().map(Object::toString).orElse("")
+                    : spf.domain())));
+  }
+
+  /** In a line of the log; holds nothing that a stranger wrote but domains that exist. */
+  @Override
+  public String toString() {
+    return "spf=%s dkim=%s dmarc=%s listed=%s"
+        .formatted(
+            spf.result(),
+            signatures.stream().map(signature -> signature.verdict().text()).distinct().toList(),
+            author.verdict().text(),
+            listings.entries().stream().map(entry -> entry.list().zone()).distinct().toList());
+  }
+}

@@ -1,0 +1,40 @@
+package dev.staffetta.journal;
+
+import dev.staffetta.store.keys.WriteBatch;
+import java.util.List;
+
+/**
+ * An event that also changes keys of the store. They are written in the event's own batch,
+ * atomically with it, so a stale instance of the entity changes none of them. It is asked for its
+ * keys once, when the event is written.
+ */
+public interface KeyChangingEvent {
+  /**
+   * Keys of a range that only such entities use, or of the entity's own past; see {@code
+   * dev.staffetta.store.keys.Keys}.
+   *
+   * @param persistenceId of the entity
+   */
+  List<KeyChange> keys(String persistenceId);
+
+  /** A change of a key. */
+  interface KeyChange {
+    /** Makes it a part of a batch. */
+    void writeTo(WriteBatch.Builder batch);
+
+    /** Sets a key's value; an empty one: the key is there, no more. */
+    static KeyChange put(byte[] key, byte[] value) {
+      return batch -> batch.put(key, value);
+    }
+
+    /** Takes a key away. */
+    static KeyChange delete(byte[] key) {
+      return batch -> batch.delete(key);
+    }
+
+    /** Adds to the number that a key has; for events that are written together, once in all. */
+    static KeyChange add(byte[] key, long number) {
+      return batch -> batch.add(key, number);
+    }
+  }
+}

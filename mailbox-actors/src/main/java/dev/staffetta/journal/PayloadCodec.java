@@ -1,0 +1,39 @@
+package dev.staffetta.journal;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.journal.proto.Payload;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+
+/**
+ * Converts objects to bytes and back with Pekko's serializers, recording what is needed to find the
+ * same serializer again.
+ */
+final class PayloadCodec {
+  private final Serialization serialization;
+
+  PayloadCodec(ActorSystem system) {
+    this.serialization = SerializationExtension.get(system);
+  }
+
+  /** Throws whatever the serializer throws when it cannot. */
+  Payload write(Object object) {
+    Serializer serializer = serialization.findSerializerFor(object);
+    return Payload.newBuilder()
+        .setSerializer(serializer.identifier())
+        .setManifest(Serializers.manifestFor(serializer, object))
+        .setData(UnsafeByteOperations.unsafeWrap(serialization.serialize(object).get()))
+        .build();
+  }
+
+  /** Throws whatever the serializer throws when it cannot. */
+  Object read(Payload payload) {
+    return serialization
+        .deserialize(
+            payload.getData().toByteArray(), payload.getSerializer(), payload.getManifest())
+        .get();
+  }
+}

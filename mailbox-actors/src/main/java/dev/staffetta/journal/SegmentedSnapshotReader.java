@@ -1,0 +1,57 @@
+package dev.staffetta.journal;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.journal.proto.Payload;
+import dev.staffetta.journal.proto.SegmentAddress;
+import dev.staffetta.journal.proto.StoredSnapshot;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Puts a stored snapshot together from its root and its segments. Blocks on the disk. */
+final class SegmentedSnapshotReader {
+  private SegmentedSnapshotReader() {}
+
+  /**
+   * The state that a snapshot is of.
+   *
+   * @param read is told each segment, and where it lies
+   */
+  static Object assemble(
+      PayloadCodec payloads,
+      ReplicaReader reader,
+      String persistenceId,
+      StoredSnapshot stored,
+      BiConsumer<Object, SegmentAddress> read) {
+    Object root = payloads.read(stored.getRoot());
+    if (!stored.getSegmented()) {
+      return root;
+    }
+    List<Object> segments = new ArrayList<>(stored.getSegmentsCount());
+    for (SegmentAddress address : stored.getSegmentsList()) {
+      Object segment = payloads.read(segment(reader, persistenceId, address));
+      read.accept(segment, address);
+      segments.add(segment);
+    }
+    return ((SegmentedSnapshot.Root) root).withSegments(segments);
+  }
+
+  private static Payload segment(
+      ReplicaReader reader, String persistenceId, SegmentAddress address) {
+    byte[] stored =
+        reader
+            .get(StoreKeys.segment(persistenceId, address.getGeneration(), address.getNumber()))
+            .orElseThrow(() -> new IllegalStateException("segment " + address + " is not there"));
+    try {
+      return Payload.parseFrom(stored);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException(name(address) + " cannot be read", e);
+    }
+  }
+
+  private static String name(SegmentAddress address) {
+    return "segment " + address.getGeneration() + "/" + address.getNumber();
+  }
+}

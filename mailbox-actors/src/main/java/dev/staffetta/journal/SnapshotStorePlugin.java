@@ -1,0 +1,174 @@
+package dev.staffetta.journal;
+
+import com.google.common.collect.MapMaker;
+import dev.staffetta.journal.proto.StoredSnapshot;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
+
+/**
+ * Pekko's snapshot store plugin over the store. The saves and deletions of one entity run one at a
+ * time; a {@link SegmentedSnapshot} is written in segments.
+ *
+ * <p>If the newest matching snapshot is unreadable, that is logged and the previous one is tried.
+ * If none is readable, loading fails, because the earlier events may have been deleted.
+ */
+public final class SnapshotStorePlugin extends SnapshotStore {
+  private static final Logger log = LoggerFactory.getLogger(SnapshotStorePlugin.class);
+
+  private final Store store;
+  private final PayloadCodec payloads;
+  private final SegmentedSnapshotWriter write;
+
+  /** By identity; forgets a segment that nobody holds any more. */
+  private final ConcurrentMap<Object, SegmentedSnapshotWriter.KnownSegment> known =
+      new MapMaker().weakKeys().makeMap();
+
+  /** The last change of each entity that is under way. Used by the actor and when changes end. */
+  private final Map<String, CompletableFuture<Void>> changing = new HashMap<>();
+
+  public SnapshotStorePlugin() {
+    this.store = StoreExtension.of(context().system()).store();
+    this.payloads = new PayloadCodec(context().system());
+    this.write = new SegmentedSnapshotWriter(store, payloads, known);
+  }
+
+  @Override
+  public Future<Optional<SelectedSnapshot>> doLoadAsync(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
+    int partition = EntityPartitioner.of(store, persistenceId);
+    return FutureConverters.asScala(
+        store
+            .barrier(partition)
+            .thenCompose(
+                passed -> store.read(partition, reader -> load(reader, persistenceId, criteria))));
+  }
+
+  @Override
+  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
+    int partition = EntityPartitioner.of(store, metadata.persistenceId());
+    return inTurn(metadata.persistenceId(), () -> write.save(partition, metadata, snapshot));
+  }
+
+  /** Deletes one; a timestamp of 0 means whatever it has. */
+  @Override
+  public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
+    return inTurn(
+        metadata.persistenceId(),
+        () ->
+            delete(
+                metadata.persistenceId(),
+                found ->
+                    found.sequenceNr() == metadata.sequenceNr()
+                        && (metadata.timestamp() == 0
+                            || found.timestamp() == metadata.timestamp())));
+  }
+
+  @Override
+  public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
+    return inTurn(persistenceId, () -> delete(persistenceId, criteria::matches));
+  }
+
+  private CompletionStage<Void> delete(String persistenceId, Predicate<SnapshotMetadata> which) {
+    int partition = EntityPartitioner.of(store, persistenceId);
+    return store
+        .read(partition, reader -> SnapshotRecords.read(reader, persistenceId))
+        .thenCompose(
+            records -> {
+              Map<Long, StoredSnapshot> kept = new TreeMap<>(records.roots());
+              kept.entrySet()
+                  .removeIf(e -> which.test(metadata(persistenceId, e.getKey(), e.getValue())));
+              if (kept.size() == records.roots().size()) {
+                return CompletableFuture.completedFuture(null);
+              }
+              WriteBatch.Builder batch = records.change(records.next(0)).markFreesSpace();
+              records.deleteLeftovers(batch);
+              records.deleteUnneeded(batch, kept);
+              records.roots().keySet().stream()
+                  .filter(number -> !kept.containsKey(number))
+                  .forEach(number -> batch.delete(StoreKeys.snapshot(persistenceId, number)));
+              return store.write(partition, batch.build());
+            });
+  }
+
+  private Optional<SelectedSnapshot> load(
+      ReplicaReader reader, String persistenceId, SnapshotSelectionCriteria criteria) {
+    SnapshotRecords records = SnapshotRecords.read(reader, persistenceId);
+    Optional<RuntimeException> failure = Optional.empty();
+    for (Map.Entry<Long, StoredSnapshot> root : records.roots().descendingMap().entrySet()) {
+      SnapshotMetadata metadata = metadata(persistenceId, root.getKey(), root.getValue());
+      if (!criteria.matches(metadata)) {
+        continue;
+      }
+      try {
+        return Optional.of(
+            SelectedSnapshot.create(
+                metadata,
+                SegmentedSnapshotReader.assemble(
+                    payloads,
+                    reader,
+                    persistenceId,
+                    root.getValue(),
+                    (segment, address) ->
+                        known.put(
+                            segment,
+                            new SegmentedSnapshotWriter.KnownSegment(persistenceId, address)))));
+      } catch (RuntimeException e) {
+        log.error("Snapshot {} of {} cannot be read", root.getKey(), persistenceId, e);
+        failure = Optional.of(e);
+      }
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    return Optional.empty();
+  }
+
+  private SnapshotMetadata metadata(String persistenceId, long number, StoredSnapshot stored) {
+    SnapshotMetadata metadata =
+        SnapshotMetadata.apply(persistenceId, number, stored.getTimestamp());
+    return stored.hasMetadata()
+        ? metadata.withMetadata(payloads.read(stored.getMetadata()))
+        : metadata;
+  }
+
+  private Future<Void> inTurn(String persistenceId, Supplier<CompletionStage<Void>> change) {
+    CompletableFuture<Void> done;
+    synchronized (changing) {
+      CompletableFuture<Void> before =
+          changing.getOrDefault(persistenceId, CompletableFuture.completedFuture(null));
+      done =
+          before
+              .handle((ok, failed) -> null)
+              .thenCompose(ended -> change.get())
+              .toCompletableFuture();
+      changing.put(persistenceId, done);
+    }
+    CompletableFuture<Void> mine = done;
+    return FutureConverters.asScala(
+        mine.whenComplete(
+            (ok, failed) -> {
+              synchronized (changing) {
+                changing.remove(persistenceId, mine);
+              }
+            }));
+  }
+}

@@ -1,0 +1,65 @@
+package dev.staffetta.mailbox;
+
+import com.google.protobuf.ByteString;
+import dev.staffetta.mailbox.proto.MailboxProto.KeywordSets;
+import dev.staffetta.model.Keywords;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Keywords of messages to and from the {@code KeywordSets} of {@code mailbox.proto}. */
+final class KeywordCodec {
+  private KeywordCodec() {}
+
+  /** The keywords of these messages in their order; empty when none has any. */
+  static Optional<KeywordSets> sets(List<Keywords> messages) {
+    KeywordSets.Builder result = KeywordSets.newBuilder();
+    Map<String, Integer> places = new HashMap<>();
+    Map<Keywords, Integer> numbers = new HashMap<>();
+    numbers.put(Keywords.NONE, 0);
+    for (Keywords keywords : messages) {
+      Integer number = numbers.get(keywords);
+      if (number == null) {
+        BitSet set = new BitSet();
+        keywords.names().forEach(name -> set.set(place(name, places, result)));
+        result.addSets(ByteString.copyFrom(set.toByteArray()));
+        number = result.getSetsCount();
+        numbers.put(keywords, number);
+      }
+      result.addOfMessages(number);
+    }
+    return result.getSetsCount() == 0 ? Optional.empty() : Optional.of(result.build());
+  }
+
+  private static int place(String name, Map<String, Integer> places, KeywordSets.Builder result) {
+    return places.computeIfAbsent(
+        name,
+        added -> {
+          result.addNames(added);
+          return result.getNamesCount() - 1;
+        });
+  }
+
+  /** The keywords of each of so many messages. */
+  static List<Keywords> keywords(KeywordSets sets, int count) {
+    if (sets.getSetsCount() == 0) {
+      return IntStream.range(0, count).mapToObj(i -> Keywords.NONE).toList();
+    }
+    List<Keywords> distinct =
+        Stream.concat(
+                Stream.of(Keywords.NONE),
+                sets.getSetsList().stream()
+                    .map(
+                        set ->
+                            Keywords.of(
+                                BitSet.valueOf(set.asReadOnlyByteBuffer()).stream()
+                                    .mapToObj(sets::getNames)
+                                    .toList())))
+            .toList();
+    return sets.getOfMessagesList().stream().map(distinct::get).toList();
+  }
+}

@@ -1,0 +1,193 @@
+package dev.staffetta.mailbox;
+
+import com.google.protobuf.ByteString;
+import dev.staffetta.mailbox.MailboxState.Move;
+import dev.staffetta.mailbox.MailboxState.Stage;
+import dev.staffetta.mailbox.proto.MailboxProto.Head;
+import dev.staffetta.mailbox.proto.MailboxProto.Segment;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.sharding.IdempotencyLog;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/** A mailbox's state to and from the messages of {@code mailbox.proto}. */
+final class MailboxSnapshotCodec {
+  private static final int CONTENT_ID_BYTES = 2 * Long.BYTES;
+
+  private MailboxSnapshotCodec() {}
+
+  static Head head(MailboxSnapshotRoot root) {
+    MailboxState state = root.state();
+    Head.Builder head =
+        Head.newBuilder()
+            .setAccount(state.id().account().address())
+            .setNumber(state.id().number())
+            .setStage(Head.Stage.valueOf(state.stage().name()))
+            .setUidValidity(state.uidValidity())
+            .setUidNext(state.uidNext())
+            .setHighestModseq(state.highestModseq())
+            .setRecentFrom(state.recentFrom())
+            .setEpoch(state.epoch())
+            .addAllKeywords(state.keywords());
+    state
+        .placed()
+        .forEach(
+            (content, uid) ->
+                head.addPlaced(
+                    Head.Placed.newBuilder()
+                        .setContent(MailboxChangeCodec.id(content))
+                        .setUid(uid)));
+    for (IdempotencyLog.Entry<TransferResult> entry : state.transfers().entries()) {
+      TransferResult transfer = entry.answer();
+      head.addTransfers(
+          Head.Transfer.newBuilder()
+              .setOperation(MailboxChangeCodec.id(entry.operation()))
+              .setSource(MailboxChangeCodec.uids(transfer.source()))
+              .setTargetUidValidity(transfer.targetUidValidity())
+              .setTargetFirstUid(transfer.targetFirstUid())
+              .setSourceModseq(transfer.sourceModseq())
+              .setTargetModseq(transfer.targetModseq()));
+    }
+    state
+        .moves()
+        .forEach(
+            (operation, move) ->
+                head.addMoves(
+                    Head.Move.newBuilder()
+                        .setOperation(MailboxChangeCodec.id(operation))
+                        .setUids(MailboxChangeCodec.uids(move.uids()))
+                        .setTarget(move.target())));
+    state
+        .stores()
+        .entries()
+        .forEach(
+            entry ->
+                head.addStores(
+                    MailboxChangeCodec.storeRemembered(entry.operation(), entry.answer())));
+    return head.build();
+  }
+
+  static MailboxSnapshotRoot head(Head head) {
+    AppendDeduplicationIndex placed = AppendDeduplicationIndex.NONE;
+    for (Head.Placed entry : head.getPlacedList()) {
+      placed = placed.plus(MailboxChangeCodec.id(entry.getContent()), entry.getUid());
+    }
+    List<IdempotencyLog.Entry<TransferResult>> transfers = new ArrayList<>();
+    for (Head.Transfer transfer : head.getTransfersList()) {
+      transfers.add(
+          new IdempotencyLog.Entry<>(
+              MailboxChangeCodec.id(transfer.getOperation()),
+              new TransferResult(
+                  MailboxChangeCodec.uids(transfer.getSource()),
+                  transfer.getTargetUidValidity(),
+                  transfer.getTargetFirstUid(),
+                  transfer.getSourceModseq(),
+                  transfer.getTargetModseq())));
+    }
+    Map<ContentId, Move> moves = new LinkedHashMap<>();
+    for (Head.Move move : head.getMovesList()) {
+      moves.put(
+          MailboxChangeCodec.id(move.getOperation()),
+          new Move(MailboxChangeCodec.uids(move.getUids()), move.getTarget()));
+    }
+    return new MailboxSnapshotRoot(
+        new MailboxState(
+            new MailboxId(new AccountId(head.getAccount()), head.getNumber()),
+            Stage.valueOf(head.getStage().name()),
+            head.getUidValidity(),
+            head.getUidNext(),
+            head.getHighestModseq(),
+            head.getRecentFrom(),
+            head.getKeywordsList(),
+            MessageTable.EMPTY,
+            placed,
+            new IdempotencyLog<>(MailboxState.NO_TRANSFERS.capacity(), transfers),
+            moves,
+            new IdempotencyLog<>(
+                MailboxState.NO_STORES.capacity(),
+                head.getStoresList().stream()
+                    .map(
+                        store ->
+                            new IdempotencyLog.Entry<>(
+                                MailboxChangeCodec.id(store.getOperation()),
+                                MailboxChangeCodec.stored(store)))
+                    .toList()),
+            head.getEpoch()));
+  }
+
+  static Segment segment(MessageSegment segment) {
+    return rows(segment.size(), segment::get);
+  }
+
+  static MessageSegment segment(Segment segment) {
+    return MessageSegment.of(rows(segment));
+  }
+
+  /** Any number of messages, in the same columns. */
+  static Segment rows(List<Message> messages) {
+    return rows(messages.size(), messages::get);
+  }
+
+  private static Segment rows(int count, IntFunction<Message> messages) {
+    Segment.Builder result = Segment.newBuilder();
+    ByteBuffer contents = ByteBuffer.allocate(CONTENT_ID_BYTES * count);
+    long uid = 0;
+    long modseq = 0;
+    long date = 0;
+    for (int i = 0; i < count; i++) {
+      Message message = messages.apply(i);
+      result
+          .addUidSteps(message.uid() - uid)
+          .addFlags(message.flags())
+          .addModseqSteps(message.modseq() - modseq)
+          .addSizes(message.size())
+          .addDateSteps(message.internalDate().getEpochSecond() - date);
+      contents.putLong(message.content().high()).putLong(message.content().low());
+      uid = message.uid();
+      modseq = message.modseq();
+      date = message.internalDate().getEpochSecond();
+    }
+    KeywordCodec.sets(
+            IntStream.range(0, count).mapToObj(i -> messages.apply(i).keywords()).toList())
+        .ifPresent(result::setKeywords);
+    return result.setContents(ByteString.copyFrom(contents.flip())).build();
+  }
+
+  /** The messages again. */
+  static List<Message> rows(Segment segment) {
+    ByteBuffer contents = segment.getContents().asReadOnlyByteBuffer();
+    List<Message> messages = new ArrayList<>(segment.getUidStepsCount());
+    List<Keywords> keywords =
+        KeywordCodec.keywords(segment.getKeywords(), segment.getUidStepsCount());
+    long uid = 0;
+    long modseq = 0;
+    long date = 0;
+    for (int i = 0; i < segment.getUidStepsCount(); i++) {
+      uid += segment.getUidSteps(i);
+      modseq += segment.getModseqSteps(i);
+      date += segment.getDateSteps(i);
+      messages.add(
+          new Message(
+              uid,
+              segment.getFlags(i),
+              keywords.get(i),
+              modseq,
+              segment.getSizes(i),
+              Instant.ofEpochSecond(date),
+              new ContentId(contents.getLong(), contents.getLong())));
+    }
+    return messages;
+  }
+}

@@ -1,0 +1,337 @@
+package dev.staffetta.mailbox;
+
+import dev.staffetta.mailbox.MailboxCommand.InitialState;
+import dev.staffetta.mailbox.MailboxCommand.SessionPosition;
+import dev.staffetta.mailbox.MailboxCommand.Subscribe;
+import dev.staffetta.mailbox.MailboxCommand.Subscribed;
+import dev.staffetta.mailbox.MailboxCommand.Unsubscribe;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.sharding.ChunkedReplySender;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.PartitionLeaderWatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * One session's subscription to one mailbox: forwards the mailbox's notifications, and resubscribes
+ * when the mailbox crashes or moves. Runs on the session's node while the mailbox is open.
+ *
+ * <p>Each change names the modseq it builds on. If that is not the last one seen, something was
+ * missed: the subscription is renewed from that modseq and the session receives the missed changes.
+ * It is also renewed periodically, since the last event may be lost with none following. And it is
+ * renewed when the partition's leader changes, because a session's own changes wait until it has
+ * been notified of them, and a leader change reveals a dead node much sooner than the termination
+ * of its actors does.
+ */
+final class MailboxSubscription extends AbstractBehavior<Object> {
+  /** Changes that may wait for the answer to a subscription; of more it is asked again. */
+  private static final int MAX_EARLY = 1000;
+
+  private final RecipientRef<MailboxCommand> mailbox;
+  private final PartitionLeaderWatch lead;
+  private final Runnable stopFollowingLead;
+  private final Mailboxes.Access access;
+  private final Consumer<MailboxEvent> listener;
+  private final CompletableFuture<OpenMailbox> opened;
+  private final EntitySharding.Timeouts patience;
+  private final Duration renewAfter;
+  private final TimerScheduler<Object> timers;
+
+  /** The incarnation that tells; the dead letters before the first. */
+  private ActorRef<MailboxCommand> teller;
+
+  /** What the session knows; nothing before the first answer. */
+  private Optional<SessionPosition> known = Optional.empty();
+
+  /** Whether the answer to a subscription is being put together. */
+  private boolean isOpening;
+
+  /** Changes that came meanwhile. */
+  private final List<MailboxNotification.EventOccurred> early = new ArrayList<>();
+
+  private final long giveUpOpeningAt;
+
+  private enum Signal {
+    SUBSCRIBE,
+    MOVED,
+    CLOSE
+  }
+
+  /** The answer to a subscription could not be put together. */
+  private record NotOpened() {}
+
+  /**
+   * @param listener hears of every change, one at a time
+   * @param opened completes with the first subscription, or fails
+   * @param renewAfter before the subscription is renewed although nothing seems to have happened
+   */
+  static Behavior<Object> create(
+      RecipientRef<MailboxCommand> mailbox,
+      PartitionLeaderWatch lead,
+      Mailboxes.Access access,
+      Consumer<MailboxEvent> listener,
+      CompletableFuture<OpenMailbox> opened,
+      EntitySharding.Timeouts patience,
+      Duration renewAfter) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new MailboxSubscription(
+                        context,
+                        timers,
+                        mailbox,
+                        lead,
+                        access,
+                        listener,
+                        opened,
+                        patience,
+                        renewAfter)));
+  }
+
+  private MailboxSubscription(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      RecipientRef<MailboxCommand> mailbox,
+      PartitionLeaderWatch lead,
+      Mailboxes.Access access,
+      Consumer<MailboxEvent> listener,
+      CompletableFuture<OpenMailbox> opened,
+      EntitySharding.Timeouts patience,
+      Duration renewAfter) {
+    super(context);
+    this.timers = timers;
+    this.mailbox = mailbox;
+    this.lead = lead;
+    this.access = access;
+    this.listener = listener;
+    this.opened = opened;
+    this.patience = patience;
+    this.renewAfter = renewAfter;
+    this.teller = context.getSystem().deadLetters();
+    this.giveUpOpeningAt = System.nanoTime() + patience.deadline().toNanos();
+    ActorRef<Object> self = context.getSelf();
+    this.stopFollowingLead = lead.onLeaderChange(() -> self.tell(Signal.MOVED));
+    subscribe();
+  }
+
+  @Override
+  public Receive<Object> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(MailboxNotification.EventOccurred.class, this::onTold)
+        .onMessage(MailboxNotification.ResyncRequired.class, this::onStands)
+        .onMessage(MailboxNotification.MailboxDeleted.class, gone -> end())
+        .onMessage(EntityReply.Done.class, done -> onSubscribed((Subscribed) done.value()))
+        .onMessage(EntityReply.Chunked.class, this::onParcel)
+        .onMessage(EntityReply.Refused.class, this::onRefused)
+        .onMessage(NotOpened.class, failed -> onNotOpened())
+        .onMessageEquals(Signal.SUBSCRIBE, this::subscribe)
+        .onMessageEquals(Signal.MOVED, this::subscribeSoon)
+        .onMessageEquals(Signal.CLOSE, this::onClose)
+        .onSignal(Terminated.class, terminated -> subscribeSoon())
+        .onSignal(PostStop.class, stopped -> onStopped())
+        .build();
+  }
+
+  private Behavior<Object> subscribe() {
+    if (!opened.isDone() && System.nanoTime() - giveUpOpeningAt > 0) {
+      opened.completeExceptionally(
+          new Refusal(Refusal.Code.UNAVAILABLE, "the mailbox does not answer, try again later"));
+      return Behaviors.stopped();
+    }
+    ActorRef<Object> self = getContext().getSelf();
+    mailbox.tell(new Subscribe(access, known, self.narrow(), self.narrow()));
+    timers.startSingleTimer(Signal.SUBSCRIBE, lead.attemptTimeout());
+    return this;
+  }
+
+  private Behavior<Object> onStopped() {
+    stopFollowingLead.run();
+    return this;
+  }
+
+  private Behavior<Object> subscribeSoon() {
+    timers.startSingleTimer(Signal.SUBSCRIBE, patience.pause());
+    return this;
+  }
+
+  /** What comes while the answer is put together counts after it. */
+  private Behavior<Object> onParcel(EntityReply.Chunked<?> parcel) {
+    isOpening = true;
+    timers.cancel(Signal.SUBSCRIBE);
+    getContext()
+        .pipeToSelf(
+            ChunkedReplySender.assemble(parcel, patience.attempt(), getContext().getSystem()),
+            (subscribed, failure) ->
+                failure == null ? new EntityReply.Done<>(subscribed) : new NotOpened());
+    return this;
+  }
+
+  private Behavior<Object> onNotOpened() {
+    isOpening = false;
+    early.clear();
+    return subscribeSoon();
+  }
+
+  private Behavior<Object> onSubscribed(Subscribed subscribed) {
+    isOpening = false;
+    timers.startSingleTimer(Signal.SUBSCRIBE, renewAfter);
+    follow(subscribed.mailbox());
+    Behavior<Object> next = stands(subscribed);
+    List<MailboxNotification.EventOccurred> since = List.copyOf(early);
+    early.clear();
+    for (MailboxNotification.EventOccurred told : since) {
+      if (next == this) {
+        next = onTold(told);
+      }
+    }
+    return next;
+  }
+
+  private void follow(ActorRef<MailboxCommand> incarnation) {
+    if (!incarnation.equals(teller)) {
+      getContext().unwatch(teller);
+      teller = incarnation;
+      getContext().watch(teller);
+    }
+  }
+
+  private Behavior<Object> stands(Subscribed subscribed) {
+    if (subscribed.standing() instanceof InitialState.Delta missed) {
+      // Nothing is known only before the first answer, and that is whole.
+      SessionPosition before = known.orElseThrow();
+      if (missed.event().modseq() > before.modseq()) {
+        known =
+            Optional.of(
+                new SessionPosition(
+                    before.uidValidity(),
+                    missed.event().modseq(),
+                    missed.event().uidNext(),
+                    missed.count()));
+        recentElsewhere(before.uidNext(), subscribed.recentFrom());
+        listener.accept(missed.event());
+      }
+      return this;
+    }
+    MailboxView view = ((InitialState.FullView) subscribed.standing()).view();
+    SessionPosition now =
+        new SessionPosition(
+            view.uidValidity(), view.highestModseq(), view.uidNext(), view.messages().size());
+    if (known.isEmpty()) {
+      known = Optional.of(now);
+      opened.complete(new Open(view, subscribed.recentFrom(), getContext().getSelf()));
+    } else if (now.uidValidity() != known.get().uidValidity()) {
+      return end();
+    } else if (now.modseq() > known.get().modseq()) {
+      recentElsewhere(known.get().uidNext(), subscribed.recentFrom());
+      known = Optional.of(now);
+      listener.accept(new MailboxEvent.Resynchronised(view));
+    }
+    return this;
+  }
+
+  /** Tells that new messages are another session's: from this UID on, up to before that one. */
+  private void recentElsewhere(long from, long to) {
+    if (from < to) {
+      listener.accept(new MailboxEvent.RecentElsewhere(from, to - 1));
+    }
+  }
+
+  private Behavior<Object> onRefused(EntityReply.Refused<?> refused) {
+    if (opened.isDone()) {
+      return refused.isTemporary() ? subscribeSoon() : end();
+    }
+    if (refused.isTemporary() && System.nanoTime() - giveUpOpeningAt < 0) {
+      return subscribeSoon();
+    }
+    opened.completeExceptionally(new Refusal(refused.code(), refused.text()));
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Object> onTold(MailboxNotification.EventOccurred told) {
+    MailboxEvent.Changed changed = told.event();
+    if (isOpening) {
+      if (early.size() < MAX_EARLY) {
+        early.add(told);
+      }
+      return this;
+    }
+    if (known.isEmpty() || changed.modseq() <= known.get().modseq()) {
+      return this;
+    }
+    SessionPosition before = known.get();
+    if (changed.sinceModseq() != before.modseq()) {
+      return subscribe();
+    }
+    known =
+        Optional.of(
+            new SessionPosition(
+                before.uidValidity(),
+                changed.modseq(),
+                changed.uidNext(),
+                before.count()
+                    + changed.added().size()
+                    - Math.toIntExact(changed.expunged().size())));
+    if (told.isRecentElsewhere()) {
+      recentElsewhere(before.uidNext(), changed.uidNext());
+    }
+    listener.accept(changed);
+    return this;
+  }
+
+  private Behavior<Object> onStands(MailboxNotification.ResyncRequired stands) {
+    boolean isNews =
+        known.isPresent()
+            && (stands.uidValidity() != known.get().uidValidity()
+                || stands.modseq() > known.get().modseq());
+    return isNews && !isOpening ? subscribe() : this;
+  }
+
+  private Behavior<Object> end() {
+    if (opened.isDone()) {
+      listener.accept(new MailboxEvent.Deleted());
+    } else {
+      opened.completeExceptionally(
+          new Refusal(Refusal.Code.NONEXISTENT, "the mailbox does not exist"));
+    }
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Object> onClose() {
+    mailbox.tell(new Unsubscribe(getContext().getSelf().narrow()));
+    return Behaviors.stopped();
+  }
+
+  /** What the session holds. */
+  private record Open(MailboxView view, long recentFrom, ActorRef<Object> subscription)
+      implements OpenMailbox {
+    @Override
+    public void refresh() {
+      subscription.tell(Signal.SUBSCRIBE);
+    }
+
+    @Override
+    public void close() {
+      subscription.tell(Signal.CLOSE);
+    }
+  }
+}

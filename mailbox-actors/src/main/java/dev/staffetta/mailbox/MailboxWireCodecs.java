@@ -1,0 +1,64 @@
+package dev.staffetta.mailbox;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.staffetta.mailbox.proto.MailboxProto.Segment;
+import dev.staffetta.mailbox.proto.MailboxProto.Uids;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.sharding.ValueCodecs;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Codecs for messages and UIDs sent between nodes, in the format of a mailbox's snapshot.
+ * Instantiated by Pekko.
+ */
+public final class MailboxWireCodecs extends ValueCodecs {
+  private static final long serialVersionUID = 1;
+
+  public MailboxWireCodecs() {
+    stored(
+        MessageSegment.class,
+        MailboxSnapshotCodec::segment,
+        Segment.parser(),
+        MailboxSnapshotCodec::segment);
+    stored(
+        Message.class,
+        message -> MailboxSnapshotCodec.rows(List.of(message)),
+        Segment.parser(),
+        row -> MailboxSnapshotCodec.rows(row).get(0));
+    stored(UidSet.class, MailboxChangeCodec::uids, Uids.parser(), MailboxChangeCodec::uids);
+    setMixInAnnotation(MessageTable.class, AsSegments.class);
+  }
+
+  /** Names what a table is written as, and made of. */
+  private abstract static class AsSegments {
+    @JsonValue
+    abstract List<MessageSegment> segments();
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static MessageTable ofSegments(List<MessageSegment> segments) {
+      return MessageTable.ofSegments(segments);
+    }
+  }
+
+  private <T, P extends MessageLite> void stored(
+      Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
+    registerCodec(
+        type,
+        value -> write.apply(value).toByteArray(),
+        bytes -> {
+          try {
+            return read.apply(parser.parseFrom(bytes));
+          } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not a " + type.getSimpleName(), e);
+          }
+        });
+  }
+}

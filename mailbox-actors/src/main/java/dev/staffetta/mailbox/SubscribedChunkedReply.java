@@ -1,0 +1,133 @@
+package dev.staffetta.mailbox;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.mailbox.MailboxCommand.InitialState;
+import dev.staffetta.mailbox.MailboxCommand.Subscribed;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.EntityMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** The reply to a subscription, sent in chunks: either a full view or the missed changes. */
+@JsonTypeName("SubscribedParcel")
+record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscribed> {
+  /** A range takes some 2 to 6 bytes. */
+  private static final int RANGES_PER_CHUNK = 30_000;
+
+  @Override
+  public Header<Subscribed> header() {
+    if (value.standing() instanceof InitialState.FullView whole) {
+      return new FullViewHeader(
+          MailboxViewChunkedReply.headOf(whole.view()), value.recentFrom(), value.mailbox());
+    }
+    InitialState.Delta missed = missed();
+    MailboxEvent.Missed event = missed.event();
+    return new DeltaHeader(
+        new MailboxEvent.Missed(
+            event.sinceModseq(),
+            event.sinceUidNext(),
+            event.modseq(),
+            event.uidNext(),
+            event.keywords(),
+            MessageTable.EMPTY,
+            event.left().map(left -> UidSet.EMPTY)),
+        missed.count(),
+        value.recentFrom(),
+        value.mailbox());
+  }
+
+  @Override
+  public int parts() {
+    return value.standing() instanceof InitialState.FullView whole
+        ? MailboxViewChunkedReply.chunkCount(whole.view().messages())
+        : partsOfChanged() + (leftRanges().size() + RANGES_PER_CHUNK - 1) / RANGES_PER_CHUNK;
+  }
+
+  /** What changed comes first, then what is left. */
+  @Override
+  public EntityMessage chunk(int number) {
+    if (value.standing() instanceof InitialState.FullView whole) {
+      return MailboxViewChunkedReply.chunkOf(whole.view().messages(), number);
+    }
+    if (number < partsOfChanged()) {
+      return new DeltaChunk(
+          MailboxViewChunkedReply.chunkOf(missed().event().changed(), number).segments(),
+          UidSet.EMPTY);
+    }
+    List<UidSet.Range> ranges = leftRanges();
+    int first = (number - partsOfChanged()) * RANGES_PER_CHUNK;
+    return new DeltaChunk(
+        List.of(),
+        new UidSet(ranges.subList(first, Math.min(first + RANGES_PER_CHUNK, ranges.size()))));
+  }
+
+  private InitialState.Delta missed() {
+    return (InitialState.Delta) value.standing();
+  }
+
+  private int partsOfChanged() {
+    return MailboxViewChunkedReply.chunkCount(missed().event().changed());
+  }
+
+  private List<UidSet.Range> leftRanges() {
+    return missed().event().left().map(UidSet::ranges).orElse(List.of());
+  }
+
+  /** All of the mailbox. */
+  @JsonTypeName("SubscribedParcel.WholeLabel")
+  record FullViewHeader(MailboxView head, long recentFrom, ActorRef<MailboxCommand> mailbox)
+      implements Header<Subscribed> {
+    @Override
+    public Subscribed assemble(List<EntityMessage> parts) {
+      return new Subscribed(
+          new InitialState.FullView(MailboxViewChunkedReply.open(head, parts)),
+          recentFrom,
+          mailbox);
+    }
+  }
+
+  /**
+   * What was missed.
+   *
+   * @param head without messages; what is left is empty, if it is told at all
+   */
+  @JsonTypeName("SubscribedParcel.MissedLabel")
+  record DeltaHeader(
+      MailboxEvent.Missed head, int count, long recentFrom, ActorRef<MailboxCommand> mailbox)
+      implements Header<Subscribed> {
+    @Override
+    public Subscribed assemble(List<EntityMessage> parts) {
+      List<MessageSegment> changed = new ArrayList<>();
+      List<UidSet.Range> left = new ArrayList<>();
+      for (EntityMessage part : parts) {
+        changed.addAll(((DeltaChunk) part).changed());
+        left.addAll(((DeltaChunk) part).left().ranges());
+      }
+      MailboxEvent.Missed event =
+          new MailboxEvent.Missed(
+              head.sinceModseq(),
+              head.sinceUidNext(),
+              head.modseq(),
+              head.uidNext(),
+              head.keywords(),
+              MessageTable.ofSegments(changed),
+              head.left().isPresent() ? Optional.of(new UidSet(left)) : Optional.empty());
+      return new Subscribed(new InitialState.Delta(event, count), recentFrom, mailbox);
+    }
+  }
+
+  /** Some of what changed, and some of what is left. */
+  @JsonTypeName("SubscribedParcel.MissedPart")
+  record DeltaChunk(List<MessageSegment> changed, UidSet left) implements EntityMessage {
+    DeltaChunk {
+      changed = List.copyOf(changed);
+    }
+  }
+}

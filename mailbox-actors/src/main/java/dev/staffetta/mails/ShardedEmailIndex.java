@@ -1,0 +1,140 @@
+package dev.staffetta.mails;
+
+import dev.staffetta.jmap.mail.index.AccountEmailIndex;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.sharding.EntityHostFactory;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.Store;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+
+/** {@link EmailIndex} over the {@link EmailIndexEntity} entities. */
+public final class ShardedEmailIndex implements EmailIndex {
+  static final EntityTypeKey<EmailIndexCommand> TYPE =
+      EntityTypeKey.create(EmailIndexCommand.class, "Mails");
+
+  /** Of who follows an account; it costs next to nothing. */
+  private static final Duration RENEW_AFTER = Duration.ofSeconds(30);
+
+  private final ActorSystem<?> system;
+  private final EntitySharding shards;
+
+  private ShardedEmailIndex(ActorSystem<?> system, EntitySharding shards) {
+    this.system = system;
+    this.shards = shards;
+  }
+
+  /**
+   * Makes this node ready to index accounts.
+   *
+   * @param shards patient enough for an account that is indexed for the first time
+   * @param idleTimeout after which an index that nobody asked leaves memory
+   */
+  public static ShardedEmailIndex start(
+      ActorSystem<?> system,
+      EntitySharding shards,
+      Store store,
+      AccountEmailIndex.IndexEnvironment around,
+      Duration idleTimeout,
+      Clock clock,
+      EntityHostFactory places) {
+    shards.start(
+        TYPE,
+        EmailIndexCommand.Signal.STOP,
+        entity -> {
+          AccountId account = new AccountId(entity.getEntityId());
+          // Who looks at his mails so will search in them.
+          around.contents().texts().warmUp(account);
+          return EmailIndexEntity.create(
+              account.address(),
+              new AccountEmailIndex(
+                  account, new PersistentEmailMetadataStore(store, account), around),
+              places.of(entity),
+              idleTimeout);
+        });
+    VisibilityChangeSweeper.start(system, store, clock);
+    return new ShardedEmailIndex(system, shards);
+  }
+
+  private <R> CompletionStage<R> ask(
+      AccountId account, Function<ActorRef<EntityReply<R>>, EmailIndexCommand> question) {
+    return shards.ask(shards.entity(TYPE, account.address()), question);
+  }
+
+  @Override
+  public Runnable subscribe(AccountId account, Consumer<AccountStates> listener) {
+    EntityRef<EmailIndexCommand> index = shards.entity(TYPE, account.address());
+    ActorRef<Object> follower =
+        system.systemActorOf(
+            AccountStateSubscription.create(
+                index, shards.leaderWatch(index), listener, RENEW_AFTER),
+            "mails-follower-" + UUID.randomUUID(),
+            Props.empty());
+    return () -> follower.tell(AccountStateSubscription.Signal.CLOSE);
+  }
+
+  @Override
+  public CompletionStage<EmailList> emails(AccountId account, List<ContentId> ids) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetEmails(ids, replyTo));
+  }
+
+  @Override
+  public CompletionStage<ThreadList> threads(AccountId account, List<Long> ids) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetThreads(ids, replyTo));
+  }
+
+  @Override
+  public CompletionStage<FolderList> folders(AccountId account) {
+    return ask(account, EmailIndexCommand.GetFolders::new);
+  }
+
+  @Override
+  public CompletionStage<EmailChangeList> changes(AccountId account, String since, int most) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetChanges(since, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<ThreadChanges> threadChanges(AccountId account, String since, int most) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetThreadChanges(since, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<FolderChanges> folderChanges(AccountId account, String since, int most) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetFolderChanges(since, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<QueryResult> find(
+      AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window) {
+    return ask(account, replyTo -> new EmailIndexCommand.Find(query, window, replyTo));
+  }
+
+  @Override
+  public CompletionStage<QueryDelta> findChanges(
+      AccountId account, EmailSearchQuery query, String since, Optional<ContentId> upTo, int most) {
+    return ask(
+        account, replyTo -> new EmailIndexCommand.FindChanges(query, since, upTo, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<List<Long>> threadsOf(AccountId account, List<ContentId> messages) {
+    CompletionStage<EmailIndexCommand.ThreadNumbers> numbers =
+        ask(account, replyTo -> new EmailIndexCommand.GetThreadsOf(messages, replyTo));
+    return numbers.thenApply(EmailIndexCommand.ThreadNumbers::threads);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.staffetta.mails;
+
+import dev.staffetta.mailbox.VisibilityChangeLog;
+import dev.staffetta.mailbox.VisibilityChangeLog.ExpiredEntry;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes expired records of removed messages, and the thread entries of messages that are no
+ * longer in any mailbox. Each node sweeps the partitions it leads.
+ */
+final class VisibilityChangeSweeper {
+  private static final Logger log = LoggerFactory.getLogger(VisibilityChangeSweeper.class);
+
+  /** States that clients hold reach back so far; a month has 31 days at most. */
+  private static final Duration RETENTION = Duration.ofDays(35);
+
+  private static final Duration INTERVAL = Duration.ofHours(1);
+  private static final int BATCH_SIZE = 1000;
+
+  private final Store store;
+  private final Clock clock;
+
+  VisibilityChangeSweeper(Store store, Clock clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  /** Starts to sweep, until the system ends. */
+  static Cancellable start(ActorSystem<?> system, Store store, Clock clock) {
+    VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock);
+    return system
+        .scheduler()
+        .scheduleWithFixedDelay(INTERVAL, INTERVAL, sweeper::sweepAll, system.executionContext());
+  }
+
+  private void sweepAll() {
+    for (int i = 0; i < store.partitions(); i++) {
+      int partition = i;
+      if (store.leads(partition)) {
+        sweep(partition)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    log.info("Partition {}: old passages stay for now: {}", partition, failure);
+                  }
+                });
+      }
+    }
+  }
+
+  /** Sweeps all that is old. */
+  CompletionStage<Void> sweep(int partition) {
+    return store
+        .read(partition, this::next)
+        .thenCompose(
+            batch ->
+                batch.changes() == 0
+                    ? CompletableFuture.completedStage(null)
+                    : store.write(partition, batch.build()).thenCompose(done -> sweep(partition)));
+  }
+
+  private WriteBatch.Builder next(ReplicaReader reader) {
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    for (ExpiredEntry old :
+        VisibilityChangeLog.before(reader, clock.instant().minus(RETENTION), BATCH_SIZE)) {
+      batch.delete(old.key());
+      if (!isReferred(reader, old)) {
+        batch.delete(StoreKeys.thread(old.account(), old.content()));
+      }
+    }
+    return batch;
+  }
+
+  private static boolean isReferred(ReplicaReader reader, ExpiredEntry old) {
+    try (KeyValueScan scan =
+        reader.scan(KeyRange.beginningWith(StoreKeys.references(old.content())))) {
+      return scan.hasNext();
+    }
+  }
+}

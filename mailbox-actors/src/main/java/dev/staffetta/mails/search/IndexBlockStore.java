@@ -1,0 +1,240 @@
+package dev.staffetta.mails.search;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.store.disk.DurableFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The index blocks of all accounts on a disk: a directory per partition, a subdirectory per
+ * account, and a file per block. Files appear atomically, and an unreadable one is deleted and
+ * rebuilt. A file is open or mapped only during a read. Thread-safe; every call may block.
+ */
+final class IndexBlockStore {
+  private static final Logger log = LoggerFactory.getLogger(IndexBlockStore.class);
+  private static final String SUFFIX = ".texts";
+
+  /** Blocks whose heads stay in memory for who asks next, some 500 bytes each. */
+  private static final int MAX_CACHED_BLOCKS = 20_000;
+
+  /** Accounts are read at the same time, but for those that share a lock. */
+  private static final int LOCKS = 64;
+
+  private final Path directory;
+  private final ToIntFunction<String> partitionOf;
+  private final IndexErrorLogger complaints = new IndexErrorLogger(log);
+  private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
+  private final Cache<AccountId, List<StoredBlock>> known =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .expireAfterAccess(Duration.ofMinutes(10))
+          .maximumWeight(MAX_CACHED_BLOCKS)
+          .weigher((AccountId account, List<StoredBlock> blocks) -> 1 + blocks.size())
+          .build();
+
+  /** Partitions of which files were lost that were there. */
+  private final Set<Integer> robbed = ConcurrentHashMap.newKeySet();
+
+  /** A block and its file. */
+  record StoredBlock(Path file, SearchIndexBlock block) {
+    Instant writtenAt() {
+      return Instant.ofEpochMilli(file.toFile().lastModified());
+    }
+  }
+
+  /**
+   * @param partitionOf the partition of an account's address
+   */
+  IndexBlockStore(Path directory, ToIntFunction<String> partitionOf) {
+    this.directory = directory;
+    this.partitionOf = partitionOf;
+  }
+
+  private Path folder(int partition) {
+    return directory.resolve(Integer.toString(partition));
+  }
+
+  /** An address may have characters that no file may. */
+  private static String name(AccountId account) {
+    return Hashing.sha256().hashString(account.address(), StandardCharsets.UTF_8).toString();
+  }
+
+  private Path folder(AccountId account) {
+    return folder(partitionOf.applyAsInt(account.address())).resolve(name(account));
+  }
+
+  private Object lock(AccountId account) {
+    return locks.get(Math.floorMod(account.hashCode(), LOCKS));
+  }
+
+  /** Where whatever goes wrong with the index is said. */
+  IndexErrorLogger errorLogger() {
+    return complaints;
+  }
+
+  /** The blocks of an account. */
+  List<StoredBlock> of(AccountId account) {
+    synchronized (lock(account)) {
+      List<StoredBlock> blocks = known.getIfPresent(account);
+      if (blocks == null) {
+        blocks = read(account);
+        known.put(account, blocks);
+      }
+      return blocks;
+    }
+  }
+
+  /** Has all files looked at anew: those that are damaged by now are taken away. */
+  void invalidateCache() {
+    known.invalidateAll();
+  }
+
+  private List<StoredBlock> read(AccountId account) {
+    List<StoredBlock> blocks = new ArrayList<>();
+    for (Path file : list(folder(account))) {
+      if (isBlock(file)) {
+        try {
+          blocks.add(new StoredBlock(file, new SearchIndexBlock(IndexBlockFile.of(file))));
+        } catch (DamagedBlockException e) {
+          // All are, once, after another Java or another release was installed.
+          complaints.report(file + " is made anew", e);
+          robbed.add(partitionOf.applyAsInt(account.address()));
+          delete(file);
+        }
+      }
+    }
+    return List.copyOf(blocks);
+  }
+
+  private static boolean isBlock(Path file) {
+    return file.toString().endsWith(SUFFIX);
+  }
+
+  private static List<Path> list(Path folder) {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.sorted().toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Adds a block, which is on the disk when it returns. Only one thread does. */
+  StoredBlock add(AccountId account, byte[] bytes) {
+    Path folder = folder(account);
+    try {
+      Files.createDirectories(folder);
+      // Of a node that died while it wrote.
+      deleteHalves(folder);
+      Path file = folder.resolve(ContentId.random() + SUFFIX);
+      DurableFile.write(file, bytes);
+      StoredBlock stored = new StoredBlock(file, new SearchIndexBlock(IndexBlockFile.of(file)));
+      change(account, List.of(stored), List.of());
+      return stored;
+    } catch (IOException e) {
+      // Of a disk that is full every byte is needed.
+      deleteHalves(folder);
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void deleteHalves(Path folder) {
+    list(folder).stream().filter(file -> !isBlock(file)).forEach(this::delete);
+  }
+
+  /** Takes blocks away; who looks into one just now reads the mails themselves. */
+  void remove(AccountId account, Collection<StoredBlock> blocks) {
+    change(account, List.of(), blocks);
+    blocks.forEach(block -> delete(block.file()));
+  }
+
+  /** The file of a block turned out to be damaged. */
+  void markDamaged(AccountId account, StoredBlock block, DamagedBlockException why) {
+    if (Files.exists(block.file())) {
+      complaints.report(block.file() + " is made anew", why);
+    }
+    robbed.add(partitionOf.applyAsInt(account.address()));
+    remove(account, List.of(block));
+  }
+
+  /** Whether files of a partition were lost since this was asked last. */
+  boolean pollFilesLost(int partition) {
+    return robbed.remove(partition);
+  }
+
+  private void change(
+      AccountId account, Collection<StoredBlock> more, Collection<StoredBlock> less) {
+    synchronized (lock(account)) {
+      List<StoredBlock> now = new ArrayList<>(of(account));
+      // They may have been read anew since the caller got them.
+      now.removeIf(one -> isAmong(one, less));
+      more.stream().filter(one -> !isAmong(one, now)).forEach(now::add);
+      known.put(account, List.copyOf(now));
+    }
+  }
+
+  private static boolean isAmong(StoredBlock block, Collection<StoredBlock> some) {
+    return some.stream().anyMatch(one -> one.file().equals(block.file()));
+  }
+
+  private void delete(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      complaints.report(file + " stays", e);
+    }
+  }
+
+  /** Takes the files of all other accounts of a partition away. */
+  void keepOnly(int partition, Set<AccountId> accounts) {
+    Set<String> names = new HashSet<>();
+    accounts.forEach(account -> names.add(name(account)));
+    boolean isAny = false;
+    for (Path folder : list(folder(partition))) {
+      if (!names.contains(folder.getFileName().toString())) {
+        deleteAll(folder);
+        isAny = true;
+      }
+    }
+    if (isAny) {
+      known.invalidateAll();
+    }
+  }
+
+  /** Takes all files of a partition away. */
+  void clear(int partition) {
+    keepOnly(partition, Collections.emptySet());
+  }
+
+  private void deleteAll(Path folder) {
+    try {
+      MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+    } catch (IOException e) {
+      complaints.report(folder + " stays", e);
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package dev.staffetta.mails.search;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Visits this node's replicas in turn and indexes the messages of accounts whose users search. Runs
+ * on one thread of its own, which may block. When the disk fills up, the index files are deleted
+ * first.
+ */
+final class IndexingScheduler implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(IndexingScheduler.class);
+  private static final long INTERVAL_SECONDS = 30;
+  private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
+  /** Without so much room, in bytes, nothing more is written down. */
+  private static final long MIN_FREE_BYTES = 1L << 28;
+
+  /** A replica that is away for so many rounds will hardly come back. */
+  private static final int MAX_ABSENT_ROUNDS = 120;
+
+  private static final int MAX_SKIPPED_ROUNDS = 32;
+
+  private final Store store;
+  private final IndexBlockStore files;
+  private final MessageIndexer maker;
+  private final Map<Integer, PartitionIndexUpdater> surveys = new HashMap<>();
+
+  /** How far each replica was at the last survey, and of how many accounts. */
+  private final Map<Integer, LastScan> seen = new HashMap<>();
+
+  /** How many rounds ago each replica was here. */
+  private final Map<Integer, Integer> absences = new HashMap<>();
+
+  /** Whether a round is to begin soon, in which all is seen that was asked for until then. */
+  private final AtomicBoolean isAskedFor = new AtomicBoolean();
+
+  private record LastScan(long appliedIndex, Set<AccountId> accounts) {}
+
+  /** With what something went wrong is left alone for a while, longer each time. */
+  private final Map<Integer, Backoff> setbacks = new HashMap<>();
+
+  /**
+   * What went wrong with a partition.
+   *
+   * @param rounds that were left out after the last time, at most
+   * @param left of these
+   */
+  private record Backoff(int rounds, int left) {
+    static final Backoff NONE = new Backoff(0, 0);
+
+    Backoff again() {
+      int next = Math.min(MAX_SKIPPED_ROUNDS, Math.max(1, 2 * rounds));
+      return new Backoff(next, next);
+    }
+  }
+
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread rounds = new Thread(task, "mail-texts");
+            rounds.setDaemon(true);
+            return rounds;
+          });
+
+  IndexingScheduler(Store store, IndexBlockStore files, MessageIndexer maker) {
+    this.store = store;
+    this.files = files;
+    this.maker = maker;
+  }
+
+  void start() {
+    var unused = thread.scheduleWithFixedDelay(this::round, 1, INTERVAL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Something is to be written down that was not before. For any thread. */
+  void wakeUp() {
+    if (!isAskedFor.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      thread.execute(
+          () -> {
+            isAskedFor.set(false);
+            round();
+          });
+    } catch (RejectedExecutionException e) {
+      log.debug("The node is stopping", e);
+    }
+  }
+
+  private void round() {
+    for (int partition = 0; partition < store.partitions(); partition++) {
+      try {
+        round(partition);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      } catch (RuntimeException e) {
+        surveys.remove(partition);
+        if (thread.isShutdown()) {
+          return;
+        }
+        setbacks.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
+        files
+            .errorLogger()
+            .report("The mails of partition " + partition + " are written down later", e);
+      }
+    }
+  }
+
+  private void round(int partition) throws InterruptedException {
+    boolean isHere = store.hasReplica(partition);
+    absences.merge(partition, isHere ? 0 : 1, (before, now) -> isHere ? 0 : before + now);
+    boolean isFull = store.diskState() != DiskState.ROOMY;
+    if (isFull || !isHere) {
+      surveys.remove(partition);
+      seen.remove(partition);
+      if (isFull || absences.get(partition) > MAX_ABSENT_ROUNDS) {
+        files.clear(partition);
+      }
+      return;
+    }
+    long applied = store.status().get(partition).appliedIndex();
+    Set<AccountId> accounts = accounts(store.reader(partition));
+    files.keepOnly(partition, accounts);
+    if (files.pollFilesLost(partition)) {
+      // What was in them is among all mails only, and a bad disk will lose it again.
+      surveys.remove(partition);
+      seen.remove(partition);
+      setbacks.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
+    }
+    LastScan now = new LastScan(applied, accounts);
+    if (now.equals(seen.get(partition)) || !hasRoom() || isLeftOut(partition)) {
+      return;
+    }
+    boolean isAll =
+        surveys
+            .computeIfAbsent(
+                partition,
+                unmet ->
+                    new PartitionIndexUpdater(store.reader(partition), files, maker, this::hasRoom))
+            .update(accounts, Instant.now());
+    setbacks.remove(partition);
+    if (isAll) {
+      seen.put(partition, now);
+    }
+  }
+
+  private boolean isLeftOut(int partition) {
+    Backoff setback = setbacks.getOrDefault(partition, Backoff.NONE);
+    if (setback.left() == 0) {
+      return false;
+    }
+    setbacks.put(partition, new Backoff(setback.rounds(), setback.left() - 1));
+    return true;
+  }
+
+  private boolean hasRoom() {
+    return store.diskState() == DiskState.ROOMY && store.availableBytes() >= MIN_FREE_BYTES;
+  }
+
+  private static Set<AccountId> accounts(ReplicaReader replica) {
+    Set<AccountId> accounts = new HashSet<>();
+    try (KeyValueScan scan = replica.scan(StoreKeys.accountsWithNote(ReplicaTextIndex.NOTE))) {
+      scan.forEachRemaining(
+          pair -> accounts.add(new AccountId(StoreKeys.accountWithNote(pair.key()))));
+    }
+    return accounts;
+  }
+
+  /**
+   * Stops what is under way where it can be stopped. What is left is one look at a slow disk: a
+   * replica is closed behind whoever reads it, and of a block that is half written there is a file
+   * by another name, which the next one takes away.
+   */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    try {
+      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        log.warn("The index of mails still waits for the disk; what it was writing is made anew");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

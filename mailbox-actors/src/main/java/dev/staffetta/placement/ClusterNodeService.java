@@ -1,0 +1,237 @@
+package dev.staffetta.placement;
+
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.NodeNames;
+import dev.staffetta.sharding.PartitionLeaderRegistry;
+import dev.staffetta.store.Store;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.RootActorPath;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/** One node's interface for listing and administering the nodes of the cluster. */
+public final class ClusterNodeService {
+  /** How long a node may take to say how it stands. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofMillis(1_500);
+
+  /** How long the placement may take, which may be moving. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+  private static final long RETRY_DELAY_MILLIS = 200;
+
+  private final ActorSystem<?> system;
+  private final EntitySharding shards;
+  private final ActorRef<PlacementAgent.AgentCommand> agent;
+  private final List<Consumer<DesiredNodeState>> listeners = new CopyOnWriteArrayList<>();
+  private final AtomicReference<DesiredNodeState> state =
+      new AtomicReference<>(DesiredNodeState.JOINED);
+
+  /** How to learn what this node looks like from outside; empty until the node can say. */
+  private final AtomicReference<Supplier<Optional<MailHost>>> host =
+      new AtomicReference<>(Optional::empty);
+
+  /**
+   * A member of the actors' cluster.
+   *
+   * @param node its name
+   * @param status Pekko's word, in lower case
+   * @param report empty: it did not answer in time
+   */
+  public record NodeMember(
+      String node, String status, boolean isReachable, Optional<NodeStatusReport> report) {}
+
+  private ClusterNodeService(
+      ActorSystem<?> system, Store store, EntitySharding shards, Path directory) {
+    this.system = system;
+    this.shards = shards;
+    EntityRef<PlacementCommand> placement =
+        shards.entity(PlacementCoordinator.TYPE, PlacementCoordinator.ID);
+    this.agent =
+        system.systemActorOf(
+            PlacementAgent.create(
+                store,
+                new NodeStatusCollector(store, directory, false, () -> host.get().get()),
+                placement::tell,
+                this::onState),
+            PlacementAgent.NAME,
+            Props.empty());
+    PartitionLeaderRegistry.of(system)
+        .onLeaderChange((partition, from) -> agent.tell(PlacementAgent.Signal.NUDGE));
+  }
+
+  /**
+   * Makes this node take part in the placement of replicas.
+   *
+   * @param directory of the node's data
+   */
+  public static ClusterNodeService start(
+      ActorSystem<?> system, Store store, EntitySharding shards, Path directory) {
+    shards.start(
+        PlacementCoordinator.TYPE,
+        PlacementCommand.Signal.STOP,
+        entity -> PlacementCoordinator.create(store.partitions()));
+    return new ClusterNodeService(system, store, shards, directory);
+  }
+
+  /**
+   * How a node stands that has opened its store, and perhaps nothing else. Reads files.
+   *
+   * @param directory of the node's data
+   */
+  public static NodeStatusReport report(Store store, Path directory, boolean isStopping) {
+    return new NodeStatusCollector(store, directory, isStopping, Optional::empty).get();
+  }
+
+  /** Is told what is wanted of this node, now as far as it is known, and whenever it changes. */
+  public void subscribe(Consumer<DesiredNodeState> listener) {
+    listeners.add(listener);
+    listener.accept(state.get());
+  }
+
+  /** What is wanted of this node, as far as it has heard. */
+  public DesiredNodeState state() {
+    return state.get();
+  }
+
+  private void onState(DesiredNodeState now) {
+    state.set(now);
+    listeners.forEach(listener -> listener.accept(now));
+  }
+
+  /** All members of the cluster and how they say that they stand; never fails. */
+  public CompletionStage<List<NodeMember>> members() {
+    CurrentClusterState cluster = Cluster.get(system).state();
+    Set<Member> unreachable = new HashSet<>(cluster.getUnreachable());
+    List<CompletableFuture<NodeMember>> all = new ArrayList<>();
+    for (Member member : cluster.getMembers()) {
+      boolean isReachable = !unreachable.contains(member);
+      CompletionStage<Optional<NodeStatusReport>> report =
+          isReachable
+              ? report(member.address())
+              : CompletableFuture.completedStage(Optional.empty());
+      all.add(
+          report
+              .thenApply(
+                  r ->
+                      new NodeMember(
+                          r.map(NodeStatusReport::node).orElse(NodeNames.of(member)),
+                          member.status().toString().toLowerCase(java.util.Locale.ROOT),
+                          isReachable,
+                          r))
+              .toCompletableFuture());
+    }
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done ->
+                all.stream()
+                    .map(CompletableFuture::join)
+                    .sorted(Comparator.comparing(NodeMember::node))
+                    .toList());
+  }
+
+  private CompletionStage<Optional<NodeStatusReport>> report(Address address) {
+    return agent(address)
+        .thenCompose(
+            there ->
+                AskPattern.<PlacementAgent.AgentCommand, EntityReply<NodeStatusReport>>ask(
+                    there, PlacementAgent.GetReport::new, REPORT_TIMEOUT, system.scheduler()))
+        .thenApply(EntityReply::orElseThrow)
+        .handle((report, failure) -> Optional.ofNullable(report));
+  }
+
+  private CompletionStage<ActorRef<PlacementAgent.AgentCommand>> agent(Address address) {
+    if (address.equals(Cluster.get(system).selfMember().address())) {
+      return CompletableFuture.completedStage(agent);
+    }
+    return Adapter.toClassic(system)
+        .actorSelection(new RootActorPath(address, "/").child("system").child(PlacementAgent.NAME))
+        .resolveOne(REPORT_TIMEOUT)
+        .thenApply(Adapter::<PlacementAgent.AgentCommand>toTyped);
+  }
+
+  /** What is wanted of each node; fails with {@link Refusal} when nobody can tell now. */
+  public CompletionStage<List<NodeRecord>> records() {
+    return ask(PlacementCommand.GetNodes::new).thenApply(PlacementCommand.KnownNodes::nodes);
+  }
+
+  /**
+   * Wants something else of a node.
+   *
+   * @param force goes on where fewer replicas would be left than there should be
+   * @return what is being done, in a line; fails with {@link Refusal} with why not
+   */
+  public CompletionStage<String> change(String node, DesiredNodeState wanted, boolean force) {
+    return ask(replyTo -> new PlacementCommand.ChangeNode(node, wanted, force, replyTo));
+  }
+
+  private <R> CompletionStage<R> ask(
+      Function<ActorRef<EntityReply<R>>, PlacementCommand> question) {
+    return ask(question, System.nanoTime() + TIMEOUT.toNanos());
+  }
+
+  private <R> CompletionStage<R> ask(
+      Function<ActorRef<EntityReply<R>>, PlacementCommand> question, long deadline) {
+    EntityRef<PlacementCommand> placement =
+        shards.entity(PlacementCoordinator.TYPE, PlacementCoordinator.ID);
+    return placement
+        .<EntityReply<R>>ask(question::apply, ATTEMPT_TIMEOUT)
+        .exceptionally(
+            failure ->
+                new EntityReply.Refused<>(
+                    Refusal.Code.UNAVAILABLE,
+                    "partition 0, which knows the nodes, does not answer"))
+        .thenCompose(
+            answer ->
+                answer.isTemporary() && System.nanoTime() < deadline
+                    ? later(() -> ask(question, deadline))
+                    : CompletableFuture.completedStage(answer).thenApply(EntityReply::orElseThrow));
+  }
+
+  private <T> CompletionStage<T> later(Supplier<CompletionStage<T>> again) {
+    return CompletableFuture.supplyAsync(
+            again,
+            CompletableFuture.delayedExecutor(
+                RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, system.executionContext()::execute))
+        .thenCompose(stage -> stage);
+  }
+
+  /**
+   * What this node tells others of how it looks from outside.
+   *
+   * @param look is called each second, and must not block
+   */
+  public void advertise(Supplier<MailHost> look) {
+    host.set(() -> Optional.of(look.get()));
+  }
+
+  /** This node is about to stop: it is to get no leads any more. */
+  public void markStopping() {
+    agent.tell(PlacementAgent.Signal.STOPPING);
+  }
+}

@@ -1,0 +1,121 @@
+package dev.staffetta.placement;
+
+import dev.staffetta.placement.NodeStatusReport.CopyProgress;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.PartitionStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Collects this node's status for its reports. The agent ensures that only one collection runs at a
+ * time. It remembers only when each replica began to be copied here, to estimate the remaining
+ * time.
+ */
+final class NodeStatusCollector implements Supplier<NodeStatusReport> {
+  private final Store store;
+  private final Path directory;
+  private final boolean isStopping;
+  private final Supplier<Optional<MailHost>> host;
+  private final Map<Integer, CopyStart> begun = new HashMap<>();
+
+  private record CopyStart(long bytes, long at) {}
+
+  /**
+   * This node.
+   *
+   * @param directory on the disk that fills up
+   * @param host as others see it
+   */
+  NodeStatusCollector(
+      Store store, Path directory, boolean isStopping, Supplier<Optional<MailHost>> host) {
+    this.store = store;
+    this.directory = directory;
+    this.isStopping = isStopping;
+    this.host = host;
+  }
+
+  @Override
+  public NodeStatusReport get() {
+    List<PartitionStatus> partitions = store.status();
+    String version = NodeStatusCollector.class.getPackage().getImplementationVersion();
+    return new NodeStatusReport(
+        store.peerAddress(),
+        DesiredNodeState.JOINED,
+        0,
+        isStopping,
+        store.diskState() == DiskState.ROOMY,
+        space(),
+        disk(store.diskState()),
+        version == null ? "development" : version,
+        ProcessHandle.current().pid(),
+        TimeUnit.MILLISECONDS.toSeconds(ManagementFactory.getRuntimeMXBean().getUptime()),
+        partitions,
+        List.of(),
+        progress(partitions),
+        store.directoryId(),
+        host.get());
+  }
+
+  private NodeStatusReport.DiskSpace space() {
+    try {
+      FileStore disk = Files.getFileStore(directory);
+      return new NodeStatusReport.DiskSpace(
+          disk.getUsableSpace(), disk.getTotalSpace(), store.availableBytes());
+    } catch (IOException | UncheckedIOException e) {
+      return new NodeStatusReport.DiskSpace(0, 0, 0);
+    }
+  }
+
+  private static String disk(DiskState state) {
+    return switch (state) {
+      case ROOMY -> "roomy";
+      case NEARLY_FULL -> "nearly full";
+      case FULL -> "full";
+    };
+  }
+
+  private List<CopyProgress> progress(List<PartitionStatus> partitions) {
+    long now = System.nanoTime();
+    List<CopyProgress> progress = new ArrayList<>();
+    for (PartitionStatus partition : partitions) {
+      if (partition.transfer().isEmpty()) {
+        begun.remove(partition.partition());
+        continue;
+      }
+      PartitionStatus.Transfer transfer = partition.transfer().get();
+      CopyStart start = begun.get(partition.partition());
+      if (start == null || start.bytes() > transfer.bytes()) {
+        start = new CopyStart(transfer.bytes(), now);
+        begun.put(partition.partition(), start);
+      }
+      progress.add(
+          new CopyProgress(
+              partition.partition(),
+              transfer.bytes(),
+              transfer.ofBytes(),
+              secondsLeft(transfer, start, now)));
+    }
+    return progress;
+  }
+
+  private static long secondsLeft(PartitionStatus.Transfer transfer, CopyStart start, long now) {
+    long moved = transfer.bytes() - start.bytes();
+    if (moved <= 0 || transfer.ofBytes() <= 0) {
+      return -1;
+    }
+    double seconds = (now - start.at()) / 1e9;
+    return Math.round(Math.max(0, transfer.ofBytes() - transfer.bytes()) * seconds / moved);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.staffetta.placement;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.util.List;
+
+/**
+ * An action that one node is to perform for a partition. Steps are idempotent: one that is already
+ * done or obsolete does no harm.
+ */
+@JsonTypeName("Step")
+public sealed interface PlacementStep {
+  int partition();
+
+  /** The node that does it. */
+  String node();
+
+  /** Gets an empty replica, which waits to be taken in. */
+  record AddReplica(int partition, String node) implements PlacementStep {
+    @Override
+    public String toString() {
+      return "an empty replica of partition " + partition + " on " + node;
+    }
+  }
+
+  /** Makes these nodes the ones with replicas, of a partition that it leads. */
+  record SetPeers(int partition, String node, List<String> peers) implements PlacementStep {
+    public SetPeers {
+      peers = List.copyOf(peers);
+    }
+
+    @Override
+    public String toString() {
+      return "replicas of partition " + partition + " on " + String.join(", ", peers);
+    }
+  }
+
+  /** Hands over a partition that it leads. */
+  record TransferLeadership(int partition, String node, String to) implements PlacementStep {
+    @Override
+    public String toString() {
+      return "the lead of partition " + partition + " from " + node + " to " + to;
+    }
+  }
+
+  /** Throws away a replica that no longer counts. */
+  record DropReplica(int partition, String node) implements PlacementStep {
+    @Override
+    public String toString() {
+      return "no more replica of partition " + partition + " on " + node;
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.staffetta.relay;
+
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.relay.route.TlsRequirement;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A message's envelope for one destination.
+ *
+ * @param destination the recipients' domain, lower-case; an address literal with its brackets
+ * @param reversePath empty: the null sender
+ * @param recipients at least one, each once
+ * @param isTlsOptional its header says so (TLS-Required: No, RFC 8689 3)
+ * @param accepted when we took the message over
+ */
+public record OutboundEnvelope(
+    String destination,
+    Optional<MailAddress> reversePath,
+    List<MailAddress> recipients,
+    EnvelopeOptions options,
+    boolean isTlsOptional,
+    Instant accepted) {
+  public OutboundEnvelope {
+    recipients = List.copyOf(recipients);
+    // As the store has it: what is read again is the same.
+    accepted = accepted.truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /** Of a message whose header says nothing of TLS. */
+  public OutboundEnvelope(
+      String destination,
+      Optional<MailAddress> reversePath,
+      List<MailAddress> recipients,
+      EnvelopeOptions options,
+      Instant accepted) {
+    this(destination, reversePath, recipients, options, false, accepted);
+  }
+
+  /** What it asks for; REQUIRETLS stands above its header (RFC 8689 4.1). */
+  TlsRequirement tls() {
+    if (options.requiresTls()) {
+      return TlsRequirement.VERIFIED;
+    }
+    return isTlsOptional ? TlsRequirement.OPTIONAL : TlsRequirement.AS_PUBLISHED;
+  }
+
+  /** The id of a content on its way to other servers, by the id that its sender was told. */
+  public static ContentId contentOf(ContentId accepted) {
+    return accepted.derived("relay");
+  }
+}

@@ -1,0 +1,57 @@
+package dev.staffetta.relay;
+
+import dev.staffetta.config.RelayScheduleSettings;
+import dev.staffetta.model.AccountId;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * The context shared by all components of a {@link RelayQueue}. Each component is used only on that
+ * actor's thread.
+ *
+ * @param id of the queue
+ * @param owner of the contents of its items
+ */
+record QueueContext(
+    String id,
+    AccountId owner,
+    Dependencies means,
+    ActorContext<RelayQueueCommand> context,
+    TimerScheduler<RelayQueueCommand> timers,
+    QueueItemTransitions progress) {
+  /** What a queue works with. */
+  record Dependencies(
+      Function<Function<QueueReader, Object>, CompletionStage<Object>> store,
+      DeliveryConnection.Dependencies delivery,
+      DsnSender reports,
+      RelayScheduleSettings schedule,
+      Clock clock,
+      LocalQueueRegistry running) {
+    /** Reads off the actor's thread. */
+    @SuppressWarnings("unchecked") // the value is the one that the reading gave
+    <T> CompletionStage<T> read(Function<QueueReader, T> reading) {
+      return store.apply(reading::apply).thenApply(value -> (T) value);
+    }
+  }
+
+  RelayMeters meters() {
+    return means.delivery().meters();
+  }
+
+  Instant now() {
+    return means.clock().instant();
+  }
+
+  long millis() {
+    return means.clock().millis();
+  }
+
+  /** Reads off the actor's thread. */
+  <T> CompletionStage<T> read(Function<QueueReader, T> reading) {
+    return means.read(reading);
+  }
+}

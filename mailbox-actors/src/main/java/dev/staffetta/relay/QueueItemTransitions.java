@@ -1,0 +1,214 @@
+package dev.staffetta.relay;
+
+import dev.staffetta.config.RelayScheduleSettings;
+import dev.staffetta.model.EnvelopeOptions.Notify;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.relay.QueueItem.Attempt;
+import dev.staffetta.relay.RecipientState.PendingDsn;
+import dev.staffetta.relay.RecipientState.Stage;
+import dev.staffetta.smtp.client.RecipientOutcome;
+import dev.staffetta.smtp.client.RemoteReply;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+
+/** Computes the next state of a queue item from a delivery attempt. Pure. */
+final class QueueItemTransitions {
+  /** What stands for a server's answer when an administrator wants no more attempts. */
+  static final RemoteReply REMOVED_BY_ADMIN =
+      new RemoteReply(0, "5.7.0", "taken out of the queue by an administrator");
+
+  private final RetrySchedule schedule;
+  private final RelayScheduleSettings settings;
+  private final DoubleSupplier random;
+
+  QueueItemTransitions(RelayScheduleSettings settings, DoubleSupplier random) {
+    this.schedule = new RetrySchedule(settings);
+    this.settings = settings;
+    this.random = random;
+  }
+
+  /** How long a destination is left alone that failed so often in a row. */
+  Duration destinationBackoff(String destination, int failures) {
+    return schedule.destinationBackoff(destination, failures, random);
+  }
+
+  /** Until a destination is tried of which it is not known whether it failed. */
+  Duration probeDelay(String destination) {
+    return schedule.probeDelay(destination, random);
+  }
+
+  /** After it was sent, or not. */
+  QueueItem after(DeliveryAttempt attempt, Instant now) {
+    QueueItem item = attempt.item();
+    Map<MailAddress, DeliveryAttempt.RecipientResult> decided = attempt.resultsByRecipient();
+    List<Attempt> attempts = new ArrayList<>(item.attempts());
+    for (DeliveryAttempt.ServerResult at : attempt.tries()) {
+      String host = at.host() + (at.tls().isEmpty() ? "" : " (" + at.tls() + ")");
+      at.outcomes()
+          .forEach(
+              o ->
+                  attempts.add(
+                      new Attempt(
+                          now, host, o.recipient().toString(), o.result().name(), o.reply())));
+    }
+    QueueItem tried =
+        item.withAttempts(attempts)
+            .withDeferringServers(attempt.deferringServers())
+            .withRecipients(
+                recipient -> {
+                  DeliveryAttempt.RecipientResult by = decided.get(recipient.address());
+                  return recipient.isWaiting() && by != null
+                      ? after(item, recipient, by.outcome(), by.at().host(), now)
+                      : recipient;
+                });
+    if (attempt.needsAnotherTransaction() && !tried.waiting().isEmpty()) {
+      return tried.withNext(item.failures(), now, item.isWarned(), false);
+    }
+    // Even if the connection was lost, it may be this message that it was lost by: were it due as
+    // soon as the destination is back, it could go round without end.
+    return rescheduled(tried, false, now);
+  }
+
+  private static RecipientState after(
+      QueueItem item,
+      RecipientState recipient,
+      RecipientOutcome outcome,
+      String host,
+      Instant now) {
+    boolean wantsSuccess =
+        item.mail().options().of(recipient.address()).wants(Notify.SUCCESS)
+            && !outcome.isReportedOn();
+    Stage stage =
+        switch (outcome.result()) {
+          case DELIVERED -> Stage.DELIVERED;
+          case PERMANENT -> Stage.FAILED;
+          case TEMPORARY -> Stage.WAITING;
+        };
+    PendingDsn told =
+        switch (outcome.result()) {
+          case DELIVERED -> wantsSuccess ? PendingDsn.SUCCESS : PendingDsn.NOTHING;
+          case PERMANENT -> PendingDsn.FAILURE;
+          case TEMPORARY -> PendingDsn.NOTHING;
+        };
+    return recipient.with(
+        stage,
+        told,
+        outcome.reply(),
+        host.isEmpty() ? Optional.empty() : Optional.of(host),
+        now,
+        !outcome.isReportedOn());
+  }
+
+  /**
+   * After no connection came about. What was not due, and was to find out whether the destination
+   * is back, keeps its time.
+   */
+  QueueItem failed(
+      QueueItem item, RemoteReply reply, String host, boolean isDestinationAtFault, Instant now) {
+    List<Attempt> attempts = new ArrayList<>(item.attempts());
+    attempts.add(
+        new Attempt(now, host, "", reply.isTemporary() ? "TEMPORARY" : "PERMANENT", reply));
+    boolean isPermanent = !reply.isTemporary();
+    QueueItem tried =
+        item.withAttempts(attempts)
+            .withRecipients(
+                r ->
+                    r.isWaiting()
+                        ? r.with(
+                            isPermanent ? Stage.FAILED : Stage.WAITING,
+                            isPermanent ? PendingDsn.FAILURE : PendingDsn.NOTHING,
+                            reply,
+                            host.isEmpty() ? Optional.empty() : Optional.of(host),
+                            now,
+                            false)
+                        : r);
+    return isDestinationAtFault && !isPermanent && now.isBefore(item.nextAttempt())
+        ? tried
+        : rescheduled(tried, isDestinationAtFault, now);
+  }
+
+  private QueueItem rescheduled(QueueItem item, boolean isDestinationAtFault, Instant now) {
+    if (item.waiting().isEmpty()) {
+      return item.withNext(item.failures(), now, item.isWarned(), false);
+    }
+    String destination = item.mail().destination();
+    Instant accepted = item.mail().accepted();
+    int failures = item.failures() + 1;
+    if (schedule.isExpired(destination, accepted, now)) {
+      return item.withRecipients(r -> r.isWaiting() ? givenUp(r, destination) : r)
+          .withNext(failures, now, item.isWarned(), false);
+    }
+    boolean warns = !item.isWarned() && schedule.isDelayWarningDue(destination, accepted, now);
+    QueueItem later =
+        item.withNext(
+            failures,
+            schedule.next(destination, failures, accepted, now, random),
+            item.isWarned() || warns,
+            isDestinationAtFault);
+    return warns
+        ? later.withRecipients(r -> r.isWaiting() ? r.withPendingDsn(PendingDsn.DELAY) : r)
+        : later;
+  }
+
+  private RecipientState givenUp(RecipientState recipient, String destination) {
+    RemoteReply last = recipient.reply();
+    return recipient.with(
+        Stage.FAILED,
+        PendingDsn.FAILURE,
+        new RemoteReply(
+            last.code(),
+            last.status(),
+            last.text()
+                + " (given up after "
+                + words(settings.of(destination).giveUpAfter())
+                + ")"),
+        recipient.host(),
+        recipient.lastAttempt(),
+        false);
+  }
+
+  private static String words(Duration time) {
+    if (time.toMinutes() == 0) {
+      return count(time.toSeconds(), "second");
+    }
+    return time.toMinutesPart() == 0
+        ? count(time.toHours(), "hour")
+        : count(time.toMinutes(), "minute");
+  }
+
+  private static String count(long number, String unit) {
+    return number + " " + unit + (number == 1 ? "" : "s");
+  }
+
+  /** An administrator wants no more attempts, and the sender to be told. */
+  QueueItem bounced(QueueItem item, Instant now) {
+    return item.withRecipients(
+            r ->
+                r.isWaiting()
+                    ? r.with(
+                        Stage.FAILED,
+                        PendingDsn.FAILURE,
+                        REMOVED_BY_ADMIN,
+                        Optional.empty(),
+                        now,
+                        false)
+                    : r)
+        .withHeld(false)
+        .withNext(item.failures(), now, item.isWarned(), false);
+  }
+
+  /** An administrator wants no more attempts, and nobody to be told. */
+  QueueItem cancelled(QueueItem item, Instant now) {
+    return bounced(item, now).withRecipients(r -> r.withPendingDsn(PendingDsn.NOTHING));
+  }
+
+  /** Until when an item is tried. */
+  Instant expiry(QueueItem item) {
+    return schedule.expiry(item.mail().destination(), item.mail().accepted());
+  }
+}

@@ -1,0 +1,60 @@
+package dev.staffetta.relay;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.relay.RelayQueueCommand.Items;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.EntityMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A list of queue items as a chunked reply, with as many items per chunk as fit the size limit. */
+@JsonTypeName("ItemsParcel")
+final class QueueItemsChunkedReply implements ChunkedReply<Items> {
+  private final Items value;
+
+  /** The index of each part's first item, and behind the last. */
+  private final List<Integer> starts = new ArrayList<>();
+
+  QueueItemsChunkedReply(List<QueueItem> items) {
+    this.value = new Items(items);
+    int bytes = CHUNK_BYTES;
+    for (int i = 0; i < items.size(); i++) {
+      int more = QueueItemCodec.write(items.get(i)).getSerializedSize();
+      if (bytes + more > CHUNK_BYTES) {
+        starts.add(i);
+        bytes = 0;
+      }
+      bytes += more;
+    }
+    starts.add(items.size());
+  }
+
+  @Override
+  public Items value() {
+    return value;
+  }
+
+  @Override
+  public Header<Items> header() {
+    return new ItemsHeader();
+  }
+
+  @Override
+  public int parts() {
+    return starts.size() - 1;
+  }
+
+  @Override
+  public EntityMessage chunk(int number) {
+    return new Items(value.items().subList(starts.get(number), starts.get(number + 1)));
+  }
+
+  /** The whole list comes of its parts. */
+  @JsonTypeName("ItemsParcel.ItemsLabel")
+  record ItemsHeader() implements Header<Items> {
+    @Override
+    public Items assemble(List<EntityMessage> parts) {
+      return new Items(parts.stream().flatMap(part -> ((Items) part).items().stream()).toList());
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package dev.staffetta.relay.route;
+
+import dev.staffetta.ports.DnsResolver;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.MXRecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.ReverseMap;
+import org.xbill.DNS.TXTRecord;
+import org.xbill.DNS.TextParseException;
+import org.xbill.DNS.Type;
+
+/** Implements {@link DnsResolver} with our own caching DNS client. */
+final class CachingDnsResolver implements DnsResolver {
+  private final CachingDnsClient dns;
+
+  CachingDnsResolver(CachingDnsClient dns) {
+    this.dns = dns;
+  }
+
+  @Override
+  public CompletionStage<Answer<String>> txtRecords(String name) {
+    return ask(name, Type.TXT, TXTRecord.class, CachingDnsResolver::text);
+  }
+
+  private static String text(TXTRecord record) {
+    StringBuilder text = new StringBuilder();
+    for (byte[] piece : record.getStringsAsByteArrays()) {
+      text.append(new String(piece, StandardCharsets.ISO_8859_1));
+    }
+    return text.toString();
+  }
+
+  @Override
+  public CompletionStage<Answer<InetAddress>> ipv4(String name) {
+    return ask(name, Type.A, ARecord.class, ARecord::getAddress);
+  }
+
+  @Override
+  public CompletionStage<Answer<InetAddress>> ipv6(String name) {
+    return ask(name, Type.AAAA, AAAARecord.class, AAAARecord::getAddress);
+  }
+
+  @Override
+  public CompletionStage<Answer<String>> mxHosts(String domain) {
+    return ask(domain, Type.MX, MXRecord.class, record -> DnsNames.text(record.getTarget()));
+  }
+
+  @Override
+  public CompletionStage<Answer<String>> ptrNames(InetAddress address) {
+    return ask(
+        ReverseMap.fromAddress(address),
+        Type.PTR,
+        PTRRecord.class,
+        record -> DnsNames.text(record.getTarget()));
+  }
+
+  private <R extends Record, T> CompletionStage<Answer<T>> ask(
+      String text, int type, Class<R> kind, Function<R, T> content) {
+    return name(text)
+        .map(name -> ask(name, type, kind, content))
+        .orElseGet(() -> CompletableFuture.completedStage(new Answer.NoRecords<>(true)));
+  }
+
+  private <R extends Record, T> CompletionStage<Answer<T>> ask(
+      Name name, int type, Class<R> kind, Function<R, T> content) {
+    return dns.query(name, type).thenApply(answer -> answer(answer, kind, content));
+  }
+
+  private static <R extends Record, T> Answer<T> answer(
+      DnsAnswer answer, Class<R> kind, Function<R, T> content) {
+    if (answer instanceof DnsAnswer.Found found) {
+      List<T> records = new ArrayList<>();
+      found.as(kind).forEach(record -> records.add(content.apply(record)));
+      return records.isEmpty() ? new Answer.NoRecords<>(false) : new Answer.Found<>(records);
+    }
+    return answer instanceof DnsAnswer.Failed failed
+        ? new Answer.Failed<>(failed.why())
+        : new Answer.NoRecords<>(((DnsAnswer.NoRecords) answer).isNoSuchName());
+  }
+
+  /** Of labels that may have any character; empty: none can be so long (RFC 1035 2.3.4). */
+  private static Optional<Name> name(String text) {
+    StringBuilder escaped = new StringBuilder();
+    text.chars()
+        .forEach(
+            c ->
+                escaped.append(
+                    c < 0x80 && (".-_".indexOf(c) >= 0 || Character.isLetterOrDigit(c))
+                        ? String.valueOf((char) c)
+                        : "\\%03d".formatted(c & 0xFF)));
+    try {
+      return Optional.of(Name.fromString(escaped.toString(), Name.root));
+    } catch (TextParseException e) {
+      return Optional.empty();
+    }
+  }
+}

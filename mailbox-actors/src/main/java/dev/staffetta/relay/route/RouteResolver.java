@@ -1,0 +1,15 @@
+package dev.staffetta.relay.route;
+
+import java.util.concurrent.CompletionStage;
+
+/** Resolves the route to a domain. */
+public interface RouteResolver {
+  /**
+   * The hops of a domain now; answers from a cache while the records' time to live lasts.
+   *
+   * @param domain lower-case; A-labels or U-labels, or an address literal with its brackets
+   * @param demand of the messages that are to go this way (RFC 8689)
+   * @return never fails: what goes wrong is a {@link Route.None}
+   */
+  CompletionStage<Route> find(String domain, TlsRequirement demand);
+}

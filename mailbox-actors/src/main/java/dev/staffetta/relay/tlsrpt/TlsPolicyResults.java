@@ -1,0 +1,18 @@
+package dev.staffetta.relay.tlsrpt;
+
+import dev.staffetta.smtp.client.TlsPolicy;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The results of the sessions that one policy applied to.
+ *
+ * @param failures by their kind; those of kinds too many to keep are only in {@code failed}
+ */
+record TlsPolicyResults(
+    TlsPolicy policy, long succeeded, long failed, Map<TlsSessionFailure, Long> failures) {
+  TlsPolicyResults {
+    failures = Collections.unmodifiableMap(new LinkedHashMap<>(failures));
+  }
+}

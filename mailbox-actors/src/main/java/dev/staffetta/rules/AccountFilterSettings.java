@@ -1,0 +1,108 @@
+package dev.staffetta.rules;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.model.SieveScript;
+import dev.staffetta.model.SieveScripts;
+import dev.staffetta.model.VacationSettings;
+import dev.staffetta.rules.proto.RulesProto;
+import java.time.Instant;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * An account's Sieve scripts and vacation settings, as stored in one account note.
+ *
+ * @param time which time it is, or was, that anything of it holds
+ */
+record AccountFilterSettings(SieveScripts scripts, VacationSettings absence, long time) {
+  /** The name of the note. */
+  static final String NOTE = "rules";
+
+  static final AccountFilterSettings NONE =
+      new AccountFilterSettings(SieveScripts.NONE, VacationSettings.NONE, 0);
+
+  /** Whether mail that comes in has to be looked at for them. */
+  boolean isActive() {
+    return scripts.active().isPresent() || absence.isEnabled();
+  }
+
+  AccountFilterSettings with(SieveScripts others) {
+    return new AccountFilterSettings(others, absence, time);
+  }
+
+  AccountFilterSettings with(VacationSettings other) {
+    return new AccountFilterSettings(scripts, other, time);
+  }
+
+  AccountFilterSettings at(long newTime) {
+    return new AccountFilterSettings(scripts, absence, newTime);
+  }
+
+  /** Of a note; without one there are no rules. */
+  static AccountFilterSettings of(Optional<ByteString> note) {
+    if (note.isEmpty()) {
+      return NONE;
+    }
+    try {
+      RulesProto.Rules rules = RulesProto.Rules.parseFrom(note.get().toArrayUnsafe());
+      return new AccountFilterSettings(
+          new SieveScripts(
+              rules.getScriptsVersion(),
+              rules.getScriptsList().stream()
+                  .map(
+                      script ->
+                          new SieveScript(
+                              script.getId(),
+                              script.getName(),
+                              script.getText(),
+                              script.getIsActive()))
+                  .toList()),
+          absence(rules.getAbsence()),
+          rules.getTime());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the rules of an account cannot be read", e);
+    }
+  }
+
+  private static VacationSettings absence(RulesProto.Absence absence) {
+    return new VacationSettings(
+        absence.getIsEnabled(),
+        absence.hasFromMillis()
+            ? Optional.of(Instant.ofEpochMilli(absence.getFromMillis()))
+            : Optional.empty(),
+        absence.hasUntilMillis()
+            ? Optional.of(Instant.ofEpochMilli(absence.getUntilMillis()))
+            : Optional.empty(),
+        absence.hasSubject() ? Optional.of(absence.getSubject()) : Optional.empty(),
+        absence.hasText() ? Optional.of(absence.getText()) : Optional.empty(),
+        absence.hasHtml() ? Optional.of(absence.getHtml()) : Optional.empty());
+  }
+
+  ByteString note() {
+    RulesProto.Rules.Builder rules =
+        RulesProto.Rules.newBuilder()
+            .setScriptsVersion(scripts.version())
+            .setAbsence(stored(absence))
+            .setTime(time);
+    for (SieveScript script : scripts.all()) {
+      rules.addScripts(
+          RulesProto.Script.newBuilder()
+              .setId(script.id())
+              .setName(script.name())
+              .setText(script.text())
+              .setIsActive(script.isActive()));
+    }
+    return ByteString.fromArrayUnsafe(rules.build().toByteArray());
+  }
+
+  private static RulesProto.Absence stored(VacationSettings absence) {
+    RulesProto.Absence.Builder stored =
+        RulesProto.Absence.newBuilder().setIsEnabled(absence.isEnabled());
+    absence.from().ifPresent(from -> stored.setFromMillis(from.toEpochMilli()));
+    absence.until().ifPresent(until -> stored.setUntilMillis(until.toEpochMilli()));
+    absence.subject().ifPresent(stored::setSubject);
+    absence.text().ifPresent(stored::setText);
+    absence.html().ifPresent(stored::setHtml);
+    return stored.build();
+  }
+}

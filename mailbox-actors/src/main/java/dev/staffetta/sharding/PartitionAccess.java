@@ -1,0 +1,18 @@
+package dev.staffetta.sharding;
+
+import java.util.concurrent.CompletionStage;
+
+/** What a starting entity needs to know about the store's partitions. */
+public interface PartitionAccess {
+  /** The partition that an entity's data is in. */
+  int of(String entityId);
+
+  /** Whether this node leads a partition, as far as it knows. */
+  boolean leads(int partition);
+
+  /**
+   * Completes when all that was acknowledged by any node can be read here; fails with a {@link
+   * dev.staffetta.model.Refusal} otherwise.
+   */
+  CompletionStage<Void> barrier(int partition);
+}

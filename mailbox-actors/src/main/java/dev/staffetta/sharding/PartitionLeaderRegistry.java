@@ -1,0 +1,221 @@
+package dev.staffetta.sharding;
+
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.api.StoreListener;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionId;
+import org.apache.pekko.actor.ExtensionIdProvider;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.cluster.Cluster;
+
+/**
+ * The leader of each partition, as this node has learned from its own store and from all other
+ * nodes. The newest term wins. An actor sends changes to the other nodes immediately, and the whole
+ * table every second, so lost or duplicated messages do no harm.
+ *
+ * <p>Queries are thread-safe.
+ */
+public final class PartitionLeaderRegistry implements Extension {
+  private final String self;
+  private final Map<Integer, PartitionLeadership> newest = new ConcurrentHashMap<>();
+
+  /**
+   * When the lead of a partition last went to another node than before, by {@link System#nanoTime}.
+   */
+  private final Map<Integer, Long> movedAt = new ConcurrentHashMap<>();
+
+  /** When each other node last told something, by {@link System#nanoTime}. */
+  private final Map<String, Long> heardAt = new ConcurrentHashMap<>();
+
+  private final List<LeaderChangeListener> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<String>> removals = new CopyOnWriteArrayList<>();
+
+  /** Who is told that something may be new; nobody before the actor has started. */
+  private final AtomicReference<Runnable> wake = new AtomicReference<>(() -> {});
+
+  private PartitionLeaderRegistry(String self) {
+    this.self = self;
+  }
+
+  /** The one of an actor system, classic or typed. */
+  public static PartitionLeaderRegistry of(ClassicActorSystemProvider system) {
+    return Id.INSTANCE.get(system);
+  }
+
+  /** Starts to exchange what is known with the other nodes. */
+  public void start(ActorSystem<?> system, Store store) {
+    var board =
+        system.systemActorOf(
+            LeaderGossipActor.create(this, () -> ofStore(store)),
+            LeaderGossipActor.NAME,
+            Props.empty());
+    wake.set(() -> board.tell(LeaderGossipActor.GossipSignal.LOOK));
+    wake.get().run();
+  }
+
+  /** A listener for the store of this node, which passes on all it hears. */
+  public StoreListener listening(StoreListener next) {
+    return new StoreListener() {
+      @Override
+      public void onLeader(int partition, long term) {
+        learn(new PartitionLeadership(partition, term, self));
+        wake.get().run();
+        next.onLeader(partition, term);
+      }
+
+      @Override
+      public void onFollower(int partition, Optional<String> leader) {
+        wake.get().run();
+        next.onFollower(partition, leader);
+      }
+
+      @Override
+      public void onDiskState(DiskState state) {
+        next.onDiskState(state);
+      }
+
+      @Override
+      public void failed(String reason) {
+        next.failed(reason);
+      }
+    };
+  }
+
+  /** The name of the node that leads a partition, or led it last. */
+  public Optional<String> leader(int partition) {
+    return Optional.ofNullable(newest.get(partition)).map(PartitionLeadership::node);
+  }
+
+  /** All that is known. */
+  public Collection<PartitionLeadership> all() {
+    return List.copyOf(newest.values());
+  }
+
+  /** Whether the lead of a partition has gone to another node a short while ago. */
+  public boolean hasMovedWithin(int partition, Duration time) {
+    Long at = movedAt.get(partition);
+    return at != null && System.nanoTime() - at < time.toNanos();
+  }
+
+  /** The name of this node. */
+  String self() {
+    return self;
+  }
+
+  /** Another node has told what it knows. */
+  void recordContact(String node) {
+    heardAt.put(node, System.nanoTime());
+  }
+
+  /**
+   * Whether a node has been heard of since the lead of a partition went to another: one that has
+   * not may have died with it.
+   */
+  boolean hasContactSinceLeaderChange(String node, int partition) {
+    if (node.equals(self)) {
+      return true;
+    }
+    Long heard = heardAt.get(node);
+    Long moved = movedAt.get(partition);
+    return heard != null && (moved == null || heard - moved >= 0);
+  }
+
+  /** Is told of each lead that goes from one node to another; must be quick. */
+  public interface LeaderChangeListener {
+    /**
+     * A lead has moved.
+     *
+     * @param from the node that had it before
+     */
+    void moved(int partition, String from);
+  }
+
+  /** Has somebody told from now on. */
+  public void onLeaderChange(LeaderChangeListener listener) {
+    listeners.add(listener);
+  }
+
+  /** Has somebody told from now on of each node that is no member any more; must be quick. */
+  void onRemoval(Consumer<String> listener) {
+    removals.add(listener);
+  }
+
+  /** A node is no member any more. */
+  void removed(String node) {
+    removals.forEach(listener -> listener.accept(node));
+  }
+
+  /** Takes note of what may be the moment's; whether it was new. */
+  boolean learn(PartitionLeadership heard) {
+    return learn(heard, false);
+  }
+
+  /**
+   * Takes note; whether it was new.
+   *
+   * @param isSure whether of two nodes that are said to lead in one term it is this one: it said so
+   *     itself, or this node's store says so again and again. What was only caught in the middle of
+   *     an election is not said twice, and so does not stay.
+   */
+  boolean learn(PartitionLeadership heard, boolean isSure) {
+    AtomicReference<PartitionLeadership> before = new AtomicReference<>();
+    PartitionLeadership now =
+        newest.compute(
+            heard.partition(),
+            (partition, known) -> {
+              before.set(known);
+              return known == null || isNews(heard, known, isSure) ? heard : known;
+            });
+    PartitionLeadership known = before.get();
+    if (now.equals(known)) {
+      return false;
+    }
+    if (known != null && !known.node().equals(heard.node())) {
+      movedAt.put(heard.partition(), System.nanoTime());
+      listeners.forEach(listener -> listener.moved(heard.partition(), known.node()));
+    }
+    return true;
+  }
+
+  private static boolean isNews(
+      PartitionLeadership heard, PartitionLeadership known, boolean isSure) {
+    return heard.term() > known.term() || (isSure && heard.term() == known.term());
+  }
+
+  /** What the replicas of this node know, leaders' own word with them. */
+  private static List<PartitionLeadership> ofStore(Store store) {
+    return store.status().stream()
+        .filter(status -> status.leader().isPresent())
+        .map(s -> new PartitionLeadership(s.partition(), s.term(), s.leader().orElseThrow()))
+        .toList();
+  }
+
+  private static final class Id extends AbstractExtensionId<PartitionLeaderRegistry>
+      implements ExtensionIdProvider {
+    private static final Id INSTANCE = new Id();
+
+    @Override
+    public PartitionLeaderRegistry createExtension(ExtendedActorSystem system) {
+      return new PartitionLeaderRegistry(NodeNames.of(Cluster.get(system).selfMember()));
+    }
+
+    @Override
+    public ExtensionId<PartitionLeaderRegistry> lookup() {
+      return INSTANCE;
+    }
+  }
+}

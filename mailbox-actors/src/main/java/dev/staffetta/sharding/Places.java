@@ -1,9 +1,0 @@
-package dev.staffetta.sharding;
-
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityContext;
-
-/** Gives each entity that starts on this node its view of the node, store and shard. */
-public interface Places {
-  /** The place of one that sharding starts here. */
-  <M> Place<M> of(EntityContext<M> entity);
-}

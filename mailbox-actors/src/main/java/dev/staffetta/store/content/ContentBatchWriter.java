@@ -1,0 +1,127 @@
+package dev.staffetta.store.content;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.store.content.proto.StoredContent;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Adds changes of contents and references to a write batch. The batch fails if it refers to a
+ * content that does not exist; a content that is no longer referenced is marked for a later sweep.
+ */
+public final class ContentBatchWriter {
+  /** Size of a chunk: what a reader holds, and a small part of a log entry. */
+  static final int CHUNK_BYTES = 64 << 10;
+
+  /** Headers are seldom longer; what is, is read from the first chunk. */
+  private static final int MAX_HEADER_BYTES = 16 << 10;
+
+  /** A shorter content is read whole for about what its header costs. */
+  private static final int MIN_BYTES_FOR_SEPARATE_HEADER = 2 << 10;
+
+  private final WriteBatch.Builder batch;
+  private final Instant now;
+  private final Duration grace;
+  private final Set<ContentId> there = new HashSet<>();
+
+  /**
+   * Changes to go into {@code batch}.
+   *
+   * @param grace how long a content is kept after the last reference to it
+   */
+  public ContentBatchWriter(WriteBatch.Builder batch, Instant now, Duration grace) {
+    this.batch = batch;
+    this.now = now;
+    this.grace = grace;
+  }
+
+  /** Writes a whole content. */
+  public void write(SmallContent content) {
+    int size = content.bytes().size();
+    for (int i = 0; (long) i * CHUNK_BYTES < size; i++) {
+      int from = i * CHUNK_BYTES;
+      writeChunk(
+          content.id(),
+          i,
+          content.bytes().slice(from, Math.min(from + CHUNK_BYTES, size)).toArrayUnsafe());
+    }
+    writeHeader(content.id(), content.summary(), content.bytes());
+    finish(content.id(), size, content.summary().toBytes());
+    there.add(content.id());
+  }
+
+  /** Starts a reference. */
+  public void addReference(ContentReference reference, String persistenceId) {
+    if (there.add(reference.content())) {
+      batch.requirePresent(StoreKeys.content(reference.content()));
+    }
+    batch.put(
+        StoreKeys.reference(reference.content(), persistenceId, reference.number()), new byte[0]);
+  }
+
+  /** Ends a reference. */
+  public void release(ContentReference reference, String persistenceId) {
+    batch.delete(StoreKeys.reference(reference.content(), persistenceId, reference.number()));
+    scheduleSweep(reference.content());
+    ContentOwnershipChecker.accountOf(persistenceId)
+        .ifPresent(account -> hold(reference.content(), account));
+  }
+
+  /** Lets an account read a content until its next sweep, which the same batch must schedule. */
+  void hold(ContentId content, String account) {
+    batch.put(StoreKeys.holder(content, account), new byte[0]);
+  }
+
+  /** Writes one chunk of a content that is written in several batches. */
+  void writeChunk(ContentId content, int number, byte[] bytes) {
+    batch.put(StoreKeys.chunk(content, number), bytes);
+  }
+
+  /**
+   * Writes the header apart, where the rest is longer: who lists a folder reads the headers of all
+   * its messages, and nothing else of them.
+   *
+   * @param beginning of the content, its first chunk at least
+   */
+  void writeHeader(ContentId content, MessageSummary summary, ByteString beginning) {
+    long length = summary.headerSize();
+    if (length > 0
+        && length <= MAX_HEADER_BYTES
+        && summary.size() >= MIN_BYTES_FOR_SEPARATE_HEADER
+        && summary.size() > 2 * length) {
+      batch.put(StoreKeys.header(content), beginning.take((int) length).toArrayUnsafe());
+    }
+  }
+
+  /** Says that all chunks of a content are written. */
+  void finish(ContentId content, long size, byte[] summary) {
+    batch.put(
+        StoreKeys.content(content),
+        StoredContent.newBuilder()
+            .setSize(size)
+            .setChunkBytes(CHUNK_BYTES)
+            .setSummary(UnsafeByteOperations.unsafeWrap(summary))
+            .build()
+            .toByteArray());
+  }
+
+  /** Has a content looked at after the grace time. */
+  void scheduleSweep(ContentId content) {
+    Instant due = now.plus(grace);
+    batch.put(StoreKeys.sweep(due, content), new byte[0]);
+    batch.put(StoreKeys.newestSweep(content), time(due));
+  }
+
+  /** As {@link StoreKeys#newestSweep} has it. */
+  static byte[] time(Instant due) {
+    return ByteBuffer.wrap(new byte[Long.BYTES]).putLong(due.toEpochMilli()).array();
+  }
+}

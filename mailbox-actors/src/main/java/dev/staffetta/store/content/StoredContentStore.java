@@ -1,0 +1,331 @@
+package dev.staffetta.store.content;
+
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.TextIndex;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.content.proto.StoredContent;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The contents of all accounts: written at whichever node leads the account's partition, and read
+ * back in chunks, from this node's replica where it has them.
+ */
+public final class StoredContentStore implements ContentStore {
+  /** Chunks read ahead of a reader. */
+  private static final int READ_AHEAD = 2;
+
+  /** What {@link #keep} promises, whatever the settings say. */
+  private static final Duration MIN_RETENTION = Duration.ofHours(1);
+
+  private final Store store;
+  private final ContentValueReader values;
+  private final ContentOwnershipChecker owners;
+  private final StoreSettings.Contents settings;
+  private final Materializer materializer;
+
+  public StoredContentStore(
+      Store store, StoreSettings.Contents settings, Materializer materializer) {
+    this.store = store;
+    this.values = new ContentValueReader(store);
+    this.owners = new ContentOwnershipChecker(store, values);
+    this.settings = settings;
+    this.materializer = materializer;
+  }
+
+  /**
+   * Makes a message ready to be referred to by an event of an entity of {@code account}.
+   *
+   * @return the content, when it is small enough to go into that event's batch; empty when it is
+   *     stored now, and stays for the grace time at least. Fails with {@link
+   *     Refusal.Code#UNAVAILABLE}
+   */
+  public CompletionStage<Optional<SmallContent>> write(AccountId account, SpooledMessage message) {
+    if (message.size() <= settings.inlineBytes()) {
+      return whole(message)
+          .thenApply(
+              bytes ->
+                  Optional.of(
+                      new SmallContent(message.content(), message.summary(), bytes.compact())));
+    }
+    return new ContentUpload(
+            store, values, partition(account), message, settings.grace(), Optional.empty())
+        .run(materializer)
+        .thenApply(done -> Optional.empty());
+  }
+
+  /** Nothing: what is known stands beside each replica. */
+  @Override
+  public TextIndex texts() {
+    return TextIndex.EMPTY;
+  }
+
+  @Override
+  public CompletionStage<Void> keep(AccountId account, SpooledMessage upload) {
+    Duration grace =
+        settings.grace().compareTo(MIN_RETENTION) < 0 ? MIN_RETENTION : settings.grace();
+    if (upload.size() <= settings.inlineBytes()) {
+      return whole(upload).thenCompose(bytes -> keepSmall(account, upload, bytes, grace));
+    }
+    return new ContentUpload(store, values, partition(account), upload, grace, Optional.of(account))
+        .run(materializer);
+  }
+
+  /** In one write, as it would be with an event. */
+  private CompletionStage<Void> keepSmall(
+      AccountId account, SpooledMessage upload, ByteString bytes, Duration grace) {
+    WriteBatch.Builder batch = WriteBatch.builder();
+    ContentBatchWriter changes = new ContentBatchWriter(batch, Instant.now(), grace);
+    changes.scheduleSweep(upload.content());
+    changes.hold(upload.content(), account.address());
+    changes.write(new SmallContent(upload.content(), upload.summary(), bytes.compact()));
+    return store.writeAtLeader(partition(account), batch.build());
+  }
+
+  private CompletionStage<ByteString> whole(SpooledMessage message) {
+    return message
+        .inMemory()
+        .<CompletionStage<ByteString>>map(CompletableFuture::completedStage)
+        .orElseGet(
+            () ->
+                message
+                    .bytes()
+                    .runWith(
+                        Sink.fold(ByteString.emptyByteString(), ByteString::concat), materializer));
+  }
+
+  @Override
+  public Source<ByteString, NotUsed> read(
+      AccountId account, ContentId content, long offset, long length) {
+    int partition = partition(account);
+    return Source.completionStage(
+            read(
+                partition,
+                reader -> ContentMetadataReader.head(reader, content),
+                () -> heads(partition, List.of(content))))
+        .flatMapConcat(head -> chunks(partition, content, head, offset, length));
+  }
+
+  @Override
+  public CompletionStage<ByteString> readSmall(
+      AccountId account, ContentId content, long offset, int length) {
+    int partition = partition(account);
+    SmallRange stretch = new SmallRange(content, offset, length);
+    return read(
+        partition,
+        reader -> ContentRangeReader.small(reader, stretch),
+        () -> smallChunks(partition, List.of(stretch)));
+  }
+
+  @Override
+  public CompletionStage<List<Optional<ByteString>>> readSmall(
+      AccountId account, List<SmallRange> stretches) {
+    int partition = partition(account);
+    return values
+        .readLocal(partition, reader -> ContentRangeReader.small(reader, stretches))
+        .thenCompose(
+            here ->
+                here.isPresent()
+                    ? CompletableFuture.completedFuture(
+                        here.get().stream().map(Optional::of).toList())
+                    : smallChunks(partition, stretches)
+                        .thenApply(
+                            there ->
+                                stretches.stream()
+                                    .map(s -> ContentRangeReader.existing(there, s))
+                                    .toList()));
+  }
+
+  /** From the replica here, or none. */
+  @Override
+  public CompletionStage<List<Optional<ByteString>>> headers(
+      AccountId account, List<ContentId> some) {
+    return values
+        .readLocal(
+            partition(account),
+            reader -> {
+              ContentRangeScanner headers =
+                  ContentRangeScanner.read(reader, some, StoreKeys::header);
+              return some.stream().map(headers::get).map(StoredContentStore::bytes).toList();
+            })
+        .thenApply(
+            here -> here.orElseGet(() -> Collections.nCopies(some.size(), Optional.empty())));
+  }
+
+  private static Optional<ByteString> bytes(Optional<byte[]> read) {
+    return read.map(ByteString::fromArrayUnsafe);
+  }
+
+  /** Reads here, and if that cannot be, from what {@code collecting} brings together. */
+  private <T> CompletionStage<T> read(
+      int partition,
+      Function<ReplicaReader, T> reading,
+      Supplier<CompletionStage<ContentValueReader.CollectedValues>> collecting) {
+    return values
+        .readLocal(partition, reading)
+        .thenCompose(
+            here ->
+                here.isPresent()
+                    ? CompletableFuture.completedFuture(here.get())
+                    : collecting.get().thenApply(reading));
+  }
+
+  private CompletionStage<ContentValueReader.CollectedValues> heads(
+      int partition, List<ContentId> contents) {
+    return values.collect(
+        partition,
+        contents.stream().distinct().map(StoreKeys::content).toList(),
+        ContentValueReader.HEADS_PER_REQUEST,
+        new ContentValueReader.CollectedValues());
+  }
+
+  /** The heads of contents, and the headers or chunks that the stretches lie in. */
+  private CompletionStage<ContentValueReader.CollectedValues> smallChunks(
+      int partition, List<SmallRange> stretches) {
+    return heads(partition, stretches.stream().map(SmallRange::content).toList())
+        .thenCompose(
+            collected ->
+                values.collect(
+                    partition,
+                    ContentRangeReader.ofHeaders(stretches).stream()
+                        .distinct()
+                        .map(StoreKeys::header)
+                        .toList(),
+                    ContentValueReader.HEADERS_PER_REQUEST,
+                    collected))
+        .thenCompose(
+            collected ->
+                values.collect(
+                    partition,
+                    stretches.stream()
+                        .flatMap(stretch -> ContentRangeReader.chunkKeys(collected, stretch))
+                        .map(ByteBuffer::wrap)
+                        .distinct()
+                        .map(ByteBuffer::array)
+                        .toList(),
+                    ContentValueReader.CHUNKS_PER_REQUEST,
+                    collected));
+  }
+
+  @Override
+  public CompletionStage<List<MessageSummary>> summaries(
+      AccountId account, List<ContentId> contents) {
+    int partition = partition(account);
+    return values
+        .readLocal(
+            partition,
+            reader ->
+                ContentMetadataReader.summaries(
+                    ContentRangeScanner.read(reader, contents, StoreKeys::content), contents))
+        .thenCompose(
+            here ->
+                here.isPresent()
+                    ? CompletableFuture.completedFuture(here.get())
+                    : heads(partition, contents)
+                        .thenApply(
+                            there ->
+                                ContentMetadataReader.summaries(
+                                    ContentRangeScanner.unread(there, StoreKeys::content),
+                                    contents)));
+  }
+
+  @Override
+  public CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
+      AccountId account, List<ContentId> contents) {
+    int partition = partition(account);
+    return values
+        .readLocal(
+            partition,
+            reader -> {
+              ContentRangeScanner heads =
+                  ContentRangeScanner.read(reader, contents, StoreKeys::content);
+              return ContentMetadataReader.first(
+                  contents,
+                  content ->
+                      Optional.of(ContentMetadataReader.existing(content, heads.get(content))));
+            })
+        .thenCompose(
+            here ->
+                here.isPresent()
+                    ? CompletableFuture.completedFuture(here.get())
+                    : heads(partition, contents)
+                        .thenApply(
+                            there ->
+                                ContentMetadataReader.first(
+                                    contents,
+                                    content ->
+                                        there
+                                            .get(StoreKeys.content(content))
+                                            .map(
+                                                stored ->
+                                                    ContentMetadataReader.parsed(
+                                                        content, stored)))));
+  }
+
+  @Override
+  public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+      AccountId account, ContentId content) {
+    return owners
+        .isOwner(partition(account), account, content)
+        .thenCompose(
+            isOwner ->
+                isOwner
+                    ? summariesOfExisting(account, List.of(content))
+                        .thenApply(found -> found.get(0))
+                    : CompletableFuture.completedStage(Optional.empty()));
+  }
+
+  private Source<ByteString, NotUsed> chunks(
+      int partition, ContentId content, StoredContent head, long offset, long length) {
+    long from = Math.max(0, offset);
+    long to = length >= head.getSize() - from ? head.getSize() : from + length;
+    if (from >= to) {
+      return Source.empty();
+    }
+    int chunkBytes = head.getChunkBytes();
+    return Source.range((int) (from / chunkBytes), (int) ((to - 1) / chunkBytes))
+        .mapAsync(
+            READ_AHEAD,
+            number ->
+                read(
+                        partition,
+                        reader -> ContentRangeReader.chunk(reader, content, number),
+                        () ->
+                            values.collect(
+                                partition,
+                                List.of(StoreKeys.chunk(content, number)),
+                                ContentValueReader.CHUNKS_PER_REQUEST,
+                                new ContentValueReader.CollectedValues()))
+                    .thenApply(bytes -> ContentRangeReader.slice(bytes, number, head, from, to)));
+  }
+
+  /** {@code queue@#3}, which no account can be called, owns contents of the third partition. */
+  private int partition(AccountId account) {
+    String domain = account.domain();
+    return domain.startsWith("#")
+        ? Integer.parseInt(domain.substring(1))
+        : store.partitionOf(account.address());
+  }
+}

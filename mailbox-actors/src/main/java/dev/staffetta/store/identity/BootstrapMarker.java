@@ -1,0 +1,46 @@
+package dev.staffetta.store.identity;
+
+import dev.staffetta.store.disk.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Records whether a directory's Raft groups were bootstrapped with this node as their only peer.
+ * This happens at most once: a group bootstrapped again after its local replica had been removed
+ * would diverge from the one that the rest of the cluster knows.
+ */
+public record BootstrapMarker(Path file) {
+  private static final String BEGUN = "begun";
+  private static final String DONE = "done";
+
+  public static BootstrapMarker of(Path directory) {
+    return new BootstrapMarker(directory.resolve("founding"));
+  }
+
+  /**
+   * Decides whether missing groups are to be made, and keeps the decision.
+   *
+   * @param wanted counts for a directory that has not decided yet
+   */
+  public boolean decide(boolean wanted) throws IOException {
+    if (!Files.exists(file)) {
+      write(wanted ? BEGUN : DONE);
+    }
+    return Files.readString(file).strip().equals(BEGUN);
+  }
+
+  /** Groups that are missing are to be made at the next start. */
+  void begin() throws IOException {
+    write(BEGUN);
+  }
+
+  /** All groups are there: from now on Raft says who has replicas. */
+  public void done() throws IOException {
+    write(DONE);
+  }
+
+  private void write(String state) throws IOException {
+    DurableFile.write(file, state + System.lineSeparator());
+  }
+}

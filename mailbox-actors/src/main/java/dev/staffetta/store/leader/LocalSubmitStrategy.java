@@ -1,0 +1,85 @@
+package dev.staffetta.store.leader;
+
+import dev.staffetta.store.link.LeaderRequestDispatcher;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.protocol.exceptions.RaftException;
+import org.apache.ratis.protocol.exceptions.RaftRetryFailureException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Sends requests to this node's own Raft server, without a socket. If that server is not the
+ * leader, a write is refused immediately; for a read it asks its leader.
+ */
+final class LocalSubmitStrategy implements RaftRequestSubmitter.SubmitStrategy {
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+  private static final Duration READ_RETRY_DELAY = Duration.ofMillis(100);
+
+  /** A leader that hangs does not answer; by then there may be another to ask. */
+  private static final long READ_TRY_MILLIS = 1_000;
+
+  private final RaftServer server;
+
+  LocalSubmitStrategy(RaftServer server) {
+    this.server = server;
+  }
+
+  @Override
+  public Duration retryDelay(boolean isRead) {
+    return isRead ? READ_RETRY_DELAY : RETRY_DELAY;
+  }
+
+  @Override
+  public CompletionStage<RaftRequestSubmitter.Outcome> attempt(
+      RaftClientRequest.Builder request, boolean isRead) {
+    CompletableFuture<RaftClientReply> reply = send(request.setServerId(server.getId()).build());
+    return (isRead ? reply.copy().orTimeout(READ_TRY_MILLIS, TimeUnit.MILLISECONDS) : reply)
+        .handle(
+            (answer, failure) ->
+                RaftRequestSubmitter.Outcome.of(
+                    answer,
+                    failure,
+                    failure == null
+                        ? isWorthAnother(answer.getException(), isRead)
+                        : isRead && !isClosed(failure)));
+  }
+
+  private CompletableFuture<RaftClientReply> send(RaftClientRequest request) {
+    try {
+      return LeaderRequestDispatcher.submitHere(server, request);
+    } catch (IOException | RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** The group or the server is closed: nothing will come of it. */
+  private static boolean isClosed(Throwable failure) {
+    Throwable inner =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return inner instanceof GroupMismatchException || inner instanceof AlreadyClosedException;
+  }
+
+  private static boolean isWorthAnother(RaftException exception, boolean isRead) {
+    if (isRead) {
+      // A follower asks its leader, and there may be none for a while.
+      return exception != null && !isClosed(exception);
+    }
+    return exception instanceof ServerNotReadyException
+        || exception instanceof LeaderNotReadyException
+        || exception instanceof LeaderSteppingDownException
+        || exception instanceof RaftRetryFailureException;
+  }
+}

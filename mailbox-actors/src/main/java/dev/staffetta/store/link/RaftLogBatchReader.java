@@ -1,0 +1,63 @@
+package dev.staffetta.store.link;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/**
+ * Reads a leader's log for its followers, while the log may be truncated at any moment.
+ *
+ * <p>Stateless, unlike Ratis' own reader, which keeps what it had read when a read fails and then
+ * refuses to read again.
+ */
+final class RaftLogBatchReader {
+  private final RaftServer.Division leader;
+  private final long maxSizeInBytes;
+
+  RaftLogBatchReader(RaftServer.Division leader) {
+    this.leader = leader;
+    this.maxSizeInBytes =
+        RaftServerConfigKeys.Log.Appender.bufferByteLimit(leader.getRaftServer().getProperties())
+            .getSize();
+  }
+
+  /** The entries from an index on that fit one request; none if the log does not have the first. */
+  List<LogEntryProto> from(long first) throws RaftLogIOException {
+    RaftLog log = leader.getRaftLog();
+    List<LogEntryProto> batch = new ArrayList<>();
+    long sizeInBytes = 0;
+    long end = log.getNextIndex();
+    for (long index = first; index < end; index++) {
+      LogEntryProto entry = log.get(index);
+      if (entry == null) {
+        break;
+      }
+      sizeInBytes += entry.getSerializedSize();
+      if (sizeInBytes > maxSizeInBytes && !batch.isEmpty()) {
+        break;
+      }
+      batch.add(entry);
+    }
+    return batch;
+  }
+
+  /** The position of the entry before an index; empty if there is none or it was truncated. */
+  Optional<TermIndex> before(long index) {
+    if (index <= RaftLog.LEAST_VALID_LOG_INDEX) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(leader.getRaftLog().getTermIndex(index - 1))
+        .or(
+            () ->
+                Optional.ofNullable(leader.getStateMachine().getLatestSnapshot())
+                    .map(SnapshotInfo::getTermIndex)
+                    .filter(snapshot -> snapshot.getIndex() == index - 1));
+  }
+}

@@ -1,0 +1,340 @@
+package dev.staffetta.store.replica;
+
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.disk.DamagedReplicaException;
+import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.identity.BootstrapMarker;
+import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.leader.RaftRequestRouter;
+import dev.staffetta.store.level.LevelDbLibrary;
+import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.level.OpenLevelDbTracker;
+import dev.staffetta.store.link.LinkRpcType;
+import dev.staffetta.store.link.LinkTls;
+import dev.staffetta.store.link.PeerLinkPool;
+import dev.staffetta.store.log.GroupCommitScheduler;
+import dev.staffetta.store.snapshot.BlockingRaftClient;
+import dev.staffetta.store.snapshot.DiskSpaceReservations;
+import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An opened store directory: the node's Raft server, with a group for every partition that has a
+ * local replica, and the threads that serve them.
+ */
+record LocalRaftGroups(
+    List<Partition> partitions,
+    OpenLevelDbTracker levels,
+    RaftServer server,
+    StorePeer self,
+    RaftMembershipManager membership,
+    RaftRequestRouter routes,
+    SnapshotTransferManager transfers,
+    ReplicaRebuilder renewal,
+    ExecutorService writing,
+    ExecutorService changing,
+    ScheduledExecutorService timer) {
+  private static final Logger log = LoggerFactory.getLogger(LocalRaftGroups.class);
+
+  static LocalRaftGroups open(ReplicaManager.Setup setup, StoreIdentity identity)
+      throws IOException {
+    StoreSettings settings = setup.settings();
+    OpenLevelDbTracker levels = new OpenLevelDbTracker();
+    List<Partition> partitions = partitions(setup, identity, levels);
+    for (Partition partition : partitions) {
+      partition.setUnhealthyReason(partition.directory().inspectAndRepair(identity.node()));
+      partition.setDamaged(partition.unhealthyReason().isPresent());
+    }
+    List<String> peers = peersOnDisk(partitions);
+    requireFixedPort(peers, settings);
+    BootstrapMarker founding = BootstrapMarker.of(setup.directory());
+    boolean founds = founding.decide(setup.founds());
+    // A newcomer is alone too, but not for long, and must not hurry to elections.
+    boolean alone =
+        (founds || !peers.isEmpty()) && peers.stream().allMatch(identity.node()::equals);
+    PeerLinkPool links = new PeerLinkPool(LinkTls.of(setup.transport()));
+    RaftServer server = build(setup, identity, links, partitions, alone);
+    StorePeer self = new StorePeer(identity.node(), settings.raft().host(), settings.raft().port());
+    ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(daemon("store-timer"));
+    BlockingRaftClient clients = new BlockingRaftClient(links);
+    RaftMembershipManager membership =
+        new RaftMembershipManager(server, self, settings.writeTimeout());
+    RaftRequestRouter routes = new RaftRequestRouter(server, links, () -> neighbours(partitions));
+    ExecutorService changing = oneThread("store-groups");
+    LocalRaftGroups groups =
+        new LocalRaftGroups(
+            partitions,
+            levels,
+            server,
+            self,
+            membership,
+            routes,
+            SnapshotTransferManager.of(
+                settings.transfers(),
+                clients,
+                new DiskSpaceReservations(settings, setup.freeBytes())),
+            new ReplicaRebuilder(
+                self,
+                partitions,
+                membership,
+                routes,
+                clients,
+                changing,
+                Executors.newSingleThreadScheduledExecutor(daemon("store-renewal"))),
+            oneThread("store-writer"),
+            changing,
+            timer);
+    GroupCommitScheduler gathering = GroupCommitScheduler.on(groups.writing);
+    partitions.forEach(p -> p.connect(server, groups.routes, groups.transfers, gathering, timer));
+    try {
+      // Peers are heard only then: what they would say to a group half open is an error.
+      groups.openThoseOnDisk(alone);
+      server.start();
+      if (founds) {
+        groups.found();
+        founding.done();
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      groups.close();
+      throw e;
+    }
+    groups.renewal.start();
+    return groups;
+  }
+
+  private static List<Partition> partitions(
+      ReplicaManager.Setup setup, StoreIdentity identity, OpenLevelDbTracker levels)
+      throws IOException {
+    Path directory = setup.directory().resolve("raft");
+    StoreSettings settings = setup.settings();
+    LevelDbStore.OpenOptions shape =
+        new LevelDbStore.OpenOptions(
+            LevelDbLibrary.choose(
+                settings.levelDb().nativeLibrary(), setup.directory().resolve("native")),
+            settings.levelDb().writeBufferBytes(),
+            settings.levelDb().cacheBytes() / identity.partitions(),
+            settings.levelDb().maxOpenFiles(),
+            settings.levelDb().compression());
+    return IntStream.range(0, identity.partitions())
+        .mapToObj(
+            i ->
+                new Partition(
+                    i,
+                    identity.group(i),
+                    new RaftGroupDirectory(
+                        directory.resolve(identity.group(i).getUuid().toString()),
+                        "partition " + i),
+                    settings,
+                    shape,
+                    levels,
+                    setup.readers(),
+                    setup.listener()))
+        .toList();
+  }
+
+  /** Whoever has a replica of anything that has one here. */
+  private static List<RaftPeer> neighbours(List<Partition> partitions) {
+    return partitions.stream()
+        .flatMap(p -> p.replica().stream())
+        .flatMap(replica -> replica.peers().stream())
+        .distinct()
+        .toList();
+  }
+
+  private static List<String> peersOnDisk(List<Partition> partitions) {
+    return partitions.stream().flatMap(p -> p.directory().peers().stream()).distinct().toList();
+  }
+
+  /** Peers remember the port: one that is another after each start would not be found. */
+  private static void requireFixedPort(List<String> peers, StoreSettings settings) {
+    if (peers.size() > 1 && settings.raft().port() == 0) {
+      throw new StoreException(
+          "store.raft.port must be fixed, not 0, since there are replicas on other nodes: "
+              + String.join(", ", peers));
+    }
+  }
+
+  private static RaftServer build(
+      ReplicaManager.Setup setup,
+      StoreIdentity identity,
+      PeerLinkPool links,
+      List<Partition> partitions,
+      boolean alone)
+      throws IOException {
+    Path directory = setup.directory().resolve("raft");
+    Map<RaftGroupId, Partition> byGroup =
+        partitions.stream().collect(Collectors.toMap(Partition::id, Function.identity()));
+    // Ratis would open every group it finds there, and none if one of them cannot be: it is shown
+    // an empty place first, and then each group is added by itself.
+    RaftProperties properties =
+        RaftSettings.of(setup.settings(), directory.resolve("nothing-here"), alone);
+    RaftServer server =
+        RaftServer.newBuilder()
+            .setServerId(RaftPeerId.valueOf(identity.node()))
+            .setProperties(properties)
+            .setParameters(
+                LinkRpcType.use(properties, links, RaftSettings.listensAt(setup.settings().raft())))
+            .setStateMachineRegistry(group -> byGroup.get(group).attach())
+            .build();
+    RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
+    RaftSettings.ofGroups(properties, setup.settings().raft());
+    return server;
+  }
+
+  /**
+   * Opens the groups on the disk. One that cannot be opened is left alone if it has other peers: it
+   * has to be replaced, and nothing else is held up by it.
+   */
+  private void openThoseOnDisk(boolean alone) {
+    Map<Partition, CompletableFuture<Void>> opening =
+        partitions.stream()
+            .filter(p -> p.unhealthyReason().isEmpty() && p.directory().exists())
+            .collect(Collectors.toMap(Function.identity(), membership::open));
+    opening.forEach(
+        (partition, opened) -> {
+          try {
+            opened.join();
+          } catch (CompletionException e) {
+            partition.discard("it cannot be opened");
+            partition.setDamaged(DamagedReplicaException.indicatesDamage(e));
+            partition.setUnhealthyReason(
+                Optional.of(partition + " cannot be opened: " + innermost(e).getMessage()));
+            log.warn("{} cannot be opened", partition, e);
+          }
+        });
+    for (Partition partition : partitions) {
+      partition
+          .unhealthyReason()
+          .ifPresent(
+              ailment -> {
+                if (alone || partition.directory().peers().equals(List.of(self.node()))) {
+                  throw new StoreException(ailment);
+                }
+                log.warn("{}; other nodes have replicas: going on without it", ailment);
+              });
+    }
+  }
+
+  private static Throwable innermost(Throwable failure) {
+    Throwable inner = failure;
+    while (inner.getCause() != null) {
+      inner = inner.getCause();
+    }
+    return inner;
+  }
+
+  /** Makes the groups that are not there, with this node as their only peer. */
+  private void found() {
+    List<CompletableFuture<Void>> made =
+        partitions.stream().filter(p -> p.replica().isEmpty()).map(membership::bootstrap).toList();
+    try {
+      made.forEach(CompletableFuture::join);
+    } catch (CompletionException e) {
+      throw new StoreException("a partition cannot be made: " + innermost(e).getMessage(), e);
+    }
+  }
+
+  /** Waits until this node leads the partitions that nobody else can lead. */
+  void awaitLeaders(long time, TimeUnit unit) {
+    List<Replica> lone =
+        partitions.stream().flatMap(p -> p.replica().stream()).filter(Replica::isAlone).toList();
+    try {
+      CompletableFuture.allOf(
+              lone.stream()
+                  .map(r -> r.whenLeaderKnown().toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new))
+          .get(time, unit);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException("interrupted while the store was opened", e);
+    } catch (TimeoutException e) {
+      throw new StoreException(
+          "no leader within "
+              + unit.toSeconds(time)
+              + " s for "
+              + lone.stream()
+                  .filter(r -> !r.whenLeaderKnown().toCompletableFuture().isDone())
+                  .map(Replica::toString)
+                  .collect(Collectors.joining(", ")),
+          e);
+    } catch (ExecutionException e) {
+      throw new StoreException("the store could not be opened: " + e.getCause(), e);
+    }
+  }
+
+  /** Newcomers look for this node where the configuration says it is. */
+  void updateOwnAddress() {
+    try {
+      partitions.stream()
+          .flatMap(partition -> membership.updateOwnAddress(partition).stream())
+          .toList()
+          .forEach(CompletableFuture::join);
+    } catch (CompletionException e) {
+      throw new StoreException(
+          "the address of this node could not be noted: " + innermost(e).getMessage(), e);
+    }
+  }
+
+  /** Returns when nothing is open any more: then the directory may be opened again. */
+  void close() {
+    renewal.close();
+    timer.shutdownNow();
+    routes.close();
+    RaftServerCloser.close(server);
+    writing.shutdown();
+    RaftServerCloser.await(changing);
+    renewal.awaitClosed();
+    transfers.close();
+    levels.awaitClosed();
+    routes.awaitClosed();
+  }
+
+  private static ExecutorService oneThread(String name) {
+    // Also what comes while it shuts down is run: a promise is never forgotten.
+    return new ThreadPoolExecutor(
+        1,
+        1,
+        0,
+        TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(),
+        daemon(name),
+        (task, executor) -> task.run());
+  }
+
+  private static ThreadFactory daemon(String name) {
+    return task -> {
+      Thread thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+}

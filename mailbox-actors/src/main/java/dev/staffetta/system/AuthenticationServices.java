@@ -1,0 +1,93 @@
+package dev.staffetta.system;
+
+import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.auth.Authenticator;
+import dev.staffetta.account.auth.SessionRevoker;
+import dev.staffetta.account.auth.ShardedAccounts;
+import dev.staffetta.account.auth.ShardedAppPasswords;
+import dev.staffetta.account.auth.ShardedBrowserSessions;
+import dev.staffetta.account.auth.ShardedTwoFactorAuth;
+import dev.staffetta.account.password.PasswordVerifier;
+import dev.staffetta.config.AccountSettings;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.sharding.EntitySharding;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Clock;
+import java.util.EnumMap;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The authentication services: passwords, app passwords, and browser sessions with their two-factor
+ * codes.
+ */
+final class AuthenticationServices implements AutoCloseable {
+  private final PasswordVerifier passwords;
+  private final SessionRevoker revocations;
+  private final Map<MailProtocol, Accounts> accounts = new EnumMap<>(MailProtocol.class);
+  private final AppPasswords appPasswords;
+  private final BrowserSessions pageLogins;
+  private final TwoFactorAuth secondFactors;
+
+  /**
+   * @param newcomers makes accounts for people whom a directory elsewhere knows
+   */
+  AuthenticationServices(
+      ActorSystem<?> system,
+      EntitySharding shards,
+      EntitySharding.Timeouts patience,
+      AccountSettings settings,
+      Authenticator.AccountProvisioner newcomers,
+      Clock clock,
+      MeterRegistry registry) {
+    this.passwords = new PasswordVerifier(settings.passwords());
+    this.revocations = new SessionRevoker(system);
+    CredentialStore logins = new CredentialStore(system, shards);
+    Authenticator entrance =
+        new Authenticator(system, logins, passwords, revocations, settings, newcomers, registry);
+    for (MailProtocol protocol : MailProtocol.values()) {
+      accounts.put(
+          protocol,
+          new ShardedAccounts(protocol, system, shards, patience, entrance, logins, clock));
+    }
+    this.appPasswords = new ShardedAppPasswords(logins, revocations);
+    this.pageLogins =
+        new ShardedBrowserSessions(logins, entrance, revocations, settings.pageLogin(), clock);
+    this.secondFactors = new ShardedTwoFactorAuth(logins, revocations);
+  }
+
+  /** Checks and makes hashes of passwords. */
+  PasswordVerifier passwords() {
+    return passwords;
+  }
+
+  /** Ends sessions whose password is no more. */
+  SessionRevoker revocations() {
+    return revocations;
+  }
+
+  Accounts accounts(MailProtocol protocol) {
+    return accounts.get(protocol);
+  }
+
+  AppPasswords appPasswords() {
+    return appPasswords;
+  }
+
+  BrowserSessions browserSessions() {
+    return pageLogins;
+  }
+
+  TwoFactorAuth twoFactorAuth() {
+    return secondFactors;
+  }
+
+  @Override
+  public void close() {
+    passwords.close();
+  }
+}

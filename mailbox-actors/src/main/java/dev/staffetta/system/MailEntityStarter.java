@@ -1,0 +1,77 @@
+package dev.staffetta.system;
+
+import dev.staffetta.account.Account;
+import dev.staffetta.account.AccountCommand;
+import dev.staffetta.domain.Domain;
+import dev.staffetta.domain.DomainCommand;
+import dev.staffetta.domain.DomainRegistry;
+import dev.staffetta.domain.DomainRegistryCommand;
+import dev.staffetta.domain.ShardedDirectory;
+import dev.staffetta.mailbox.Mailbox;
+import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.sharding.EntityHostFactory;
+import dev.staffetta.sharding.EntitySharding;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+
+/**
+ * Starts the entities that hold mail: mailboxes, accounts, domains and their names.
+ *
+ * @param postmaster of domains that have none of their own
+ */
+record MailEntityStarter(
+    MailSystem.Settings settings,
+    Optional<MailAddress> postmaster,
+    EntitySharding shards,
+    EntityHostFactory places) {
+  /**
+   * Makes this node ready to have them.
+   *
+   * @param memories of an account's owner, which are asked to forget him
+   */
+  void start(
+      Mailboxes mailboxes, Function<AccountId, CompletionStage<Done>> memories, Clock clock) {
+    shards.start(
+        ShardedMailboxes.TYPE,
+        MailboxCommand.Signal.STOP,
+        entity ->
+            Mailbox.create(
+                mailboxId(entity.getEntityId()),
+                settings.mailboxes(),
+                new ShardedCollaborators.ForMailbox(shards, places.of(entity))));
+    shards.start(
+        Account.TYPE,
+        AccountCommand.Signal.STOP,
+        entity ->
+            Account.create(
+                new AccountId(entity.getEntityId()),
+                settings.accounts(),
+                new ShardedCollaborators.ForAccount(shards, mailboxes, memories, places.of(entity)),
+                clock));
+    shards.start(
+        ShardedDirectory.DOMAINS,
+        DomainCommand.Signal.STOP,
+        entity ->
+            Domain.create(
+                entity.getEntityId(), settings.accounts(), postmaster, places.of(entity)));
+    shards.start(
+        ShardedDirectory.NAMES,
+        DomainRegistryCommand.Signal.STOP,
+        entity -> DomainRegistry.create(places.of(entity)));
+  }
+
+  /** What {@link MailboxId#toString} wrote; a local part may have slashes of its own. */
+  private static MailboxId mailboxId(String entityId) {
+    int slash = entityId.lastIndexOf('/');
+    return new MailboxId(
+        new AccountId(entityId.substring(0, slash)), Long.parseLong(entityId.substring(slash + 1)));
+  }
+}

@@ -1,0 +1,345 @@
+package dev.staffetta.system;
+
+import dev.staffetta.account.BulkAccountCreator;
+import dev.staffetta.account.ShardedFolders;
+import dev.staffetta.account.StoredQuotas;
+import dev.staffetta.account.WeakHashUpgrader;
+import dev.staffetta.certificate.CertificateStore;
+import dev.staffetta.config.DeliverySettings;
+import dev.staffetta.delivery.ClusterDeliveryService;
+import dev.staffetta.delivery.DeliveringDsnSender;
+import dev.staffetta.delivery.DeliveryFanOut;
+import dev.staffetta.delivery.NodeSpool;
+import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.domain.ShardedDirectory;
+import dev.staffetta.domain.ShardedDkimSigningService;
+import dev.staffetta.domain.SieveFlagUpdater;
+import dev.staffetta.incoming.KnownSenderLookup;
+import dev.staffetta.incoming.StandardInboundChecker;
+import dev.staffetta.incoming.learning.SpamFilterService;
+import dev.staffetta.incoming.learning.SpamVerdictExplainer;
+import dev.staffetta.incoming.reports.DmarcReportReceiver;
+import dev.staffetta.incoming.reports.DmarcReportSender;
+import dev.staffetta.incoming.reports.DmarcReportService;
+import dev.staffetta.jmap.mail.index.AccountEmailIndex;
+import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
+import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
+import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.mails.BroadcastingAccountNoteStore;
+import dev.staffetta.mails.ShardedEmailIndex;
+import dev.staffetta.mails.search.IndexedContentStore;
+import dev.staffetta.mails.search.ReplicaTextIndex;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.rules.FilterSettingsStore;
+import dev.staffetta.rules.SieveFilterRunner;
+import dev.staffetta.rules.VacationReplyComposer;
+import dev.staffetta.rules.VacationReplySender;
+import dev.staffetta.sharding.DeadLetterRejector;
+import dev.staffetta.sharding.EntityHostFactory;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.PartitionLeaderRegistry;
+import dev.staffetta.smtp.message.AuthorVerifier;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.notes.StoredAccountNoteStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.stream.Materializer;
+
+/** The components of a {@link MailSystem}, constructed in dependency order. */
+final class MailSystemWiring implements AutoCloseable {
+  /** An account with many mails that was never indexed takes some seconds. */
+  private static final EntitySharding.Timeouts INDEXING =
+      new EntitySharding.Timeouts(
+          Duration.ofSeconds(30), Duration.ofSeconds(60), Duration.ofMillis(100));
+
+  /** This part of the memory is for texts by which mails are found. */
+  private static final int SEARCH_TEXT_MEMORY_DIVISOR = 16;
+
+  /** And this one for the indexes that JMAP needs, of all accounts in use. */
+  private static final int EMAIL_INDEX_MEMORY_DIVISOR = 8;
+
+  final AuthenticationServices logins;
+  final Folders folders;
+  final Mailboxes mailboxes;
+  final EmailIndex mails;
+  final ContentStore contents;
+  final AccountNoteStore notes;
+  final FilterSettingsStore rules;
+  final ReplicaTextIndex texts;
+  final ClusterDeliveryService deliveries;
+  final Directory directory;
+  final Spool spool;
+  final DkimSigningService signatures;
+  final QueueAdmin queues;
+  final Optional<InboundChecker> examiner;
+  final SpamFilterService readers;
+  final DmarcReportService reports;
+  final SpamVerdictExplainer junkReasons;
+  final ShardedRelayQueues relay;
+  final ClusterNodeService nodes;
+  final CertificateStore papers;
+  final WeakHashUpgrader strongerPasswords;
+
+  MailSystemWiring(
+      ActorSystem<?> system,
+      MailSystem.Settings settings,
+      Store store,
+      StoredContentStore contents,
+      Path spoolDirectory,
+      MailSystem.ExternalServices outside,
+      ShardedRelayQueues.Metering metering)
+      throws IOException {
+    Clock clock = Clock.systemUTC();
+    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    EntitySharding.Timeouts patience =
+        new EntitySharding.Timeouts(
+            settings.delivery().attempt(),
+            settings.delivery().deadline(),
+            settings.delivery().pause());
+    EntitySharding shards = new EntitySharding(system, new StorePartitionAccess(store), patience);
+    PartitionLeaderRegistry.of(system).start(system, store);
+    EntityHostFactory places = new StoreEntityHostFactory(store);
+    this.spool =
+        new NodeSpool(
+            spoolDirectory,
+            settings.delivery().spool(),
+            blocking,
+            () -> store.diskState() == DiskState.ROOMY);
+    this.texts = ReplicaTextIndex.start(store, contents, spoolDirectory.resolveSibling("search"));
+    this.contents = new IndexedContentStore(contents, texts);
+    this.mailboxes =
+        new ShardedMailboxes(system, shards, patience, contents, settings.mailboxes().renewAfter());
+    this.folders =
+        new ShardedFolders(
+            shards,
+            mailbox ->
+                shards.ask(
+                    shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
+                    MailboxCommand.DeleteEmpty::new));
+    this.logins =
+        new AuthenticationServices(
+            system,
+            shards,
+            patience,
+            settings.accounts(),
+            this::addAccount,
+            clock,
+            metering.registry());
+    RecipientResolver recipients = new RecipientResolver(shards);
+    Quotas quotas = new StoredQuotas(store, shards, settings.accounts().quota());
+    this.readers =
+        SpamFilterService.start(
+            shards,
+            settings.incoming().learning(),
+            contents,
+            StandardInboundChecker.externalTrainer(system, settings.incoming(), outside.names()),
+            Materializer.matFromSystem(system),
+            clock,
+            places);
+    DmarcReportService reports = DmarcReportService.start(shards, outside.clock(), places);
+    Consumer<AccountId> told = BroadcastingAccountNoteStore.notifier(system);
+    this.directory =
+        new ShardedDirectory(
+            system,
+            store,
+            shards,
+            logins.passwords(),
+            logins.revocations(),
+            new BulkAccountCreator(system, shards, settings.accounts(), clock),
+            recipients,
+            quotas,
+            new ShardedDirectory.ChangeListener() {
+              @Override
+              public CompletionStage<Done> forgetDomain(String domain) {
+                return readers.forgetDomain(domain);
+              }
+
+              @Override
+              public void changed(AccountId account) {
+                told.accept(account);
+              }
+            });
+    this.signatures =
+        new ShardedDkimSigningService(shards, clock, Materializer.matFromSystem(system));
+    this.notes =
+        new BroadcastingAccountNoteStore(
+            system, StoredAccountNoteStore.start(system, store, clock));
+    this.rules = new FilterSettingsStore(notes, new SieveFlagUpdater(shards));
+    this.deliveries =
+        new ClusterDeliveryService(
+            recipients,
+            quotas,
+            logins.accounts(MailProtocol.SMTP),
+            mailboxes,
+            folders,
+            readers,
+            new DmarcReportReceiver(
+                reports,
+                contents,
+                domain ->
+                    recipients
+                        .resolve(new MailAddress("postmaster", domain))
+                        .thenApply(found -> !(found instanceof AddressResolution.NoSuchDomain)),
+                Materializer.matFromSystem(system),
+                blocking),
+            Materializer.matFromSystem(system),
+            clock,
+            new DeliveryFanOut(
+                Materializer.matFromSystem(system),
+                settings.delivery().parallel(),
+                settings.delivery().finishing()),
+            new SieveFilterRunner(
+                rules,
+                folders,
+                new VacationReplyComposer(directory::resolvesTo, this::mayShow),
+                Materializer.matFromSystem(system),
+                ZoneId.systemDefault()),
+            sending ->
+                VacationReplySender.start(
+                    notes, sending, logins.accounts(MailProtocol.SMTP), signatures, clock),
+            settings.delivery().forwardingKey(),
+            new DeliveringDsnSender.Settings(
+                settings.hostName(),
+                postmaster(settings.delivery()),
+                settings.delivery().maxReturnedBytes()),
+            metering.registry());
+    system.systemActorOf(DeadLetterRejector.create(), "lost-letters", Props.empty());
+    new MailEntityStarter(settings, postmaster(settings.delivery()), shards, places)
+        .start(mailboxes, account -> forget(store, account), clock);
+    ShardedRelayQueues relay =
+        ShardedRelayQueues.start(
+            system,
+            shards,
+            store,
+            contents,
+            settings.relay(),
+            new ShardedRelayQueues.ExternalServices(
+                outside.routes(), outside.transport(), deliveries.reports()),
+            outside.clock(),
+            places,
+            metering);
+    deliveries.relayThrough(relay);
+    this.examiner =
+        StandardInboundChecker.of(
+            system,
+            settings.incoming(),
+            settings.relay().dns(),
+            settings.hostName(),
+            outside.names(),
+            outside.clock(),
+            new KnownSenderLookup(
+                address ->
+                    recipients
+                        .destinations(List.of(address))
+                        .thenApply(found -> found.accounts().keySet()),
+                readers.contacts()::knows),
+            readers.contacts().greylist(),
+            reports::count,
+            metering.registry());
+    this.mails =
+        ShardedEmailIndex.start(
+            system,
+            new EntitySharding(system, new StorePartitionAccess(store), INDEXING),
+            store,
+            new AccountEmailIndex.IndexEnvironment(
+                folders,
+                mailboxes,
+                this.contents,
+                new EmailSearchTextCache(
+                    contents,
+                    Materializer.matFromSystem(system),
+                    Runtime.getRuntime().maxMemory() / SEARCH_TEXT_MEMORY_DIVISOR),
+                new IndexMemoryLimiter(
+                    Runtime.getRuntime().maxMemory() / EMAIL_INDEX_MEMORY_DIVISOR),
+                Materializer.matFromSystem(system),
+                blocking),
+            settings.mailboxes().idleTimeout(),
+            clock,
+            places);
+    new DmarcReportSender(
+            reports,
+            settings.incoming().reports(),
+            outside.names(),
+            deliveries,
+            signatures,
+            outside.clock())
+        .start(system);
+    this.reports = reports;
+    this.junkReasons = new SpamVerdictExplainer(readers, mailboxes, folders, contents);
+    this.queues = relay.administration();
+    this.relay = relay;
+    this.nodes = ClusterNodeService.start(system, store, shards, spoolDirectory);
+    this.papers = CertificateStore.start(shards, places);
+    this.strongerPasswords =
+        WeakHashUpgrader.start(
+            store,
+            shards,
+            logins.passwords(),
+            settings.accounts().passwords().wrapInterval(),
+            metering.registry());
+  }
+
+  /** What is known of an account's owner beside his mail. */
+  private CompletionStage<Done> forget(Store store, AccountId account) {
+    return readers
+        .forget(account)
+        .thenCombine(StoredAccountNoteStore.deleteAll(store, account), (done, too) -> done);
+  }
+
+  /** May be an address elsewhere: its local part stays as it is written (RFC 5321 2.3.11). */
+  private static Optional<MailAddress> postmaster(DeliverySettings settings) {
+    String address = settings.postmaster();
+    int at = address.lastIndexOf('@');
+    return address.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new MailAddress(address.substring(0, at), address.substring(at + 1)));
+  }
+
+  private CompletionStage<Boolean> mayShow(String name, AccountId account) {
+    return new AuthorVerifier(directory, deliveries).isDisplayNameAllowed(name, account);
+  }
+
+  /** For somebody whom a directory elsewhere knows. */
+  private CompletionStage<Void> addAccount(AccountId account, String password) {
+    return directory.addAccount(account, password);
+  }
+
+  /** Stops what the actor system does not stop by itself. */
+  @Override
+  public void close() {
+    texts.close();
+    strongerPasswords.close();
+    logins.close();
+  }
+}

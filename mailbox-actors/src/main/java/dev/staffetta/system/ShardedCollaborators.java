@@ -1,0 +1,139 @@
+package dev.staffetta.system;
+
+import dev.staffetta.account.Account;
+import dev.staffetta.account.AccountCollaborators;
+import dev.staffetta.account.AccountCommand;
+import dev.staffetta.journal.EntityPartitioner;
+import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.mailbox.MailboxCollaborators;
+import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.ShardedMailboxes;
+import dev.staffetta.mailbox.TransferResult;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.sharding.EntityHost;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+
+/** Connects entities to the other entities that they call, through sharding. */
+final class ShardedCollaborators {
+  private static final UidSet EVERY_UID = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
+
+  private ShardedCollaborators() {}
+
+  /**
+   * Where an entity is.
+   *
+   * @param persistenceId of the entity
+   */
+  record LocalEntityHost<M>(
+      Store store, String persistenceId, ActorRef<ClusterSharding.ShardCommand> shard)
+      implements EntityHost<M> {
+    @Override
+    public CompletionStage<Long> lastChange() {
+      int partition = EntityPartitioner.of(store, persistenceId);
+      return store
+          .barrier(partition)
+          .thenCompose(
+              passed ->
+                  store.read(
+                      partition,
+                      reader -> StoreJournal.highestSequenceNumber(reader, persistenceId)));
+    }
+
+    @Override
+    public boolean hasRoom() {
+      return store.diskState() == DiskState.ROOMY;
+    }
+
+    @Override
+    public long recoveryEpoch() {
+      return store.recoveryEpoch();
+    }
+
+    @Override
+    public void passivate(ActorRef<M> entity) {
+      shard.tell(new ClusterSharding.Passivate<>(entity));
+    }
+  }
+
+  /** Whom a mailbox talks to. */
+  record ForMailbox(EntitySharding shards, EntityHost<MailboxCommand> place)
+      implements MailboxCollaborators {
+    @Override
+    public CompletionStage<OptionalLong> uidValidity(MailboxId mailbox) {
+      return shards.ask(
+          shards.entity(Account.TYPE, mailbox.account().address()),
+          replyTo -> new AccountCommand.FindMailbox(mailbox.number(), replyTo));
+    }
+
+    @Override
+    public CompletionStage<Done> notifyDeleted(MailboxId mailbox) {
+      ContentId operation = ContentId.random();
+      return shards.ask(
+          shards.entity(Account.TYPE, mailbox.account().address()),
+          replyTo ->
+              new AccountCommand.DestroyFolder(
+                  operation, OptionalLong.of(mailbox.number()), "", replyTo));
+    }
+
+    @Override
+    public CompletionStage<EntityReply<TransferResult>> receive(
+        MailboxId target, Function<ActorRef<EntityReply<TransferResult>>, MailboxCommand> command) {
+      return shards.askOnce(shards.entity(ShardedMailboxes.TYPE, target.toString()), command);
+    }
+  }
+
+  /**
+   * Whom an account talks to.
+   *
+   * @param memories of its owner, which are asked to forget him
+   */
+  record ForAccount(
+      EntitySharding shards,
+      Mailboxes mailboxes,
+      Function<AccountId, CompletionStage<Done>> memories,
+      EntityHost<AccountCommand> place)
+      implements AccountCollaborators {
+    @Override
+    public CompletionStage<Done> delete(MailboxId mailbox, long uidValidity) {
+      return shards.ask(
+          shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
+          replyTo -> new MailboxCommand.Delete(uidValidity, replyTo));
+    }
+
+    @Override
+    public CompletionStage<Done> forget(AccountId account) {
+      return memories.apply(account);
+    }
+
+    @Override
+    public CompletionStage<Done> moveAll(MailboxId from, MailboxId to) {
+      return mailboxes
+          .move(from, EVERY_UID, to, operation(from, to))
+          .thenApply(copied -> Done.getInstance());
+    }
+
+    /** The same whenever the move is begun again. */
+    private static ContentId operation(MailboxId from, MailboxId to) {
+      UUID id =
+          UUID.nameUUIDFromBytes(
+              ("move all of " + from + " to " + to).getBytes(StandardCharsets.UTF_8));
+      return new ContentId(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    }
+  }
+}

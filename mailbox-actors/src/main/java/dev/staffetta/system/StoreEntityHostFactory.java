@@ -1,0 +1,18 @@
+package dev.staffetta.system;
+
+import dev.staffetta.sharding.EntityHost;
+import dev.staffetta.sharding.EntityHostFactory;
+import dev.staffetta.store.Store;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityContext;
+
+/**
+ * Gives each entity its access to the store and its shard. An entity's persistence id is made of
+ * its type and its id.
+ */
+record StoreEntityHostFactory(Store store) implements EntityHostFactory {
+  @Override
+  public <M> EntityHost<M> of(EntityContext<M> entity) {
+    return new ShardedCollaborators.LocalEntityHost<>(
+        store, entity.getEntityTypeKey().name() + "|" + entity.getEntityId(), entity.getShard());
+  }
+}

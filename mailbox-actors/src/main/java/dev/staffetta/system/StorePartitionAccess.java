@@ -1,0 +1,24 @@
+package dev.staffetta.system;
+
+import dev.staffetta.journal.EntityPartitioner;
+import dev.staffetta.sharding.PartitionAccess;
+import dev.staffetta.store.Store;
+import java.util.concurrent.CompletionStage;
+
+/** The store's partitions as entities see them. */
+record StorePartitionAccess(Store store) implements PartitionAccess {
+  @Override
+  public int of(String entityId) {
+    return EntityPartitioner.ofEntity(store, entityId);
+  }
+
+  @Override
+  public boolean leads(int partition) {
+    return store.leads(partition);
+  }
+
+  @Override
+  public CompletionStage<Void> barrier(int partition) {
+    return store.barrier(partition);
+  }
+}

@@ -1,0 +1,145 @@
+package dev.staffetta.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.account.AccountCommand.Create;
+import dev.staffetta.account.AccountCommand.DeleteFolder;
+import dev.staffetta.account.AccountCommand.Remove;
+import dev.staffetta.account.AccountCommand.RenameFolder;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntityReply;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** What an account owes to its mailboxes: deletions, the move of INBOX, its own removal. */
+class AccountMailboxTasksTest extends AccountFixture {
+  private void awaitAsked(int times) {
+    Awaitility.await().until(() -> neighbours.mailboxes.size() == times);
+  }
+
+  @Test
+  void deletionIsDoneAgainUntilItIsAnswered() {
+    create();
+    account.runCommand(new DeleteFolder(ContentId.random(), "Junk", kit.system().ignoreRef()));
+    awaitAsked(1);
+    neighbours.asked.remove().completeExceptionally(new IllegalStateException("down"));
+    awaitAsked(2);
+    // It crashes before the answer comes.
+    account.restart();
+    awaitAsked(3);
+    neighbours.answerAll();
+    Awaitility.await().until(() -> account.getState().chores().isEmpty());
+    assertThat(neighbours.mailboxes).containsOnly(neighbours.mailboxes.peek());
+  }
+
+  @Test
+  void deletionIsAnsweredWhenItsMailHasGone() {
+    create();
+    TestProbe<EntityReply<Done>> asker = kit.createTestProbe();
+    account.runCommand(new DeleteFolder(ContentId.random(), "Junk", asker.getRef()));
+    awaitAsked(1);
+    asker.expectNoMessage(java.time.Duration.ofMillis(20));
+    neighbours.answerAll();
+    asker.receiveMessage().orElseThrow();
+    assertThat(account.getState().chores()).isEmpty();
+  }
+
+  @Test
+  void deletionThatLastsIsAnsweredAllTheSame() {
+    create();
+    TestProbe<EntityReply<Done>> asker = kit.createTestProbe();
+    account.runCommand(new DeleteFolder(ContentId.random(), "Junk", asker.getRef()));
+    asker.receiveMessage(java.time.Duration.ofSeconds(30)).orElseThrow();
+    assertThat(account.getState().chores()).hasSize(1);
+  }
+
+  @Test
+  void renameOfInboxIsAnsweredWhenItsMailHasMoved() {
+    create();
+    TestProbe<EntityReply<Done>> asker = kit.createTestProbe();
+    account.runCommand(new RenameFolder(ContentId.random(), "INBOX", "old", asker.getRef()));
+    awaitAsked(1);
+    asker.expectNoMessage(java.time.Duration.ofMillis(20));
+    neighbours.answerAll();
+    asker.receiveMessage().orElseThrow();
+    assertThat(account.getState().folders()).containsKey("old");
+  }
+
+  @Test
+  void moveThatCannotBeIsGivenUp() {
+    create();
+    account.runCommand(
+        new RenameFolder(ContentId.random(), "INBOX", "old", kit.system().ignoreRef()));
+    awaitAsked(1);
+    neighbours
+        .asked
+        .remove()
+        .completeExceptionally(new Refusal(Refusal.Code.NONEXISTENT, "the folder was deleted"));
+    Awaitility.await().until(() -> account.getState().chores().isEmpty());
+  }
+
+  @Test
+  void removalIsAnsweredWhenAllMailIsGone() {
+    create();
+    TestProbe<EntityReply<Boolean>> asker = kit.createTestProbe();
+    account.runCommand(new Remove(ContentId.random(), asker.getRef()));
+    awaitAsked(6);
+    assertThat(
+            refusal(
+                account
+                    .<EntityReply<Boolean>>runCommand(r -> new Create(ContentId.random(), "x", r))
+                    .reply()))
+        .isEqualTo(Refusal.Code.UNAVAILABLE);
+    neighbours.answerAll();
+    assertThat(asker.receiveMessage().orElseThrow()).isTrue();
+    assertThat(
+            account
+                .<EntityReply<Boolean>>runCommand(r -> new Remove(ContentId.random(), r))
+                .reply()
+                .orElseThrow())
+        .isFalse();
+    assertThat(create()).isTrue();
+  }
+
+  /** Otherwise the next owner of the address would have what this one taught. */
+  @Test
+  void removalIsNotDoneBeforeItsOwnerIsForgotten() {
+    create();
+    neighbours.cannotForget = true;
+    TestProbe<EntityReply<Boolean>> asker = kit.createTestProbe();
+    account.runCommand(new Remove(ContentId.random(), asker.getRef()));
+    Awaitility.await().until(() -> neighbours.forgotten.get() > 1);
+    neighbours.answerAll();
+    assertThat(neighbours.mailboxes).noneMatch(mailbox -> mailbox.number() == MailboxId.INBOX);
+    // It crashes before it is done.
+    account.restart();
+    assertThat(account.getState().chores()).isNotEmpty();
+    neighbours.cannotForget = false;
+    Awaitility.await()
+        .until(
+            () -> {
+              neighbours.answerAll();
+              return account.getState().chores().isEmpty();
+            });
+    assertThat(create()).isTrue();
+  }
+
+  @Test
+  void removalThatIsSentAgainWaitsForTheSameEnd() {
+    create();
+    ContentId operation = ContentId.random();
+    TestProbe<EntityReply<Boolean>> asker = kit.createTestProbe();
+    account.runCommand(new Remove(operation, asker.getRef()));
+    account.runCommand(new Remove(operation, asker.getRef()));
+    awaitAsked(6);
+    neighbours.answerAll();
+    assertThat(asker.receiveMessage().orElseThrow()).isTrue();
+    assertThat(asker.receiveMessage().orElseThrow()).isTrue();
+    account.runCommand(new Remove(operation, asker.getRef()));
+    assertThat(asker.receiveMessage().orElseThrow()).isTrue();
+  }
+}

@@ -1,0 +1,40 @@
+package dev.staffetta.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class BackgroundWorkThrottleTest {
+  private static final Duration TOOK = Duration.ofMillis(80);
+
+  @Test
+  void restsAsLongAsTheWorkTookWhereNobodyElseNeedsTheProcessors() throws InterruptedException {
+    assertThat(rests(1.0, 0.4)).containsExactly(TOOK);
+  }
+
+  @Test
+  void restsOnWhileTheMachineIsBusy() throws InterruptedException {
+    assertThat(rests(0.0, 1.0, 0.9, 0.1, 0.1, 0.1, 1.0, 0.1, 0.1, 0.1, 0.1)).hasSize(10);
+  }
+
+  @Test
+  void goesOnInTheEndOnAMachineThatIsAlwaysBusy() throws InterruptedException {
+    double[] always = Stream.generate(() -> 1.0).limit(200).mapToDouble(load -> load).toArray();
+    assertThat(rests(always)).hasSize(50);
+  }
+
+  /**
+   * @param loads as they are found when the work ends, and after each rest
+   */
+  private static List<Duration> rests(double... loads) throws InterruptedException {
+    Iterator<Double> next = java.util.Arrays.stream(loads).iterator();
+    List<Duration> taken = new ArrayList<>();
+    new BackgroundWorkThrottle(next::next, taken::add, TOOK.multipliedBy(50)).pauseAfter(TOOK);
+    return taken;
+  }
+}

@@ -1,0 +1,88 @@
+package dev.staffetta.account.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.model.AccountId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SessionRevokerTest {
+  private static final AccountId ALICE = new AccountId("alice@example.com");
+
+  private static final SessionRevocation PASSWORD_CHANGED =
+      new SessionRevocation(ALICE, CredentialTags.ofOwnPassword());
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final SessionRevoker revocations = new SessionRevoker(kit.system());
+  private final ExecutorService other = Executors.newSingleThreadExecutor();
+
+  @AfterEach
+  void stop() {
+    other.shutdown();
+    kit.shutdownTestKit();
+  }
+
+  /** Both threads set off together, so that each order of their steps comes up. */
+  @Test
+  void noSessionSlipsInWhileItsPasswordIsChanged() throws Exception {
+    CyclicBarrier together = new CyclicBarrier(2);
+    for (int i = 0; i < 20_000; i++) {
+      AtomicInteger ended = new AtomicInteger();
+      long since = System.nanoTime();
+      Future<?> revoking =
+          other.submit(
+              () -> {
+                together.await();
+                revocations.end(PASSWORD_CHANGED);
+                return null;
+              });
+      together.await();
+      Optional<Runnable> admitted =
+          revocations.watch(ALICE, CredentialTags.password(), since, ended::incrementAndGet);
+      revoking.get();
+      assertThat(admitted.isEmpty() || ended.get() > 0).as("attempt %d", i).isTrue();
+      admitted.ifPresent(Runnable::run);
+    }
+  }
+
+  @Test
+  void whoseLoginBeganAfterwardsIsNotConcerned() {
+    AtomicInteger ended = new AtomicInteger();
+    revocations.end(PASSWORD_CHANGED);
+    assertThat(
+            revocations.watch(
+                ALICE, CredentialTags.password(), System.nanoTime(), ended::incrementAndGet))
+        .isPresent();
+    assertThat(ended).hasValue(0);
+  }
+
+  @Test
+  void endsOnlyWhatCameByWhatCountsNoMore() {
+    AtomicInteger phone = new AtomicInteger();
+    AtomicInteger tablet = new AtomicInteger();
+    AtomicInteger page = new AtomicInteger();
+    AtomicInteger program = new AtomicInteger();
+    long now = System.nanoTime();
+    revocations.watch(ALICE, CredentialTags.appPassword("phone"), now, phone::incrementAndGet);
+    revocations.watch(ALICE, CredentialTags.appPassword("tablet"), now, tablet::incrementAndGet);
+    revocations.watch(ALICE, CredentialTags.browserSession("x"), now, page::incrementAndGet);
+    revocations.watch(ALICE, CredentialTags.password(), now, program::incrementAndGet);
+    revocations.end(new SessionRevocation(ALICE, Set.of(CredentialTags.oneAppPassword("phone"))));
+    assertThat(List.of(phone.get(), tablet.get(), page.get(), program.get()))
+        .containsExactly(1, 0, 0, 0);
+    revocations.end(PASSWORD_CHANGED);
+    assertThat(List.of(phone.get(), tablet.get(), page.get(), program.get()))
+        .containsExactly(1, 0, 1, 1);
+    revocations.end(new SessionRevocation(ALICE, Set.of()));
+    assertThat(tablet).hasValue(1);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.staffetta.account.password;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.account.password.HashingQueue.Requester;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class HashingQueueTest {
+  private final Queue<Runnable> thread = new ArrayDeque<>();
+  private final List<String> done = new ArrayList<>();
+  private final List<String> refused = new ArrayList<>();
+  private final HashingQueue turns = new HashingQueue(1, 4, thread::add);
+
+  private void take(int rank, String client, String name) {
+    turns.submit(new Requester(rank, client), () -> done.add(name), () -> refused.add(name));
+  }
+
+  private void runAll() {
+    while (!thread.isEmpty()) {
+      thread.poll().run();
+    }
+  }
+
+  @Test
+  void whoIsTrustedMoreGoesFirst() {
+    take(1, "x", "first come");
+    take(9, "a", "guesser");
+    take(2, "b", "mistyped");
+    take(1, "c", "stranger");
+    take(0, "d", "known");
+    runAll();
+    assertThat(done).containsExactly("first come", "known", "stranger", "mistyped", "guesser");
+    assertThat(turns.isBusy()).isFalse();
+  }
+
+  @Test
+  void nobodyWaitsForAllThatAnotherAskedForBefore() {
+    take(1, "a", "a0");
+    take(1, "a", "a1");
+    take(1, "a", "a2");
+    take(1, "a", "a3");
+    take(1, "b", "b1");
+    runAll();
+    assertThat(done).containsExactly("a0", "a1", "b1", "a2", "a3");
+  }
+
+  @Test
+  void whoIsTrustedLeastMakesRoom() {
+    take(1, "x", "under way");
+    for (int i = 0; i < 4; i++) {
+      take(5, "guesser" + i, "guess" + i);
+    }
+    take(1, "a", "stranger");
+    take(7, "b", "worse guesser");
+    assertThat(refused).containsExactly("guess3", "worse guesser");
+    runAll();
+    assertThat(done).startsWith("under way", "stranger").hasSize(5);
+  }
+
+  @Test
+  void whoGuessesDoesNotMakeItBusy() {
+    take(2, "a", "guess");
+    take(2, "a", "another");
+    assertThat(turns.isBusy()).isFalse();
+    take(1, "b", "login");
+    assertThat(turns.isBusy()).isTrue();
+    runAll();
+    assertThat(turns.isBusy()).isFalse();
+  }
+
+  @Test
+  void nobodyWaitsForEver() {
+    take(1, "x", "under way");
+    take(9, "a", "last");
+    for (int i = 0; i < 20 && !done.contains("last"); i++) {
+      take(0, "known", "known" + i);
+      thread.poll().run();
+    }
+    assertThat(done).contains("last");
+  }
+}

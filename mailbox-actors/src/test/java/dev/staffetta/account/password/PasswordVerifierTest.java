@@ -1,0 +1,128 @@
+package dev.staffetta.account.password;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.config.AccountSettings.Passwords;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class PasswordVerifierTest {
+  private static final AccountId ALICE = new AccountId("alice@example.com");
+
+  private final PasswordVerifier verifier =
+      new PasswordVerifier(
+          new Passwords(256, 1, 1, 1, 3, Duration.ofMinutes(1), 10, Duration.ofSeconds(1)));
+
+  @AfterEach
+  void close() {
+    verifier.close();
+  }
+
+  private boolean verify(Optional<PasswordHash> hash, String password) throws Exception {
+    return verifier.verify(ALICE, hash, password).toCompletableFuture().get(30, TimeUnit.SECONDS);
+  }
+
+  private PasswordHash hash(String password) throws Exception {
+    return verifier.hash(password).toCompletableFuture().get(30, TimeUnit.SECONDS);
+  }
+
+  /** Time differs by what is computed: for both it is one hash. */
+  @Test
+  void unknownUserCostsWhatAWrongPasswordCosts() throws Exception {
+    Optional<PasswordHash> hash = Optional.of(hash("right"));
+    awaitHashes(1);
+    assertThat(verify(hash, "wrong")).isFalse();
+    awaitHashes(2);
+    assertThat(verify(Optional.empty(), "wrong")).isFalse();
+    awaitHashes(3);
+    assertThat(verify(Optional.empty(), "")).isFalse();
+    awaitHashes(4);
+  }
+
+  /** Without a hash beside it a digest would be tried a thousand times quicker than that. */
+  @Test
+  void wrongPasswordForAQuickHashTakesAsLongAsForNobody() throws Exception {
+    Passwords dear = new Passwords(16384, 2, 1, 1, 3, Duration.ZERO, 10, Duration.ofSeconds(1));
+    try (PasswordVerifier slow = new PasswordVerifier(dear)) {
+      Optional<PasswordHash> quick = Optional.of(PasswordHash.weak("right"));
+      long nobody = Long.MAX_VALUE;
+      long wrong = Long.MAX_VALUE;
+      // The least of several, and of more where the machine was busy with something else.
+      for (int i = 0; i < 5 || (i < 50 && !areAlike(nobody, wrong)); i++) {
+        nobody = Math.min(nobody, nanos(slow, Optional.empty()));
+        wrong = Math.min(wrong, nanos(slow, quick));
+      }
+      assertThat(areAlike(nobody, wrong)).as("%d ns and %d ns", nobody, wrong).isTrue();
+    }
+  }
+
+  private static boolean areAlike(long nobody, long wrong) {
+    return wrong >= nobody / 3 && wrong <= nobody * 3;
+  }
+
+  private static long nanos(PasswordVerifier verifier, Optional<PasswordHash> hash)
+      throws Exception {
+    long began = System.nanoTime();
+    assertThat(
+            verifier.verify(ALICE, hash, "wrong").toCompletableFuture().get(30, TimeUnit.SECONDS))
+        .isFalse();
+    return System.nanoTime() - began;
+  }
+
+  private void awaitHashes(long hashes) {
+    org.awaitility.Awaitility.await().until(() -> verifier.hashesRun() == hashes);
+  }
+
+  @Test
+  void rightPasswordIsHashedOnceUntilItChanges() throws Exception {
+    Optional<PasswordHash> hash = Optional.of(hash("right"));
+    assertThat(verify(hash, "right")).isTrue();
+    awaitHashes(2);
+    assertThat(verify(hash, "right")).isTrue();
+    assertThat(verify(Optional.of(hash("new")), "right")).isFalse();
+    awaitHashes(4);
+  }
+
+  @Test
+  void moreThanMayWaitAreRefused() {
+    List<CompletableFuture<PasswordHash>> all = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      all.add(verifier.hash("x").toCompletableFuture());
+    }
+    List<CompletableFuture<PasswordHash>> refused =
+        all.stream().filter(CompletableFuture::isCompletedExceptionally).toList();
+    assertThat(refused).isNotEmpty();
+    assertThatThrownBy(() -> refused.get(0).get())
+        .satisfies(
+            failure -> assertThat(Refusal.of(failure).code()).isEqualTo(Refusal.Code.UNAVAILABLE));
+  }
+
+  @Test
+  void rememberedPasswordIsForgottenInTime() {
+    long[] now = {0};
+    PasswordCache cache = new PasswordCache(Duration.ofSeconds(10), 2, () -> now[0]);
+    PasswordHash hash =
+        PasswordHash.of(
+            "x", new Passwords(64, 1, 1, 1, 1, Duration.ofSeconds(1), 1, Duration.ofSeconds(1)));
+    cache.add(ALICE, "x", hash);
+    assertThat(cache.contains(ALICE, "x", hash)).isTrue();
+    assertThat(cache.contains(ALICE, "y", hash)).isFalse();
+    assertThat(cache.contains(new AccountId("bob@example.com"), "x", hash)).isFalse();
+    now[0] = Duration.ofSeconds(10).toNanos();
+    assertThat(cache.contains(ALICE, "x", hash)).isFalse();
+    cache.add(ALICE, "1", hash);
+    cache.add(ALICE, "2", hash);
+    cache.add(ALICE, "3", hash);
+    assertThat(cache.contains(ALICE, "1", hash)).isFalse();
+    assertThat(cache.contains(ALICE, "3", hash)).isTrue();
+  }
+}

@@ -1,0 +1,17 @@
+package dev.staffetta.journal;
+
+import dev.staffetta.store.content.ContentReference;
+import dev.staffetta.store.content.SmallContent;
+import java.util.List;
+
+/** An event of tests. What it says of contents is not serialised. */
+record SampleEvent(
+    String text,
+    List<SmallContent> contents,
+    List<ContentReference> starts,
+    List<ContentReference> stops)
+    implements ContentReferencingEvent {
+  SampleEvent(String text) {
+    this(text, List.of(), List.of(), List.of());
+  }
+}

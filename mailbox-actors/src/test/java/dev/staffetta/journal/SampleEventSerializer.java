@@ -1,0 +1,51 @@
+package dev.staffetta.journal;
+
+import java.io.NotSerializableException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.pekko.serialization.SerializerWithStringManifest;
+
+/** Writes version 2 of a {@link SampleEvent}, and reads version 1 too. */
+public final class SampleEventSerializer extends SerializerWithStringManifest {
+  @Override
+  public int identifier() {
+    return 987_001;
+  }
+
+  @Override
+  public String manifest(Object object) {
+    return object instanceof SampleSegment
+        ? "part"
+        : object instanceof SampleSnapshot.Cover ? "cover" : "fact-2";
+  }
+
+  @Override
+  public byte[] toBinary(Object object) {
+    String text;
+    if (object instanceof SampleEvent fact) {
+      text = fact.text();
+    } else if (object instanceof SampleSegment part) {
+      part.written().incrementAndGet();
+      text = part.text();
+    } else {
+      text = ((SampleSnapshot.Cover) object).title();
+    }
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return switch (manifest) {
+      case "fact-1" -> new SampleEvent("old " + text);
+      case "fact-2" -> new SampleEvent(text);
+      case "part" -> new SampleSegment(text);
+      case "cover" -> new SampleSnapshot.Cover(text);
+      default -> throw new NotSerializableException(manifest);
+    };
+  }
+
+  static SampleEvent fact(String text) {
+    return new SampleEvent(text, List.of(), List.of(), List.of());
+  }
+}

@@ -1,0 +1,75 @@
+package dev.staffetta.mailbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.mailbox.MailboxChange.FlagsChanged;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.UidSet;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Keywords written as bits mean what they meant, whatever the mailbox's list has become since. */
+class LegacyKeywordConverterTest {
+  private static final int FIRST = 1 << 5;
+  private static final int SECOND = 1 << 6;
+
+  private static Message former(long uid, long flags) {
+    return new Message(uid, flags, uid + 1, 5, Instant.EPOCH, new ContentId(0, uid));
+  }
+
+  private static MailboxState after(MailboxState state, MailboxChange... changes) {
+    MailboxState result = state;
+    for (MailboxChange change : changes) {
+      result = change.applyTo(result);
+    }
+    return result;
+  }
+
+  private static MailboxState open() {
+    return after(
+        MailboxState.absent(new MailboxId(new AccountId("alice@example.com"), 1)),
+        new MailboxChange.Created(1),
+        new MailboxChange.KeywordsAdded(List.of("$Work", "later"), List.of()));
+  }
+
+  @Test
+  void changesKeepThem() {
+    MailboxState state =
+        after(
+            open(),
+            new MailboxChange.Appended(former(1, 1 | SECOND), List.of()),
+            new MailboxChange.Appended(former(2, 0), List.of()),
+            new FlagsChanged(
+                4,
+                List.of(
+                    new FlagsChanged.Group(
+                        UidSet.of(2), new FlagSet(2 | FIRST | SECOND, Keywords.NONE)))),
+            new MailboxChange.KeywordsAdded(List.of("new"), List.of("$Work")));
+    assertThat(state.messages().stream().map(Message::flagSet))
+        .containsExactly(
+            FlagSet.of(Set.of("\\Seen", "later")),
+            FlagSet.of(Set.of("\\Answered", "$Work", "later")));
+  }
+
+  @Test
+  void snapshotsKeepThemAndOnlyTheirSegmentsAreWrittenAgain() {
+    MessageSegment with = MessageSegment.of(List.of(former(1, FIRST), former(2, 1)));
+    MessageSegment without = MessageSegment.of(List.of(former(3, 1)));
+    MailboxState state = open().root().withSegments(List.of(with, without));
+    assertThat(state.messages().stream().map(Message::flagSet))
+        .containsExactly(
+            FlagSet.of(Set.of("$Work")),
+            FlagSet.of(Set.of("\\Seen")),
+            FlagSet.of(Set.of("\\Seen")));
+    assertThat(state.segments().get(0)).isNotSameAs(with);
+    assertThat(state.segments().get(1)).isSameAs(without);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.staffetta.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StorePeer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.junit.jupiter.api.Test;
+
+class NodeReportTrackerTest {
+  /** The nodes have been the same for long enough. */
+  private static final long CALM = TimeUnit.SECONDS.toNanos(4);
+
+  private final NodeReportTracker reports = new NodeReportTracker(1, 0);
+
+  @Test
+  void noLeadIsMovedWhileANodeHasNotSaidThatItLostOne() {
+    for (long now = 0; now <= CALM; now += CALM / 4) {
+      report("node1", now, true, 3);
+      report("node2", now, false, 3);
+    }
+    assertThat(mayEven()).isTrue();
+
+    // It was elected: the first may be dead, and have no word more to say.
+    report("node2", CALM, true, 4);
+    assertThat(mayEven()).isFalse();
+
+    report("node1", CALM, false, 4);
+    assertThat(mayEven()).isTrue();
+  }
+
+  private boolean mayEven() {
+    return reports.view(PlacementChange.NodeRegistry.NONE, CALM).mayEven();
+  }
+
+  private void report(String node, long now, boolean leads, long term) {
+    StorePeer peer = new StorePeer(node, "localhost", 1);
+    PartitionStatus partition =
+        new PartitionStatus(
+            0,
+            true,
+            Optional.empty(),
+            List.of(peer),
+            Optional.empty(),
+            leads,
+            List.of(),
+            term,
+            0,
+            0,
+            0,
+            Optional.empty(),
+            0,
+            0,
+            0,
+            0);
+    reports.recordReport(
+        new NodeStatusReport(
+            peer,
+            DesiredNodeState.JOINED,
+            0,
+            false,
+            true,
+            new NodeStatusReport.DiskSpace(0, 0, 0),
+            "",
+            "",
+            1,
+            1,
+            List.of(partition),
+            List.of(),
+            List.of(),
+            "",
+            Optional.empty()),
+        TestInbox.<PlacementAgent.AgentCommand>create().getRef(),
+        now);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.staffetta.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.account.AccountCommand;
+import dev.staffetta.account.auth.LoginEvent;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.system.ActorSystemPair;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A node of today's release (here) and one of a later one (there), as while a cluster is upgraded:
+ * they understand each other where they can, and where not whoever asks is refused for a while.
+ */
+class MixedVersionTest {
+  /** A question of today that has learnt something. */
+  @JsonTypeName("AccountCommand.FindMailbox")
+  record FindMailbox(
+      long number,
+      ActorRef<EntityReply<OptionalLong>> replyTo,
+      String name,
+      List<String> among,
+      Optional<AccountId> owner,
+      OptionalInt order,
+      boolean isQuick)
+      implements EntityRequest<OptionalLong> {}
+
+  /** One that today's release has never heard of. */
+  record Unheard(int what, ActorRef<EntityReply<Done>> replyTo) implements EntityRequest<Done> {}
+
+  /** News that nobody waits for. */
+  record UnheardNews(int what) implements EntityMessage {}
+
+  /** A choice of today with one more. */
+  enum Outcome {
+    RIGHT,
+    DOUBTFUL
+  }
+
+  /** News of today with that choice. */
+  @JsonTypeName("LoginSeen")
+  record Seen(String node, AccountId account, String client, Outcome outcome)
+      implements EntityMessage {}
+
+  private static final ActorSystemPair SYSTEMS =
+      new ActorSystemPair(
+          """
+          dev.staffetta.messages = [
+            "dev.staffetta.sharding.EntityReply"
+            "java.util.OptionalLong"
+            "dev.staffetta.sharding.MixedVersionTest$FindMailbox"
+            "dev.staffetta.sharding.MixedVersionTest$Unheard"
+            "dev.staffetta.sharding.MixedVersionTest$UnheardNews"
+            "dev.staffetta.sharding.MixedVersionTest$Seen"
+          ]
+          """);
+
+  @AfterAll
+  static void stop() {
+    SYSTEMS.close();
+  }
+
+  @Test
+  void whatIsNewInAKnownQuestionIsPassedOver() {
+    TestProbe<Object> today = TestProbe.create(SYSTEMS.here());
+    TestProbe<EntityReply<OptionalLong>> asker = TestProbe.create(SYSTEMS.there());
+    SYSTEMS
+        .fromThere(today.getRef())
+        .tell(
+            new FindMailbox(
+                7,
+                asker.getRef(),
+                "new",
+                List.of("new"),
+                Optional.of(new AccountId("a@example.com")),
+                OptionalInt.of(3),
+                true));
+    AccountCommand.FindMailbox read = today.expectMessageClass(AccountCommand.FindMailbox.class);
+    assertThat(read.number()).isEqualTo(7);
+    read.replyTo().tell(EntityReply.done(OptionalLong.of(3)));
+    assertThat(asker.receiveMessage().orElseThrow()).hasValue(3);
+  }
+
+  @Test
+  void whatAnOlderReleaseDoesNotSayIsEmpty() {
+    TestProbe<Object> later = TestProbe.create(SYSTEMS.there());
+    SYSTEMS
+        .fromHere(later.getRef())
+        .tell(new AccountCommand.FindMailbox(7, SYSTEMS.here().ignoreRef()));
+    FindMailbox read = later.expectMessageClass(FindMailbox.class);
+    assertThat(read.number()).isEqualTo(7);
+    assertThat(read.name()).isEmpty();
+    assertThat(read.among()).isEmpty();
+    assertThat(read.owner()).isEmpty();
+    assertThat(read.order()).isEmpty();
+    assertThat(read.isQuick()).isFalse();
+  }
+
+  @Test
+  void aQuestionThatNobodyKnowsYetIsRefusedForAWhile() {
+    TestProbe<Object> today = TestProbe.create(SYSTEMS.here());
+    TestProbe<EntityReply<Done>> asker = TestProbe.create(SYSTEMS.there());
+    ActorRef<Object> recipient = SYSTEMS.fromThere(today.getRef());
+    recipient.tell(new Unheard(1, asker.getRef()));
+    assertThat(asker.receiveMessage().isTemporary()).isTrue();
+    // As questions to entities travel.
+    recipient.tell(new ShardingEnvelope<>("a@example.com", new Unheard(2, asker.getRef())));
+    assertThat(asker.receiveMessage().isTemporary()).isTrue();
+    assertStillTalk(recipient, today);
+  }
+
+  @Test
+  void newsThatCannotBeReadHarmNobody() {
+    TestProbe<Object> today = TestProbe.create(SYSTEMS.here());
+    ActorRef<Object> recipient = SYSTEMS.fromThere(today.getRef());
+    recipient.tell(new UnheardNews(1));
+    recipient.tell(new Seen("n", new AccountId("a@example.com"), "::1", Outcome.DOUBTFUL));
+    assertStillTalk(recipient, today);
+  }
+
+  /** What is sent next is what comes next. */
+  private static void assertStillTalk(ActorRef<Object> recipient, TestProbe<Object> today) {
+    recipient.tell(new Seen("n", new AccountId("a@example.com"), "::1", Outcome.RIGHT));
+    assertThat(today.expectMessageClass(LoginEvent.class).outcome())
+        .isEqualTo(LoginEvent.Outcome.RIGHT);
+  }
+
+  @Test
+  void anAnswerThatCannotBeReadIsATemporaryRefusal() {
+    TestProbe<EntityReply<Object>> asker = TestProbe.create(SYSTEMS.here());
+    ActorRef<EntityReply<Object>> recipient = SYSTEMS.fromThere(asker.getRef());
+    recipient.tell(EntityReply.done(new UnheardNews(1)));
+    assertThat(asker.receiveMessage())
+        .isInstanceOfSatisfying(
+            EntityReply.Refused.class,
+            refused -> assertThat(refused.code()).isEqualTo(Refusal.Code.UNAVAILABLE));
+  }
+}

@@ -1,0 +1,41 @@
+package dev.staffetta.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Leave;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+class RollingUpgradeGateTest {
+  @Test
+  void lastsUntilTheLastNodeOfTheReleaseBeforeIsGone() {
+    ActorSystem<Void> upgraded = ActorClusterFixture.start("node1");
+    // As a release that says nothing of it.
+    ActorSystem<Void> old =
+        ActorClusterFixture.start("node2", "pekko.cluster.app-version = \"0.0.0\"");
+    try {
+      RollingUpgradeGate upgrade = new RollingUpgradeGate(upgraded, Set.of("New"));
+      ActorClusterFixture.join(upgraded, upgraded);
+      assertThat(upgrade.isDone()).isTrue();
+      ActorClusterFixture.join(old, upgraded);
+      Awaitility.await().until(() -> !upgrade.isDone());
+      assertThat(upgrade.orRefuse(() -> CompletableFuture.completedStage("done")))
+          .isCompletedExceptionally();
+      assertThat(upgrade.hasEntities("New")).isFalse();
+      assertThat(upgrade.hasEntities("Mailbox")).isTrue();
+      assertThat(new RollingUpgradeGate(old).isDone()).isTrue();
+      Cluster.get(old).manager().tell(Leave.create(Cluster.get(old).selfMember().address()));
+      Awaitility.await().until(upgrade::isDone);
+      assertThat(upgrade.orRefuse(() -> CompletableFuture.completedStage("done")))
+          .isCompletedWithValue("done");
+      assertThat(upgrade.hasEntities("New")).isTrue();
+    } finally {
+      ActorClusterFixture.stop(old);
+      ActorClusterFixture.stop(upgraded);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.staffetta.store;
+
+import com.typesafe.config.ConfigFactory;
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.level.LevelDbBatch;
+import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.replica.Partition;
+import dev.staffetta.store.replica.ReplicaTestAccess;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** Small stores for tests. */
+public final class TestStores {
+  /** Not the common pool: with two processors that starts a thread for each read. */
+  private static final Executor READERS =
+      Executors.newCachedThreadPool(
+          reading -> {
+            Thread thread = new Thread(reading, "store-reader");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  private TestStores() {}
+
+  /** The defaults, with HOCON lines over them. */
+  public static StoreSettings settings(String... lines) {
+    return StoreSettings.from(
+        ConfigFactory.parseString(String.join("\n", lines))
+            .withFallback(ConfigFactory.parseString("partitions = 2, disk.refuse-below-bytes = 0"))
+            .withFallback(ConfigFactory.parseString("disk.stop-below-bytes = 0"))
+            .withFallback(ConfigFactory.defaultReference().getConfig("staffetta.store")));
+  }
+
+  /** A store to be opened, with two partitions. */
+  public static StoreBuilder at(Path directory, String... lines) {
+    return Store.at(directory, settings(lines), READERS);
+  }
+
+  /** Waits for a stage, at most a minute. */
+  public static <T> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
+    } catch (java.util.concurrent.ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      throw new AssertionError(e.getCause());
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /**
+   * Has another node lead. A node has one election's time to take over, and a busy machine may keep
+   * that from it: it is asked again then, as the planner does it.
+   */
+  public static void handOver(Store leader, int partition, String to) {
+    StoreCluster.soon()
+        .until(
+            () -> {
+              try {
+                await(leader.transferLeadership(partition, to));
+                return true;
+              } catch (Refusal notDone) {
+                return !leader.leads(partition);
+              }
+            });
+  }
+
+  /** Takes a key's value away from a store's own replica only, which must be idle. */
+  public static void loseHere(Store store, byte[] key) {
+    LevelDbStore level = ReplicaTestAccess.stateMachine(store, 0).level();
+    LevelDbBatch changes = level.newChanges();
+    changes.delete(key);
+    level.apply(level.applied().orElseThrow(), changes);
+  }
+
+  /** A partition as a store's node has it. */
+  public static Partition partition(Store store, int number) {
+    return store.partition(number);
+  }
+
+  public static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  public static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /** The pairs of a range as {@code key=value}. */
+  public static List<String> pairs(ReplicaReader reader, KeyRange range) {
+    List<String> found = new ArrayList<>();
+    try (KeyValueScan scan = reader.scan(range)) {
+      scan.forEachRemaining(p -> found.add(text(p.key()) + "=" + text(p.value())));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,109 @@
+package dev.staffetta.store.leader;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.store.link.PeerLinkPool;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.junit.jupiter.api.Test;
+
+class RaftRequestRouterTest {
+  private static final RaftPeerId SELF = RaftPeerId.valueOf("node1");
+  private static final RaftPeer OTHER =
+      RaftPeer.newBuilder().setId("node2").setAddress("127.0.0.1:1").build();
+  private static final RaftGroupId GROUP = RaftGroupId.randomId();
+
+  /** After the death of a leader ten seconds went by before the node looked for its successor. */
+  @Test
+  void alsoThisNodesOwnServerHasOnlySoLongToAnswer() throws Exception {
+    CompletableFuture<RaftClientReply> never = new CompletableFuture<>();
+    Throwable failure = read(server(never, SELF)).handle((reply, why) -> why).get(60, SECONDS);
+    assertThat(failure).isInstanceOf(TimeoutException.class);
+    // It is Ratis' own, and others may wait for it.
+    assertThat(never).isNotDone();
+  }
+
+  /** Each RCPT at a node that asked a follower for the quota waited for a heartbeat. */
+  @Test
+  void aFollowerNamesTheLeaderInsteadOfReadingLater() throws Exception {
+    RaftClientReply reply = read(server(new CompletableFuture<>(), OTHER.getId())).get(60, SECONDS);
+    assertThat(reply.getNotLeaderException().getSuggestedLeader()).isEqualTo(OTHER);
+    assertThat(reply.getNotLeaderException().getPeers()).containsExactly(OTHER);
+  }
+
+  /** A read by way of the node itself. */
+  private static CompletableFuture<RaftClientReply> read(RaftServer server) throws Exception {
+    try (RaftRequestRouter routes =
+        new RaftRequestRouter(server, new PeerLinkPool(Optional.empty()), List::of)) {
+      RaftClientRequest question =
+          RaftClientRequest.newBuilder()
+              .setClientId(ClientId.randomId())
+              .setServerId(SELF)
+              .setGroupId(GROUP)
+              .setCallId(1)
+              .setMessage(Message.EMPTY)
+              .setType(RaftClientRequest.readRequestType())
+              .build();
+      return routes.send(
+          RaftPeer.newBuilder().setId(SELF).build(), question, Duration.ofMillis(10));
+    }
+  }
+
+  private static RaftServer server(CompletableFuture<RaftClientReply> reply, RaftPeerId leader) {
+    DivisionInfo info =
+        that(DivisionInfo.class, Map.of("isLeader", SELF.equals(leader), "getLeaderId", leader));
+    RaftConfiguration peers =
+        that(RaftConfiguration.class, Map.of("getPeer", OTHER, "getCurrentPeers", List.of(OTHER)));
+    RaftServer.Division division =
+        that(
+            RaftServer.Division.class,
+            Map.of(
+                "getInfo",
+                info,
+                "getRaftConf",
+                peers,
+                "getMemberId",
+                RaftGroupMemberId.valueOf(SELF, GROUP)));
+    return that(
+        RaftServer.class,
+        Map.of(
+            "getId",
+            SELF,
+            "getDivision",
+            division,
+            // No other node that would have to confirm who leads.
+            "getServerRpc",
+            that(RaftServerRpc.class, Map.of()),
+            "submitClientRequestAsync",
+            reply));
+  }
+
+  /** Answers just these questions. */
+  private static <T> T that(Class<T> type, Map<String, Object> answers) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (self, method, arguments) ->
+                Optional.ofNullable(answers.get(method.getName()))
+                    .orElseThrow(() -> new AssertionError("not expected: " + method))));
+  }
+}

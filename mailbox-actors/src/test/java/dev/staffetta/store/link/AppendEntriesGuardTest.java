@@ -1,0 +1,151 @@
+package dev.staffetta.store.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Test;
+
+/** Over a Raft server that answers an append when a test says so. */
+class AppendEntriesGuardTest {
+  private static final RaftRpcRequestProto HEAD =
+      RaftRpcRequestProto.newBuilder()
+          .setRaftGroupId(
+              RaftGroupIdProto.newBuilder().setId(RaftGroupId.randomId().toByteString()))
+          .build();
+
+  private final Queue<CompletableFuture<AppendEntriesReplyProto>> written = new ArrayDeque<>();
+  private RaftServer.Division log = log();
+  private final AppendEntriesGuard pieces = new AppendEntriesGuard(server());
+
+  private RaftServer server() {
+    return (RaftServer)
+        Proxy.newProxyInstance(
+            RaftServer.class.getClassLoader(),
+            new Class<?>[] {RaftServer.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "getDivision" -> log;
+                  case "installSnapshot" -> InstallSnapshotReplyProto.getDefaultInstance();
+                  case "appendEntriesAsync" -> {
+                    CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+                    written.add(reply);
+                    yield reply;
+                  }
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
+
+  private static RaftServer.Division log() {
+    return (RaftServer.Division)
+        Proxy.newProxyInstance(
+            RaftServer.class.getClassLoader(),
+            new Class<?>[] {RaftServer.Division.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("getInfo") ? inFirstTerm() : proxy == arguments[0]);
+  }
+
+  private static Object inFirstTerm() {
+    return Proxy.newProxyInstance(
+        RaftServer.class.getClassLoader(),
+        new Class<?>[] {DivisionInfo.class},
+        (proxy, method, arguments) -> 1L);
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> append(long term, long first, long last)
+      throws IOException {
+    AppendEntriesRequestProto.Builder request =
+        AppendEntriesRequestProto.newBuilder().setServerRequest(HEAD).setLeaderTerm(term);
+    for (long index = first; index <= last; index++) {
+      request.addEntries(LogEntryProto.newBuilder().setIndex(index));
+    }
+    return pieces.append(request.build());
+  }
+
+  private void writeNext() {
+    written.remove().complete(AppendEntriesReplyProto.getDefaultInstance());
+  }
+
+  private void assertTaken(long term, long first, long last) throws IOException {
+    assertThat(append(term, first, last)).isNotDone();
+  }
+
+  private void assertRefused(long term, long first, long last) {
+    assertThatThrownBy(() -> append(term, first, last))
+        .isInstanceOf(IOException.class)
+        .hasMessage("entries 5 to 6 are not on the disk yet");
+  }
+
+  @Test
+  void noOtherPieceIsTakenUntilOneIsWritten() throws IOException {
+    CompletableFuture<AppendEntriesReplyProto> piece = append(1, 5, 6);
+    assertRefused(1, 5, 9);
+    assertRefused(1, 7, 9);
+    assertRefused(2, 5, 6);
+    assertThat(piece).isNotDone();
+    writeNext();
+    assertThat(piece).isCompleted();
+    assertTaken(2, 5, 6);
+  }
+
+  @Test
+  void theSamePieceAndHeartbeatsAreTakenMeanwhile() throws IOException {
+    assertTaken(1, 5, 6);
+    assertTaken(1, 5, 6);
+    assertTaken(1, 7, 6);
+    assertThat(written).hasSize(3);
+    writeNext();
+    assertRefused(1, 7, 9);
+    writeNext();
+    assertTaken(1, 7, 9);
+    assertThat(written).hasSize(2);
+  }
+
+  @Test
+  void aHeartbeatOfALaterTermWaitsForThePendingWrite() throws IOException {
+    assertTaken(1, 5, 6);
+    assertRefused(2, 7, 6);
+    writeNext();
+    assertTaken(2, 7, 6);
+  }
+
+  @Test
+  void aPieceThatFailsIsNoLongerInTheWay() throws IOException {
+    assertTaken(1, 5, 6);
+    written.remove().completeExceptionally(new IOException("no disk"));
+    assertTaken(1, 5, 9);
+  }
+
+  @Test
+  void aPieceOfAClosedReplicaIsNotWaitedFor() throws IOException {
+    assertTaken(1, 5, 6);
+    log = log();
+    assertTaken(2, 5, 6);
+    writeNext();
+    assertRefused(2, 5, 9);
+  }
+
+  @Test
+  void nothingIsFetchedWhileAPieceIsWritten() throws IOException {
+    InstallSnapshotRequestProto offer =
+        InstallSnapshotRequestProto.newBuilder().setServerRequest(HEAD).build();
+    assertTaken(1, 5, 6);
+    assertThatThrownBy(() -> pieces.installSnapshot(offer)).hasMessageContaining("not on the disk");
+    writeNext();
+    assertThat(pieces.installSnapshot(offer)).isNotNull();
+  }
+}

@@ -1,0 +1,46 @@
+package dev.staffetta.store.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class FollowerLatencyTest {
+  private static final long MS = Duration.ofMillis(1).toNanos();
+  private static final long TIMEOUT = FollowerLatency.SLOW_FOLLOWER_THRESHOLD.toNanos();
+
+  private final FollowerLatency quick = FollowerLatency.at(0).sent(0).acknowledged(MS);
+  private final FollowerLatency slow = FollowerLatency.at(0).sent(0).acknowledged(9 * MS);
+
+  @Test
+  void ofTwoThatAreAsFarOnlyTheSlowerRests() {
+    assertThat(slow.delayNanos(quick, true, 10 * MS)).isPositive();
+    assertThat(quick.delayNanos(slow, true, 10 * MS)).isZero();
+    assertThat(quick.delayNanos(quick, true, 10 * MS)).as("neither waits for the other").isZero();
+  }
+
+  @Test
+  void whoIsBehindRestsThoughHeWasQuicker() {
+    assertThat(quick.delayNanos(slow, false, 10 * MS)).isPositive();
+  }
+
+  @Test
+  void aRestEndsWhenTheOtherIsLate() {
+    FollowerLatency awaited = quick.sent(10 * MS);
+
+    assertThat(slow.delayNanos(awaited, false, 11 * MS)).isEqualTo(TIMEOUT - MS);
+    assertThat(slow.delayNanos(awaited, false, 10 * MS + TIMEOUT)).isZero();
+  }
+
+  @Test
+  void whoRestsLooksAgainBeforeTheOtherCanBeLate() {
+    assertThat(slow.delayNanos(quick, false, 10 * MS)).isEqualTo(TIMEOUT);
+  }
+
+  @Test
+  void aWriteAfterAPauseGoesToBothAtOnce() {
+    assertThat(slow.delayNanos(quick, true, FollowerLatency.MAX_BATCH_DELAY.toNanos()))
+        .isNotPositive();
+    assertThat(FollowerLatency.at(7).delayNanos(quick, false, 7)).isNotPositive();
+  }
+}

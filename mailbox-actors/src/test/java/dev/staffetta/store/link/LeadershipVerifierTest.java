@@ -1,0 +1,85 @@
+package dev.staffetta.store.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.junit.jupiter.api.Test;
+
+class LeadershipVerifierTest {
+  private final LeadershipVerifier leadership = new LeadershipVerifier(() -> {});
+
+  private static List<RaftPeer> peers(String... names) {
+    return Arrays.stream(names).map(name -> RaftPeer.newBuilder().setId(name).build()).toList();
+  }
+
+  private static RaftConfiguration configuration(List<RaftPeer> now, List<RaftPeer> before) {
+    return (RaftConfiguration)
+        Proxy.newProxyInstance(
+            RaftConfiguration.class.getClassLoader(),
+            new Class<?>[] {RaftConfiguration.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "getCurrentPeers" -> now;
+                  case "getPreviousPeers" -> before;
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
+
+  private void heard(String follower, long question, RaftConfiguration peers) {
+    leadership.recordAck(RaftPeerId.valueOf(follower), question, RaftPeerId.valueOf("a"), peers);
+  }
+
+  @Test
+  void onlyWhatWasSentAfterTheQuestionAnswersIt() {
+    RaftConfiguration three = configuration(peers("a", "b", "c"), List.of());
+    long before = leadership.lastRequestNumber();
+    CompletableFuture<Void> confirmed = leadership.confirm();
+    heard("b", before, three);
+    heard("c", before, three);
+    assertThat(confirmed).isNotDone();
+    heard("b", leadership.lastRequestNumber(), three);
+    assertThat(confirmed).isCompleted();
+  }
+
+  @Test
+  void oneAnswerServesAllWhoAskedBefore() {
+    RaftConfiguration three = configuration(peers("a", "b", "c"), List.of());
+    CompletableFuture<Void> first = leadership.confirm();
+    CompletableFuture<Void> second = leadership.confirm();
+    long sent = leadership.lastRequestNumber();
+    CompletableFuture<Void> third = leadership.confirm();
+    heard("c", sent, three);
+    assertThat(first).isCompleted();
+    assertThat(second).isCompleted();
+    assertThat(third).isNotDone();
+  }
+
+  @Test
+  void itTakesMoreThanHalf() {
+    RaftConfiguration five = configuration(peers("a", "b", "c", "d", "e"), List.of());
+    CompletableFuture<Void> confirmed = leadership.confirm();
+    heard("b", 1, five);
+    heard("b", 1, five);
+    heard("x", 1, five);
+    assertThat(confirmed).isNotDone();
+    heard("e", 1, five);
+    assertThat(confirmed).isCompleted();
+  }
+
+  @Test
+  void whilePeersChangeItTakesAMajorityOfBoth() {
+    RaftConfiguration both = configuration(peers("a", "d", "e"), peers("a", "b", "c"));
+    CompletableFuture<Void> confirmed = leadership.confirm();
+    heard("b", 1, both);
+    heard("c", 1, both);
+    assertThat(confirmed).isNotDone();
+    heard("d", 1, both);
+    assertThat(confirmed).isCompleted();
+  }
+}

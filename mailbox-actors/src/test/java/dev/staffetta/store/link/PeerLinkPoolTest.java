@@ -1,0 +1,362 @@
+package dev.staffetta.store.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Questions and answers over real sockets, with a Raft server that only says what a test wants. */
+@Timeout(120)
+class PeerLinkPoolTest {
+  private static final Duration LONG = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private final AtomicBoolean isKnown = new AtomicBoolean();
+  private final CountDownLatch nameServer = new CountDownLatch(1);
+  private final PeerLinkPool links = new PeerLinkPool(Optional.empty(), this::find);
+  private final CountDownLatch voting = new CountDownLatch(1);
+  private final BlockingQueue<RaftPeerId> lost = new LinkedBlockingQueue<>();
+  private LinkListener listener;
+  private String address;
+
+  @BeforeEach
+  void listen() throws IOException {
+    listen(0);
+    address = "127.0.0.1:" + listener.address().getPort();
+  }
+
+  /** The name server knows who is here, and is silent of others until it may speak. */
+  private InetAddress find(String host) throws IOException {
+    if (host.endsWith(".test") && !isKnown.get()) {
+      try {
+        nameServer.await();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      throw new UnknownHostException(host);
+    }
+    return InetAddress.getByName(host.endsWith(".test") ? "127.0.0.1" : host);
+  }
+
+  @AfterEach
+  void close() {
+    nameServer.countDown();
+    voting.countDown();
+    listener.close();
+    links.close();
+  }
+
+  private void listen(int port) throws IOException {
+    listener =
+        new LinkListener(
+            server(),
+            links,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+            TIMEOUT,
+            lost::add);
+    listener.start();
+  }
+
+  /** Appends at once, refuses term 7, and does not vote before it may. */
+  private RaftServer server() {
+    return (RaftServer)
+        Proxy.newProxyInstance(
+            RaftServer.class.getClassLoader(),
+            new Class<?>[] {RaftServer.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "appendEntriesAsync" -> appended((AppendEntriesRequestProto) arguments[0]);
+                  case "requestVote" -> {
+                    voting.await();
+                    throw new IOException("no vote");
+                  }
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
+
+  private static CompletableFuture<AppendEntriesReplyProto> appended(
+      AppendEntriesRequestProto request) {
+    return request.getLeaderTerm() == 7
+        ? CompletableFuture.failedFuture(new IOException("not that term"))
+        : CompletableFuture.completedFuture(
+            AppendEntriesReplyProto.newBuilder().setTerm(request.getLeaderTerm()).build());
+  }
+
+  private CompletableFuture<ByteString> append(long term) {
+    return append(address, term, LONG);
+  }
+
+  private CompletableFuture<ByteString> vote(Duration timeout) {
+    return links.ask(
+        address,
+        RaftRequestType.REQUEST_VOTE,
+        RequestVoteRequestProto.getDefaultInstance(),
+        timeout);
+  }
+
+  private static long term(CompletableFuture<ByteString> answer) throws Exception {
+    return AppendEntriesReplyProto.parseFrom(answer.get()).getTerm();
+  }
+
+  @Test
+  void eachQuestionGetsItsOwnAnswerAndARefusalItsReason() throws Exception {
+    CompletableFuture<ByteString> first = append(1);
+    CompletableFuture<ByteString> refused = append(7);
+    CompletableFuture<ByteString> second = append(2);
+    assertThat(term(first)).isEqualTo(1);
+    assertThat(term(second)).isEqualTo(2);
+    assertThatThrownBy(refused::get)
+        .isInstanceOf(ExecutionException.class)
+        .hasCauseInstanceOf(PeerRefusedException.class)
+        .hasMessageContaining("not that term");
+  }
+
+  @Test
+  void itKnowsWhoSaidAnythingLately() throws Exception {
+    assertThat(links.hasHeardFrom("node7", LONG)).isFalse();
+    assertThat(term(append(1))).isEqualTo(1);
+    assertThat(links.hasHeardFrom("node7", LONG)).isTrue();
+    assertThat(links.hasHeardFrom("node7", Duration.ZERO)).isFalse();
+    assertThat(links.hasHeardFrom("node8", LONG)).isFalse();
+  }
+
+  @Test
+  void whoseConnectionEndsIsToldIfItSpokeAsALeader() throws Exception {
+    assertThat(term(append(1))).isEqualTo(1);
+    assertThat(lost).isEmpty();
+    links.close();
+    assertThat(lost.poll(LONG.toSeconds(), TimeUnit.SECONDS))
+        .isEqualTo(RaftPeerId.valueOf("node7"));
+  }
+
+  @Test
+  void aQuestionThatHangsHoldsUpNoOther() throws Exception {
+    CompletableFuture<ByteString> hanging = vote(LONG);
+    assertThat(term(append(3))).isEqualTo(3);
+    assertThat(hanging).isNotDone();
+    voting.countDown();
+    assertThatThrownBy(hanging::get).hasMessageContaining("no vote");
+  }
+
+  @Test
+  void whatIsNotAnsweredInTimeFails() {
+    assertThatThrownBy(() -> vote(Duration.ofMillis(200)).get())
+        .hasCauseInstanceOf(TimeoutException.class);
+  }
+
+  @Test
+  void aNodeThatIsGoneFailsAtOnceAndIsFoundAgain() throws Exception {
+    assertThat(term(append(1))).isEqualTo(1);
+    int port = listener.address().getPort();
+    CompletableFuture<ByteString> pending = vote(LONG);
+    listener.close();
+    assertThatThrownBy(pending::get).isInstanceOf(ExecutionException.class);
+    assertThatThrownBy(() -> append(2).get()).isInstanceOf(ExecutionException.class);
+    listenAgain(port);
+    Awaitility.await()
+        .ignoreExceptions()
+        .untilAsserted(() -> assertThat(term(append(4))).isEqualTo(4));
+  }
+
+  @Test
+  void whoWaitsForAnAnswerWhenTheLinksCloseHearsThatThereIsNone() throws Exception {
+    CompletableFuture<ByteString> asked = vote(LONG);
+    assertThat(term(append(1))).isEqualTo(1);
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<ByteString> connecting =
+          append("127.0.0.1:" + silent.getLocalPort(), 1, LONG);
+      links.close();
+      assertThatThrownBy(asked::join).hasMessageContaining("the node is stopping");
+      assertThatThrownBy(connecting::join).hasMessageContaining("the node is stopping");
+    }
+  }
+
+  @Test
+  void whoAsksOnceTheLinksAreClosedIsNotKeptWaiting() throws Exception {
+    assertThat(term(append(1))).isEqualTo(1);
+    links.close();
+    assertThatThrownBy(() -> append(2).join()).hasMessageContaining("the node is stopping");
+    Awaitility.await().until(() -> links.loops().isTerminated());
+    assertThatThrownBy(() -> append(3).join()).hasMessageContaining("the node is stopping");
+  }
+
+  @Test
+  void whoDoesNotGreetAsANodeIsTurnedAway() throws Exception {
+    try (Socket stranger =
+            new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort());
+        InputStream in = stranger.getInputStream()) {
+      stranger.setSoTimeout((int) LONG.toMillis());
+      stranger
+          .getOutputStream()
+          .write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      assertThat(in.read()).isEqualTo(-1);
+    }
+    assertThat(term(append(5))).isEqualTo(5);
+  }
+
+  @Test
+  void whoSaysNothingIsTurnedAwayToo() throws Exception {
+    try (Socket stranger =
+            new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort());
+        InputStream in = stranger.getInputStream()) {
+      stranger.setSoTimeout((int) LONG.toMillis());
+      assertThat(in.read()).isEqualTo(-1);
+    }
+  }
+
+  /** As a system does for a process that hangs, and a relay for one that is gone. */
+  @Test
+  void whoTakesConnectionsAndDoesNotGreetIsNotReached() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<ByteString> asked = append(silent, LONG);
+      try (Socket taken = silent.accept()) {
+        taken.setSoTimeout((int) LONG.toMillis());
+        assertThatThrownBy(asked::get).hasMessageContaining("cannot be reached");
+        assertThat(taken.getInputStream().readAllBytes()).isEqualTo(LinkFrame.GREETING);
+      }
+      // It is tried again meanwhile, and nobody waits for that.
+      assertThat(append(silent, LONG)).isCompletedExceptionally();
+    }
+  }
+
+  /** Who connects greets first. */
+  private static void awaitGreeting(Socket taken) throws IOException {
+    taken.setSoTimeout((int) LONG.toMillis());
+    assertThat(taken.getInputStream().readNBytes(LinkFrame.GREETING.length))
+        .isEqualTo(LinkFrame.GREETING);
+  }
+
+  @Test
+  void bothSidesHearThatTheirVersionsDiffer() throws Exception {
+    byte[] other = "staffetta-raft 9999\n".getBytes(StandardCharsets.US_ASCII);
+    try (ServerSocket newer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<ByteString> asked = append(newer, LONG);
+      try (Socket taken = newer.accept()) {
+        awaitGreeting(taken);
+        taken.getOutputStream().write(other);
+        assertThatThrownBy(asked::get).hasMessageContaining("it runs another version");
+      }
+    }
+    try (Socket newer =
+        new Socket(InetAddress.getLoopbackAddress(), listener.address().getPort())) {
+      newer.setSoTimeout((int) LONG.toMillis());
+      newer.getOutputStream().write(other);
+      assertThat(newer.getInputStream().readAllBytes()).isEqualTo(LinkFrame.GREETING);
+    }
+  }
+
+  @Test
+  void aNodeThatGreetsAndDoesNotAnswerIsGivenUp() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<ByteString> asked = append(silent, Duration.ofSeconds(3));
+      try (Socket taken = silent.accept()) {
+        taken.setSoTimeout((int) LONG.toMillis());
+        awaitGreeting(taken);
+        taken.getOutputStream().write(LinkFrame.GREETING);
+        assertThatThrownBy(asked::get).hasCauseInstanceOf(TimeoutException.class);
+        // What waits to be written to it would be kept for ever: the connection is closed.
+        assertThat(taken.getInputStream().readAllBytes()).isNotEmpty();
+      }
+    }
+  }
+
+  @Test
+  void whileANameServerIsSilentAboutOneTheOthersAreAsked() throws Exception {
+    List<CompletableFuture<ByteString>> asked = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      asked.add(append("gone" + i + ".test:1", LONG));
+    }
+    for (int term = 1; term <= 3; term++) {
+      assertThat(append(term).get(5, TimeUnit.SECONDS)).isNotNull();
+    }
+    // Who asked does not wait for the name server to the end.
+    for (CompletableFuture<ByteString> one : asked) {
+      assertThatThrownBy(one::get).hasMessageContaining("no name server says in time where gone");
+    }
+    assertThat(nameServer.getCount()).isEqualTo(1);
+  }
+
+  @Test
+  void aNodeIsSoughtWhereItWasWhenItsNameIsNotFoundAnyMore() throws Exception {
+    int port = listener.address().getPort();
+    isKnown.set(true);
+    assertThat(term(append("here.test:" + port, LONG))).isEqualTo(1);
+    isKnown.set(false);
+    listenAgain(port);
+    awaitAnswerOf("here.test:" + port);
+    nameServer.countDown();
+    listenAgain(port);
+    awaitAnswerOf("here.test:" + port);
+  }
+
+  /** The system gives the port back when the old listener's close is through. */
+  private void listenAgain(int port) {
+    listener.close();
+    Awaitility.await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> {
+              listen(port);
+              return true;
+            });
+  }
+
+  private void awaitAnswerOf(String node) {
+    Awaitility.await()
+        .ignoreExceptions()
+        .untilAsserted(() -> assertThat(term(append(node, LONG))).isEqualTo(1));
+  }
+
+  private CompletableFuture<ByteString> append(ServerSocket to, Duration timeout) {
+    return append("127.0.0.1:" + to.getLocalPort(), timeout);
+  }
+
+  private CompletableFuture<ByteString> append(String to, Duration timeout) {
+    return append(to, 1, timeout);
+  }
+
+  private CompletableFuture<ByteString> append(String to, long term, Duration timeout) {
+    return links.ask(
+        to,
+        RaftRequestType.APPEND_ENTRIES,
+        AppendEntriesRequestProto.newBuilder()
+            .setLeaderTerm(term)
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftPeerId.valueOf("node7").toByteString()))
+            .build(),
+        timeout);
+  }
+}

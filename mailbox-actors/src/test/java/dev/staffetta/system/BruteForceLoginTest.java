@@ -1,0 +1,105 @@
+package dev.staffetta.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A hundred addresses guess passwords as fast as they are let, and nobody else is kept out. */
+class BruteForceLoginTest {
+  private static final int GUESSERS = 100;
+  private static final int AT_ONCE = 4;
+
+  private final AtomicBoolean isOver = new AtomicBoolean();
+  private final AtomicInteger wrong = new AtomicInteger();
+
+  @Test
+  void honestLoginsSucceedBesideIt(@TempDir Path directory) {
+    try (RunningMailSystem running =
+        new RunningMailSystem(
+            directory,
+            "accounts.passwords { memory = 8 MiB, threads = 1, queue = 50, cache-for = 0s }",
+            "accounts.throttle.delay = 200ms")) {
+      Accounts accounts = running.mail().accounts(MailProtocol.IMAP);
+      AccountId alice = running.account("alice@example.com");
+      List<AccountId> others = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        others.add(running.account("user" + i + "@example.com"));
+      }
+      logIn(accounts, alice, "127.0.1.1");
+      for (int i = 0; i < GUESSERS * AT_ONCE; i++) {
+        guess(accounts, alice, address("127.0.0." + (2 + i % GUESSERS)));
+      }
+      await()
+          .atMost(Duration.ofMinutes(5))
+          .until(() -> running.meters().get("staffetta.accounts.guessed").gauge().value() == 1);
+
+      for (AccountId other : others) {
+        logIn(accounts, other, "127.0.2." + others.indexOf(other));
+        logIn(accounts, other, "127.0.0.1");
+      }
+      logIn(accounts, alice, "127.0.1.1");
+      // By then each of them has failed once, since their turns come one by one.
+      await().atMost(Duration.ofMinutes(5)).until(() -> wrong.get() > 2 * GUESSERS);
+      logIn(accounts, alice, "127.0.1.2");
+      logIn(accounts, alice, "127.0.0.1");
+    }
+  }
+
+  @AfterEach
+  void end() {
+    isOver.set(true);
+  }
+
+  private static void logIn(Accounts accounts, AccountId account, String client) {
+    assertThat(
+            accounts
+                .authenticate(account.address(), "secret of " + account, address(client), () -> {})
+                .toCompletableFuture()
+                .orTimeout(120, TimeUnit.SECONDS)
+                .join()
+                .account())
+        .isEqualTo(account);
+  }
+
+  /** One after the other, for ever. */
+  private void guess(Accounts accounts, AccountId account, InetAddress client) {
+    Executor soon = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+    accounts
+        .authenticate(account.address(), "guess " + wrong.get(), client, () -> {})
+        .whenComplete(
+            (nobody, failure) -> {
+              if (Refusal.of(failure).code() == Refusal.Code.NOPERM) {
+                wrong.incrementAndGet();
+              }
+              if (!isOver.get()) {
+                soon.execute(() -> guess(accounts, account, client));
+              }
+            });
+  }
+
+  private static InetAddress address(String text) {
+    try {
+      return InetAddress.getByName(text);
+    } catch (UnknownHostException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

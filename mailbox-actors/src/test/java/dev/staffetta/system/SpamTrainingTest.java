@@ -1,0 +1,207 @@
+package dev.staffetta.system;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static dev.staffetta.system.SpamTrainingSamples.count;
+import static dev.staffetta.system.SpamTrainingSamples.deliver;
+import static dev.staffetta.system.SpamTrainingSamples.good;
+import static dev.staffetta.system.SpamTrainingSamples.junk;
+import static dev.staffetta.system.SpamTrainingSamples.junkOf;
+import static dev.staffetta.system.SpamTrainingSamples.teach;
+import static dev.staffetta.system.SpamTrainingSamples.untilJudged;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.incoming.learning.SpamVerdictExplainer;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.util.ByteString;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What readers do with their mail teaches what becomes of the next. */
+class SpamTrainingTest {
+  private static final UidSet ALL = new UidSet(List.of(new UidSet.Range(1, 0xFFFF_FFFFL)));
+
+  @Test
+  void whatIsMovedToJunkTeachesAndTheLessonsOutliveTheNode(@TempDir Path directory) {
+    AccountId alice;
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      alice = running.account("alice@example.com");
+      MailboxId inbox = MailboxId.inboxOf(alice);
+      for (int i = 0; i < 12; i++) {
+        deliver(running.mail(), alice, good(i));
+      }
+      assertThat(count(running.mail(), inbox)).isEqualTo(12);
+      Mailboxes mailboxes = running.mail().mailboxes();
+      await(mailboxes.store(inbox, ALL, StoreMode.ADD, Set.of("NonJunk"), Optional.empty()));
+      for (int i = 0; i < 12; i++) {
+        deliver(running.mail(), alice, junk(i));
+      }
+      UidSet judged = new UidSet(List.of(new UidSet.Range(13, 24)));
+      await(mailboxes.move(inbox, judged, junkOf(running.mail(), alice), ContentId.random()));
+      untilJudged(running.mail(), alice, junk(100), true);
+      untilJudged(running.mail(), alice, good(100), false);
+
+      // Why stands at its top.
+      List<Message> there =
+          await(mailboxes.view(junkOf(running.mail(), alice))).messages().stream().toList();
+      ByteString start =
+          await(
+              running
+                  .mail()
+                  .contents()
+                  .readSmall(alice, there.get(there.size() - 1).content(), 0, 1000));
+      assertThat(start.utf8String())
+          .startsWith("X-Staffetta-Junk: by what you taught:\r\n ")
+          .contains(" junk and 0 good mails)");
+
+      // Others of the domain need not begin with nothing.
+      AccountId bob = running.account("bob@example.com");
+      untilJudged(running.mail(), bob, junk(101), true);
+    }
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      untilJudged(running.mail(), alice, junk(102), true);
+      untilJudged(running.mail(), alice, good(102), false);
+    }
+  }
+
+  /** Hardly anybody ever says that a mail is good. */
+  @Test
+  void whoOnlyMovesJunkAwayIsUnderstood(@TempDir Path directory) {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      AccountId alice = running.account("alice@example.com");
+      MailboxId inbox = MailboxId.inboxOf(alice);
+      MailboxId junk = junkOf(running.mail(), alice);
+      for (int i = 0; i < 6; i++) {
+        deliver(running.mail(), alice, junk(i));
+      }
+      await(running.mail().mailboxes().move(inbox, ALL, junk, ContentId.random()));
+      Awaitility.await()
+          .atMost(RunningMailSystem.patience())
+          .until(
+              () -> {
+                deliver(running.mail(), alice, good(0));
+                return await(running.mail().spamReasons().of(alice, "m0@pills.example"))
+                    .orElseThrow()
+                    .isJunk();
+              });
+      int good = count(running.mail(), inbox);
+      deliver(running.mail(), alice, junk(100));
+      deliver(running.mail(), alice, good(100));
+      assertThat(count(running.mail(), junk)).isEqualTo(7);
+      assertThat(count(running.mail(), inbox)).isEqualTo(good + 1);
+    }
+  }
+
+  /**
+   * A node that dies when a reader has said what is junk, and has read none of it yet, leaves all
+   * to the next.
+   */
+  @Test
+  void whatWasSaidBeforeTheNodeDiedIsLearntAfterwards(@TempDir Path directory) {
+    AccountId alice;
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      alice = running.account("alice@example.com");
+      teach(running.mail(), alice);
+    }
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      untilJudged(running.mail(), alice, junk(100), true);
+      untilJudged(running.mail(), alice, good(100), false);
+    }
+  }
+
+  @Test
+  void whomAReaderWritesToIsNoJunkToHim(@TempDir Path directory) {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      AccountId alice = running.account("alice@example.com");
+      teach(running.mail(), alice);
+      untilJudged(running.mail(), alice, junk(100), true);
+      MailAddress doctor = new MailAddress("x7", "pills.example");
+      await(
+          running
+              .mail()
+              .deliveries()
+              .deliver(
+                  new Envelope(
+                      Optional.of(new MailAddress("alice", "example.com")),
+                      List.of(new MailAddress("alice", "example.com"), doctor),
+                      submittedBy(alice)),
+                  running.message("Message-ID: <q1@example.com>\r\nFrom: a@b.c\r\n\r\nhow much?")));
+      assertThat(await(running.mail().spamReasons().of(alice, "<m100@pills.example>")))
+          .hasValueSatisfying(
+              why -> {
+                assertThat(why.folder()).isEqualTo("Junk");
+                assertThat(why.found()).first().asString().startsWith("by what you taught");
+                assertThat(why.isJunk()).isTrue();
+                assertThat(why.forJunk()).anyMatch(reason -> reason.contains("the word 'pills'"));
+              });
+      assertThat(await(running.mail().spamReasons().of(alice, "no@such"))).isEmpty();
+      // By the mail that is answered, or by an address for which its domain vouches.
+      untilJudged(running.mail(), alice, "In-Reply-To: <q1@example.com>\r\n" + junk(101), false);
+      String verified =
+          """
+          Authentication-Results: mx.example.com; dkim=pass header.d=pills.example
+          Received: from a ([192.0.2.1]) by mx.example.com; today
+          """
+              .replace("\n", "\r\n");
+      untilJudged(running.mail(), alice, verified + junk(7), false);
+      untilJudged(running.mail(), alice, junk(7), true);
+      untilJudged(running.mail(), alice, verified + junk(8), true);
+    }
+  }
+
+  @Test
+  void whoGetsAnAddressNextHasNeitherItsLessonsNorItsContacts(@TempDir Path directory) {
+    try (RunningMailSystem running =
+        new RunningMailSystem(directory, "incoming.learning.shared = false")) {
+      AccountId alice = running.account("alice@example.com");
+      teach(running.mail(), alice);
+      untilJudged(running.mail(), alice, junk(100), true);
+      await(
+          running
+              .mail()
+              .deliveries()
+              .deliver(
+                  new Envelope(
+                      Optional.of(new MailAddress("alice", "example.com")),
+                      List.of(new MailAddress("alice", "example.com")),
+                      submittedBy(alice)),
+                  running.message("Message-ID: <q1@example.com>\r\nFrom: a@b.c\r\n\r\nhow much?")));
+      String answer = "In-Reply-To: <q1@example.com>\r\n" + junk(101);
+      untilJudged(running.mail(), alice, answer, false);
+      assertThat(explained(running, alice))
+          .matches(SpamVerdictExplainer.VerdictExplanation::isOwn)
+          .matches(SpamVerdictExplainer.VerdictExplanation::isJunk);
+
+      await(running.mail().directory().removeAccount(alice));
+      await(running.mail().directory().addAccount(alice, "another's"));
+      deliver(running.mail(), alice, answer);
+      assertThat(explained(running, alice))
+          .matches(why -> !why.isOwn())
+          .matches(why -> !why.isJunk());
+    }
+  }
+
+  private static SpamVerdictExplainer.VerdictExplanation explained(
+      RunningMailSystem running, AccountId account) {
+    return await(running.mail().spamReasons().of(account, "m101@pills.example")).orElseThrow();
+  }
+
+  private static EnvelopeOptions submittedBy(AccountId account) {
+    return new EnvelopeOptions(
+        false, false, false, Optional.empty(), Optional.empty(), Optional.of(account), Map.of());
+  }
+}

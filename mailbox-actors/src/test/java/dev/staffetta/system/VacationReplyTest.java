@@ -1,0 +1,75 @@
+package dev.staffetta.system;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.VacationSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who is away answers each sender once, whatever becomes of the node. */
+class VacationReplyTest {
+  private static final AccountId ALICE = new AccountId("alice@example.com");
+
+  private static final VacationSettings AWAY =
+      new VacationSettings(
+          true,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.of("Away"),
+          Optional.of("until Monday"),
+          Optional.empty());
+
+  @Test
+  void anAnswerIsNeitherForgottenNorGivenTwiceByANodeThatStartsAgain(@TempDir Path directory) {
+    AccountId bob = new AccountId("bob@example.com");
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      running.account(ALICE.address());
+      running.account(bob.address());
+      await(running.mail().vacationSettings().change(ALICE, none -> AWAY));
+      write(running, bob);
+      // The answer is written down, and may be on its way or not.
+    }
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      awaitAnswer(running, bob);
+      AccountId carol = running.account("carol@example.com");
+      write(running, bob);
+      write(running, carol);
+      // Answers go in their order: a second one to Bob would be there before Carol's.
+      awaitAnswer(running, carol);
+      assertThat(received(running, bob)).isEqualTo(1);
+      assertThat(received(running, ALICE)).isEqualTo(3);
+    }
+  }
+
+  private static void write(RunningMailSystem running, AccountId from) {
+    MailAddress sender = new MailAddress(from.localPart(), from.domain());
+    await(
+        running
+            .mail()
+            .deliveries()
+            .deliver(
+                new Envelope(
+                    Optional.of(sender), List.of(new MailAddress("alice", ALICE.domain()))),
+                running.message(
+                    "Return-Path: <" + from + ">\r\nTo: alice@example.com\r\n\r\nHello\r\n")));
+  }
+
+  private static void awaitAnswer(RunningMailSystem running, AccountId account) {
+    Awaitility.await()
+        .atMost(RunningMailSystem.patience())
+        .until(() -> received(running, account) == 1);
+  }
+
+  private static int received(RunningMailSystem running, AccountId account) {
+    return await(running.mail().mailboxes().view(MailboxId.inboxOf(account))).messages().size();
+  }
+}

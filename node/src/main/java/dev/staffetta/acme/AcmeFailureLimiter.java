@@ -1,0 +1,80 @@
+package dev.staffetta.acme;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Limits retries by counting how often the CA recently refused a certificate. All nodes share the
+ * count, because the CA counts failures too, and a restart or failover must not reset it.
+ */
+final class AcmeFailureLimiter {
+  /** Let's Encrypt allows five an hour. */
+  private static final int MAX_FAILURES = 3;
+
+  private static final Duration FAILURE_WINDOW = Duration.ofHours(1);
+
+  private final BlockingCertificateStore papers;
+
+  AcmeFailureLimiter(BlockingCertificateStore papers) {
+    this.papers = papers;
+  }
+
+  /**
+   * What a paper says: seconds since 1970, one a line.
+   *
+   * @param notBefore the authority wants to hear nothing before; 0: it did not say
+   */
+  private record FailureHistory(long notBefore, List<Long> refused) {
+    static FailureHistory parse(String text) {
+      List<Long> lines = text.lines().map(Long::valueOf).toList();
+      return new FailureHistory(lines.get(0), lines.subList(1, lines.size()));
+    }
+
+    String text() {
+      StringBuilder text = new StringBuilder().append(notBefore);
+      refused.forEach(time -> text.append('\n').append(time));
+      return text.toString();
+    }
+
+    List<Long> since(Instant time) {
+      return refused.stream().filter(then -> then > time.getEpochSecond()).toList();
+    }
+  }
+
+  /** Whether it may be asked again. */
+  boolean mayRetry(String name, Instant now) throws IOException, InterruptedException {
+    Optional<FailureHistory> paper =
+        papers.read(AcmeEntryNames.REFUSED + name).map(FailureHistory::parse);
+    return paper.isEmpty()
+        || (now.getEpochSecond() >= paper.get().notBefore()
+            && paper.get().since(now.minus(FAILURE_WINDOW)).size() < MAX_FAILURES);
+  }
+
+  /**
+   * It has refused.
+   *
+   * @param notBefore when it may be asked again, if it says so
+   */
+  void recordFailure(String name, Instant now, Optional<Instant> notBefore)
+      throws IOException, InterruptedException {
+    String paper = AcmeEntryNames.REFUSED + name;
+    List<Long> refused = new ArrayList<>();
+    papers
+        .read(paper)
+        .map(FailureHistory::parse)
+        .ifPresent(p -> refused.addAll(p.since(now.minus(FAILURE_WINDOW))));
+    refused.add(now.getEpochSecond());
+    papers.write(
+        paper,
+        new FailureHistory(notBefore.map(Instant::getEpochSecond).orElse(0L), refused).text());
+  }
+
+  /** There is a certificate. */
+  void reset(String name) throws IOException, InterruptedException {
+    papers.delete(AcmeEntryNames.REFUSED + name);
+  }
+}

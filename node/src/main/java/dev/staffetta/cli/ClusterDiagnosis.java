@@ -1,0 +1,164 @@
+package dev.staffetta.cli;
+
+import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Describes a cluster's problems and their remedies for an operator. Has no side effects. */
+record ClusterDiagnosis(ClusterStatus status) {
+  private static final long REPLICAS = 3;
+
+  /** Nodes that are as they are meant to be. */
+  private static final Set<String> GOOD_STATES = Set.of("up", "draining", "removing", "removed");
+
+  /** Nodes of which nothing is heard. */
+  private static final Set<String> MISSING_STATES = Set.of("down", "unreachable", "silent");
+
+  /** Everything; nothing: the cluster is well. */
+  List<String> all() {
+    List<String> all = new ArrayList<>();
+    status.nodes().stream()
+        .filter(node -> !GOOD_STATES.contains(node.state()))
+        .forEach(node -> all.add(node.name() + " is " + node.state() + since(node)));
+    all.addAll(outage());
+    all.addAll(without(p -> !p.state().equals("ready") && hasMajority(p), PartitionStatus::state));
+    all.addAll(fewer());
+    all.addAll(illReplicas());
+    all.addAll(newReplicas());
+    return all;
+  }
+
+  /** What a healthy status does not promise in a cluster that is too small for it. */
+  Optional<String> caveat() {
+    return status.partitions().stream().anyMatch(partition -> partition.replicas().size() == 2)
+        ? Optional.of(
+            "with two replicas, no mail is taken or read while either node is stopped; add a third"
+                + " node")
+        : Optional.empty();
+  }
+
+  /** Copies to nodes that are listed among a partition's replicas only when they have it all. */
+  private List<String> newReplicas() {
+    return status.moves().stream()
+        .filter(move -> move.what().startsWith("copying to "))
+        .filter(move -> !isReplica(move.partition(), move.node()))
+        .map(move -> "partition %d on %s: copying".formatted(move.partition(), move.node()))
+        .toList();
+  }
+
+  private boolean isReplica(int number, String node) {
+    return status.partitions().stream()
+        .filter(partition -> partition.number() == number)
+        .flatMap(partition -> partition.replicas().stream())
+        .anyMatch(replica -> replica.node().equals(node));
+  }
+
+  /** Why partitions take nothing, and the two ways out of it; nothing: each has its majority. */
+  List<String> outage() {
+    List<PartitionStatus> stuck =
+        status.partitions().stream().filter(partition -> !hasMajority(partition)).toList();
+    if (stuck.isEmpty()) {
+      return List.of();
+    }
+    Set<String> names =
+        stuck.stream()
+            .flatMap(partition -> partition.replicas().stream())
+            .map(ReplicaStatus::node)
+            .filter(this::isMissing)
+            .collect(Collectors.toCollection(TreeSet::new));
+    String missing =
+        status.nodes().stream()
+            .filter(node -> names.contains(node.name()))
+            .map(node -> node.name() + since(node))
+            .collect(Collectors.joining(", "));
+    return List.of(
+        numbers(stuck)
+            + " without a majority of replicas, so no mail is taken or read there; missing: "
+            + missing,
+        "bring enough of the missing nodes back, with their data, and all goes on by itself",
+        "only if they are gone for good: stop the node that is left, run 'staffetta recover"
+            + " --config FILE --others-are-gone' on its machine, and start it. It goes on alone"
+            + " with what it has; what the others had taken in the last moments before they went is"
+            + " lost, and so are partitions that it has no replica of");
+  }
+
+  private boolean hasMajority(PartitionStatus partition) {
+    long there = partition.replicas().stream().filter(r -> !isMissing(r.node())).count();
+    return partition.replicas().isEmpty() || 2 * there > partition.replicas().size();
+  }
+
+  private boolean isMissing(String name) {
+    return status.nodes().stream()
+        .anyMatch(node -> node.name().equals(name) && MISSING_STATES.contains(node.state()));
+  }
+
+  private static String since(NodeStatus node) {
+    return node.lastHeard()
+        .filter(time -> MISSING_STATES.contains(node.state()))
+        .map(time -> " (last heard of at " + time + ")")
+        .orElse("");
+  }
+
+  /** Partitions with fewer replicas than there are nodes to have one, three at most. */
+  private List<String> fewer() {
+    long nodes =
+        status.nodes().stream()
+            .filter(node -> !node.state().equals("removing") && !node.state().equals("removed"))
+            .count();
+    long wanted = Math.min(REPLICAS, nodes);
+    return without(
+        partition -> partition.replicas().size() < wanted,
+        partition ->
+            partition.replicas().size()
+                + " of "
+                + wanted
+                + " replicas; one is being made, or fits on no disk, or waits for a node that is"
+                + " down");
+  }
+
+  private List<String> illReplicas() {
+    return status.partitions().stream()
+        .flatMap(
+            partition ->
+                partition.replicas().stream()
+                    .filter(replica -> !replica.state().equals("ready"))
+                    .filter(replica -> !isMissing(replica.node()))
+                    .map(
+                        replica ->
+                            "partition %d on %s: %s"
+                                .formatted(partition.number(), replica.node(), replica.state())))
+        .toList();
+  }
+
+  /** Those of which something is to be said, a line for all of which it is the same. */
+  private List<String> without(
+      Predicate<PartitionStatus> those, java.util.function.Function<PartitionStatus, String> what) {
+    Map<String, List<PartitionStatus>> byWhat =
+        status.partitions().stream()
+            .filter(those)
+            .collect(Collectors.groupingBy(what, TreeMap::new, Collectors.toList()));
+    return byWhat.entrySet().stream()
+        .map(entry -> numbers(entry.getValue()) + ": " + entry.getKey())
+        .toList();
+  }
+
+  private String numbers(List<PartitionStatus> partitions) {
+    if (partitions.size() == status.partitions().size()) {
+      return "all partitions";
+    }
+    return (partitions.size() == 1 ? "partition " : "partitions ")
+        + partitions.stream()
+            .map(partition -> Integer.toString(partition.number()))
+            .collect(Collectors.joining(", "));
+  }
+}

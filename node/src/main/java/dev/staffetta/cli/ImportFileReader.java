@@ -1,0 +1,86 @@
+package dev.staffetta.cli;
+
+import dev.staffetta.cli.client.CommandFailedException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Opens a text file as people and spreadsheets save it: in UTF-8, or in UTF-16, which is detected
+ * by its byte order mark or by every other byte being zero. Other encodings cannot be detected.
+ */
+final class ImportFileReader {
+  /** Of which the encoding is told. */
+  private static final int SNIFF_LENGTH = 4_096;
+
+  private ImportFileReader() {}
+
+  /**
+   * Opens it, after all of it could be read.
+   *
+   * @param encoding what it is in, if somebody knows
+   */
+  static BufferedReader open(Path file, Optional<Charset> encoding)
+      throws IOException, CommandFailedException {
+    requireReadable(file, encoding);
+    byte[] beginning;
+    try (InputStream bytes = Files.newInputStream(file)) {
+      beginning = bytes.readNBytes(SNIFF_LENGTH);
+    }
+    return Files.newBufferedReader(file, encoding.orElse(encodingOf(beginning)));
+  }
+
+  private static void requireReadable(Path file, Optional<Charset> encoding)
+      throws IOException, CommandFailedException {
+    byte[] all = Files.readAllBytes(file);
+    Charset charset = encoding.orElse(encodingOf(all));
+    CharsetDecoder decoder = charset.newDecoder();
+    ByteBuffer bytes = ByteBuffer.wrap(all);
+    CharBuffer text = CharBuffer.allocate(SNIFF_LENGTH);
+    long line = 1;
+    while (true) {
+      CoderResult result = decoder.decode(bytes, text, true);
+      line += text.flip().chars().filter(letter -> letter == '\n').count();
+      text.clear();
+      if (result.isUnderflow()) {
+        return;
+      }
+      if (result.isError()) {
+        throw new CommandFailedException(
+            "%s:%d: not in %s; save the file as 'CSV UTF-8', or say what it is in, as --encoding windows-1252"
+                .formatted(file, line, charset));
+      }
+    }
+  }
+
+  private static Charset encodingOf(byte[] beginning) {
+    int[] zeros = new int[2];
+    int length = Math.min(beginning.length, SNIFF_LENGTH);
+    for (int i = 0; i < length; i++) {
+      if (beginning[i] == 0) {
+        zeros[i % 2]++;
+      }
+    }
+    int enough = length / 8;
+    if (startsWith(beginning, 0xFF, 0xFE) || (zeros[1] > enough && zeros[0] == 0)) {
+      return StandardCharsets.UTF_16LE;
+    }
+    if (startsWith(beginning, 0xFE, 0xFF) || (zeros[0] > enough && zeros[1] == 0)) {
+      return StandardCharsets.UTF_16BE;
+    }
+    return StandardCharsets.UTF_8;
+  }
+
+  private static boolean startsWith(byte[] bytes, int first, int second) {
+    return bytes.length >= 2 && (bytes[0] & 0xFF) == first && (bytes[1] & 0xFF) == second;
+  }
+}

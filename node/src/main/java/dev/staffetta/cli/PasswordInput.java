@@ -1,0 +1,65 @@
+package dev.staffetta.cli;
+
+import dev.staffetta.cli.client.CommandFailedException;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * Reads a new password for a command, from the terminal or from the first line of standard input.
+ */
+final class PasswordInput {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--password-stdin",
+      description = "Read the password from the first line of standard input, instead of asking.")
+  private boolean isFromInput;
+
+  /** The one on standard input, if it is to be there; nobody is asked. */
+  Optional<String> readIfGiven() throws CommandFailedException {
+    return isFromInput ? Optional.of(firstLine()) : Optional.empty();
+  }
+
+  String read(String address) throws CommandFailedException {
+    return isFromInput ? firstLine() : asked(address);
+  }
+
+  private static String firstLine() throws CommandFailedException {
+    try {
+      BufferedReader input =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+      String line = input.readLine();
+      if (line == null || line.isEmpty()) {
+        throw new CommandFailedException("no password on standard input");
+      }
+      return line;
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot read standard input: " + e.getMessage(), e);
+    }
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // The launcher sets jdk.console to the old behaviour.
+  private String asked(String address) throws CommandFailedException {
+    Console console = System.console();
+    if (console == null) {
+      throw new ParameterException(
+          command.commandLine(), "there is no terminal to ask on; use --password-stdin");
+    }
+    char[] password = console.readPassword("New password for %s: ", address);
+    char[] again = console.readPassword("Once more: ");
+    if (password == null || !Arrays.equals(password, again)) {
+      throw new CommandFailedException("the two passwords differ; nothing was changed");
+    }
+    return new String(password);
+  }
+}

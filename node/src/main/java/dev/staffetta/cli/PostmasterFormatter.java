@@ -1,0 +1,47 @@
+package dev.staffetta.cli;
+
+import dev.staffetta.admin.PostmasterLookup;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Formats the recipients of postmaster mail for the commands' output. */
+final class PostmasterFormatter {
+  private PostmasterFormatter() {}
+
+  static String line(PostmasterLookup.PostmasterBody postmaster) {
+    return "postmaster@" + postmaster.domain() + ": " + who(postmaster);
+  }
+
+  private static String who(PostmasterLookup.PostmasterBody postmaster) {
+    if (postmaster.targets().isEmpty()) {
+      return "the first account that is made";
+    }
+    return String.join(", ", postmaster.targets())
+        + (postmaster.named() ? "" : " (the first account)");
+  }
+
+  /** A table of them, if anybody can tell. */
+  static void print(PrintWriter out, Optional<PostmasterLookup.PostmasterList> known) {
+    if (known.isEmpty()) {
+      out.println();
+      out.println("postmasters: not known now");
+      return;
+    }
+    if (known.get().domains() == 0) {
+      return;
+    }
+    out.println();
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("DOMAIN", "POSTMASTER"));
+    for (PostmasterLookup.PostmasterBody postmaster : known.get().postmasters()) {
+      rows.add(List.of(postmaster.domain(), who(postmaster)));
+    }
+    TablePrinter.print(out, rows);
+    int others = known.get().domains() - known.get().postmasters().size();
+    if (others > 0) {
+      out.println("not shown: " + others + " domains; ask 'staffetta domain postmaster NAME'");
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package dev.staffetta.cli.client;
+
+import static dev.staffetta.cli.client.AdminConnection.query;
+import static dev.staffetta.cli.client.AdminConnection.segment;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.AccountImporter;
+import dev.staffetta.admin.AdminJson;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The admin API client for accounts. */
+public final class AccountsClient {
+  private final AdminConnection node;
+
+  AccountsClient(AdminConnection node) {
+    this.node = node;
+  }
+
+  /** Why a message is taken for junk, or is not. */
+  public record SpamExplanation(
+      String folder,
+      String subject,
+      List<String> found,
+      boolean isOwn,
+      boolean isJunk,
+      List<String> forJunk,
+      List<String> forGood) {}
+
+  public SpamExplanation explainSpam(String account, String messageId)
+      throws CommandFailedException {
+    String path =
+        "/v1/accounts/" + segment(account) + "/junk?message-id=" + segment(messageId.strip());
+    return AdminJson.read(node.call("GET", path), SpamExplanation.class);
+  }
+
+  /** Accounts of a domain, or of all. */
+  public List<String> names(Optional<String> domain) throws CommandFailedException {
+    return node.getStrings("/v1/accounts" + query(domain));
+  }
+
+  public void add(String address, String password) throws CommandFailedException {
+    node.call("PUT", "/v1/accounts/" + segment(address), Map.of("password", password));
+  }
+
+  public void setPassword(String address, String password) throws CommandFailedException {
+    node.call(
+        "PUT", "/v1/accounts/" + segment(address) + "/password", Map.of("password", password));
+  }
+
+  /**
+   * What an account has and may have.
+   *
+   * @param used octets
+   * @param limit octets; 0: none
+   */
+  public record Quota(long used, long limit) {}
+
+  public Quota quota(String address) throws CommandFailedException {
+    String path = "/v1/accounts/" + segment(address) + "/quota";
+    return AdminJson.read(node.call("GET", path), Quota.class);
+  }
+
+  /**
+   * Sets an account's quota.
+   *
+   * @param limit octets; 0: none; empty: what the settings say
+   */
+  public void setQuota(String address, Optional<Long> limit) throws CommandFailedException {
+    Map<String, Long> body = limit.<Map<String, Long>>map(l -> Map.of("limit", l)).orElse(Map.of());
+    node.call("PUT", "/v1/accounts/" + segment(address) + "/quota", body);
+  }
+
+  /**
+   * A password for one program.
+   *
+   * @param lastUsed empty: never yet
+   */
+  public record AppPassword(
+      String name, List<String> opens, String made, Optional<String> lastUsed) {}
+
+  public List<AppPassword> appPasswords(String address) throws CommandFailedException {
+    String answer = node.call("GET", appPasswordsOf(address));
+    return List.of(AdminJson.read(answer, AppPassword[].class));
+  }
+
+  /** Makes one and tells it. */
+  public String addAppPassword(String address, String name, Optional<List<String>> opens)
+      throws CommandFailedException {
+    Map<String, Object> body = new TreeMap<>(Map.of("name", name));
+    opens.ifPresent(protocols -> body.put("opens", protocols));
+    return AdminJson.read(node.call("POST", appPasswordsOf(address), body), JsonNode.class)
+        .path("password")
+        .asText();
+  }
+
+  public void removeAppPassword(String address, String name) throws CommandFailedException {
+    node.call("DELETE", appPasswordsOf(address) + "/" + segment(name));
+  }
+
+  public void removeAppPasswords(String address) throws CommandFailedException {
+    node.call("DELETE", appPasswordsOf(address));
+  }
+
+  private static String appPasswordsOf(String address) {
+    return "/v1/accounts/" + segment(address) + "/app-passwords";
+  }
+
+  /** Whether pages ask an account's owner for codes. */
+  public boolean hasTwoFactorAuth(String address) throws CommandFailedException {
+    return AdminJson.read(node.call("GET", twoFactorOf(address)), JsonNode.class)
+        .path("on")
+        .asBoolean();
+  }
+
+  public void disableTwoFactorAuth(String address) throws CommandFailedException {
+    node.call("DELETE", twoFactorOf(address));
+  }
+
+  private static String twoFactorOf(String address) {
+    return "/v1/accounts/" + segment(address) + "/two-factor";
+  }
+
+  /** The day and the protocol; empty: none is known. */
+  public record LastLogin(Optional<String> day, Optional<String> protocol) {}
+
+  public LastLogin lastLogin(String address) throws CommandFailedException {
+    String path = "/v1/accounts/" + segment(address) + "/last-login";
+    return AdminJson.read(node.call("GET", path), LastLogin.class);
+  }
+
+  public void remove(String address) throws CommandFailedException {
+    node.call("DELETE", "/v1/accounts/" + segment(address));
+  }
+
+  /**
+   * Makes the accounts of some lines of a CSV file.
+   *
+   * @param firstLine number of the first of them in the file, from 1
+   * @param makesDomains whether domains that are missing are made
+   */
+  AccountImporter.Result importLines(List<String> lines, long firstLine, boolean makesDomains)
+      throws CommandFailedException {
+    String path = "/v1/accounts/import?first-line=" + firstLine + "&make-domains=" + makesDomains;
+    String answer = node.call("POST", path, BodyPublishers.ofString(String.join("\n", lines)));
+    return AdminJson.read(answer, AccountImporter.Result.class);
+  }
+}

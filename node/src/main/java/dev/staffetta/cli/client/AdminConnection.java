@@ -1,0 +1,136 @@
+package dev.staffetta.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.AdminJson;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A blocking HTTP connection to a node's admin API. A failure is reported as a one-line message.
+ */
+final class AdminConnection {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final HttpClient http =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Duration.ofSeconds(5))
+          .build();
+  private final URI node;
+  private final String token;
+
+  AdminConnection(URI node, String token) {
+    this.node = node;
+    this.token = token;
+  }
+
+  URI url() {
+    return node;
+  }
+
+  /** Whether a path that needs no token answers with 200. */
+  boolean isOk(String path) {
+    HttpRequest request =
+        HttpRequest.newBuilder(node.resolve(path)).timeout(Duration.ofSeconds(5)).build();
+    try {
+      return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
+    } catch (IOException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** A list of texts. */
+  List<String> getStrings(String path) throws CommandFailedException {
+    List<String> texts = new ArrayList<>();
+    AdminJson.read(call("GET", path), JsonNode.class).forEach(text -> texts.add(text.asText()));
+    return texts;
+  }
+
+  /** Asks without a body. */
+  String call(String method, String path) throws CommandFailedException {
+    return call(method, path, BodyPublishers.noBody());
+  }
+
+  /** Sends a value as JSON. */
+  String call(String method, String path, Map<String, ?> body) throws CommandFailedException {
+    return call(method, path, BodyPublishers.ofString(AdminJson.write(body)));
+  }
+
+  String call(String method, String path, BodyPublisher body) throws CommandFailedException {
+    HttpResponse<String> response = send(request(path).timeout(TIMEOUT).method(method, body));
+    if (response.statusCode() / 100 != 2) {
+      throw refused(response.body(), response.statusCode());
+    }
+    return response.body();
+  }
+
+  private HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(node.resolve(path)).header("Authorization", "Bearer " + token);
+  }
+
+  private HttpResponse<String> send(HttpRequest.Builder request) throws CommandFailedException {
+    try {
+      return http.send(request.build(), BodyHandlers.ofString());
+    } catch (ConnectException e) {
+      throw new CommandFailedException(
+          "nobody listens at " + node + "; is the node running?", e, true);
+    } catch (IOException e) {
+      throw new CommandFailedException("no answer from " + node + ": " + e.getMessage(), e, true);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailedException("interrupted while waiting for " + node, e);
+    }
+  }
+
+  private CommandFailedException refused(String body, int status) {
+    try {
+      String message = AdminJson.read(body, JsonNode.class).path("message").asText();
+      if (!message.isEmpty()) {
+        return new CommandFailedException(
+            status == 401 ? message + "; see --data, --token and STAFFETTA_TOKEN" : message,
+            status == HttpURLConnection.HTTP_UNAVAILABLE);
+      }
+    } catch (IllegalArgumentException e) {
+      // Not our API; the status has to say it.
+    }
+    return new CommandFailedException(node + " answered with HTTP status " + status);
+  }
+
+  static String query(Optional<String> domain) {
+    return query(Stream.of(parameter("domain", domain)));
+  }
+
+  /** The parameters that are there. */
+  static String query(Stream<Optional<String>> parameters) {
+    String query = parameters.flatMap(Optional::stream).collect(Collectors.joining("&"));
+    return query.isEmpty() ? "" : "?" + query;
+  }
+
+  static Optional<String> parameter(String name, Optional<String> value) {
+    return value.map(given -> name + "=" + segment(given));
+  }
+
+  static String segment(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+}

@@ -1,0 +1,68 @@
+package dev.staffetta.cli.client;
+
+import static dev.staffetta.cli.client.AdminConnection.query;
+import static dev.staffetta.cli.client.AdminConnection.segment;
+
+import dev.staffetta.admin.AdminJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The admin API client for aliases and account forwarding. */
+public final class AliasesClient {
+  private final AdminConnection node;
+
+  AliasesClient(AdminConnection node) {
+    this.node = node;
+  }
+
+  /** An alias and where it leads. */
+  public record Alias(String address, List<String> targets) {}
+
+  public List<Alias> aliases(Optional<String> domain) throws CommandFailedException {
+    String answer = node.call("GET", "/v1/aliases" + query(domain));
+    return List.of(AdminJson.read(answer, Alias[].class));
+  }
+
+  /** Leads an address to these and nobody else. */
+  public void setAlias(String address, List<String> targets) throws CommandFailedException {
+    node.call("PUT", "/v1/aliases/" + segment(address), Map.of("targets", targets));
+  }
+
+  /** Leads an address to these too; tells where all it leads now. */
+  public Alias addAlias(String address, List<String> targets) throws CommandFailedException {
+    String path = "/v1/aliases/" + segment(address);
+    return AdminJson.read(node.call("POST", path, Map.of("targets", targets)), Alias.class);
+  }
+
+  public void removeAlias(String address) throws CommandFailedException {
+    node.call("DELETE", "/v1/aliases/" + segment(address));
+  }
+
+  /**
+   * An account whose mail goes elsewhere.
+   *
+   * @param keep whether a copy stays
+   */
+  public record Forward(String address, List<String> targets, boolean keep) {}
+
+  public List<Forward> forwards(Optional<String> domain) throws CommandFailedException {
+    String answer = node.call("GET", "/v1/forwards" + query(domain));
+    return List.of(AdminJson.read(answer, Forward[].class));
+  }
+
+  /**
+   * Sends an account's mail elsewhere.
+   *
+   * @param replaces whether it goes no more to where it went
+   */
+  public void forward(String address, List<String> targets, boolean keeps, boolean replaces)
+      throws CommandFailedException {
+    String path = "/v1/forwards/" + segment(address);
+    node.call(replaces ? "PUT" : "POST", path, Map.of("targets", targets, "keep", keeps));
+  }
+
+  public void removeForward(String address) throws CommandFailedException {
+    node.call("DELETE", "/v1/forwards/" + segment(address));
+  }
+}

@@ -1,0 +1,103 @@
+package dev.staffetta.cli.client;
+
+import static dev.staffetta.cli.client.AdminConnection.segment;
+
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.PostmasterLookup;
+import dev.staffetta.zone.DomainCheckReport;
+import dev.staffetta.zone.DomainZone;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The admin API client for domains. */
+public final class DomainsClient {
+  private final AdminConnection node;
+
+  DomainsClient(AdminConnection node) {
+    this.node = node;
+  }
+
+  public List<String> names() throws CommandFailedException {
+    return node.getStrings("/v1/domains");
+  }
+
+  public void add(String domain) throws CommandFailedException {
+    node.call("PUT", "/v1/domains/" + segment(domain));
+  }
+
+  public void remove(String domain) throws CommandFailedException {
+    node.call("DELETE", "/v1/domains/" + segment(domain));
+  }
+
+  /** The records that a domain should have. */
+  public DomainZone records(String domain) throws CommandFailedException {
+    String path = "/v1/domains/" + segment(domain) + "/records";
+    return AdminJson.read(node.call("GET", path), DomainZone.class);
+  }
+
+  /** Whether it has them. */
+  public DomainCheckReport check(String domain) throws CommandFailedException {
+    String path = "/v1/domains/" + segment(domain) + "/check";
+    return AdminJson.read(node.call("GET", path), DomainCheckReport.class);
+  }
+
+  /** A key that a domain signs with, and the text of its TXT record. */
+  public record DkimKey(
+      String selector, String algorithm, boolean active, String name, String record) {}
+
+  public List<DkimKey> dkimKeys(String domain) throws CommandFailedException {
+    String answer = node.call("GET", "/v1/domains/" + segment(domain) + "/dkim");
+    return List.of(AdminJson.read(answer, DkimKey[].class));
+  }
+
+  /** What others told a domain of the mail in its name. */
+  public record DmarcReportSummary(
+      String domain,
+      String organization,
+      String sender,
+      String begin,
+      String end,
+      String policy,
+      List<ReportRow> mails,
+      long omitted) {
+    /** Messages that are alike. */
+    public record ReportRow(
+        String client, long count, String from, String disposition, boolean dkim, boolean spf) {}
+  }
+
+  public List<DmarcReportSummary> reports(String domain) throws CommandFailedException {
+    String path = "/v1/domains/" + segment(domain) + "/reports";
+    return List.of(AdminJson.read(node.call("GET", path), DmarcReportSummary[].class));
+  }
+
+  public DkimKey addDkimKey(String domain, Optional<String> selector, String algorithm)
+      throws CommandFailedException {
+    Map<String, String> body = new TreeMap<>(Map.of("algorithm", algorithm));
+    selector.ifPresent(wanted -> body.put("selector", wanted));
+    String path = "/v1/domains/" + segment(domain) + "/dkim";
+    return AdminJson.read(node.call("POST", path, body), DkimKey.class);
+  }
+
+  public void activateDkimKey(String domain, String selector) throws CommandFailedException {
+    String path = "/v1/domains/" + segment(domain) + "/dkim/" + segment(selector) + "/activate";
+    node.call("POST", path);
+  }
+
+  public void removeDkimKey(String domain, String selector) throws CommandFailedException {
+    String path = "/v1/domains/" + segment(domain) + "/dkim/" + segment(selector);
+    node.call("DELETE", path);
+  }
+
+  /** Who gets postmaster's mail, of the first domains. */
+  public PostmasterLookup.PostmasterList postmasters() throws CommandFailedException {
+    String answer = node.call("GET", "/v1/postmasters");
+    return AdminJson.read(answer, PostmasterLookup.PostmasterList.class);
+  }
+
+  public PostmasterLookup.PostmasterBody postmaster(String domain) throws CommandFailedException {
+    String path = "/v1/postmasters/" + segment(domain);
+    return AdminJson.read(node.call("GET", path), PostmasterLookup.PostmasterBody.class);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.staffetta.cluster;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.staffetta.config.ClusterSettings;
+import dev.staffetta.config.Settings;
+import dev.staffetta.listen.BindErrorFormatter;
+import dev.staffetta.listen.PeerCertificateProvider;
+import dev.staffetta.sharding.NodeNames;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
+
+/** Creates a node's actor system from the cluster settings. */
+public final class ActorSystemFactory {
+  /** The same on every node, as it is part of every actor's address. */
+  private static final String NAME = "staffetta";
+
+  private ActorSystemFactory() {}
+
+  /**
+   * Starts it, in no cluster yet.
+   *
+   * @param tls with the other nodes; empty: none
+   * @throws CannotJoinException when its address is not to be had
+   */
+  public static ActorSystem<Void> start(Settings settings, Optional<PeerTls> tls)
+      throws CannotJoinException {
+    Config config =
+        ConfigFactory.parseMap(overrides(settings, tls.isPresent()), "settings of the cluster")
+            .withFallback(NodeDiscovery.config())
+            .withFallback(ConfigFactory.parseResources("actor-system.conf"));
+    ActorSystemSetup setup =
+        ActorSystemSetup.empty()
+            .withSetup(BootstrapSetup.create(ConfigFactory.load(config).resolve()));
+    if (tls.isPresent()) {
+      setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.get()));
+    }
+    ClusterSettings.Actors at = settings.cluster().actors();
+    try {
+      ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), NAME, setup);
+      tls.ifPresent(with -> watch(with.certificates(), settings.tls().reloadInterval(), system));
+      return system;
+    } catch (RuntimeException e) {
+      throw new CannotJoinException(
+          "cannot listen on %s port %d for the actors of other nodes: %s or change"
+                  .formatted(
+                      at.bindAddress().orElse(at.host()), at.port(), BindErrorFormatter.explain(e))
+              + " staffetta.cluster.actors");
+    }
+  }
+
+  /** From the start on: a node may wait for its cluster until its certificate is renewed. */
+  private static void watch(
+      PeerCertificateProvider certificates, Duration every, ActorSystem<?> system) {
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            every,
+            every,
+            certificates::reloadIfChanged,
+            system.dispatchers().lookup(DispatcherSelector.blocking()));
+  }
+
+  private static Map<String, Object> overrides(Settings settings, boolean hasTls) {
+    ClusterSettings cluster = settings.cluster();
+    Map<String, Object> overrides = new HashMap<>();
+    String artery = "pekko.remote.artery.";
+    overrides.put(artery + "transport", hasTls ? "tls-tcp" : "tcp");
+    overrides.put(artery + "canonical.hostname", ClusterMembers.host(cluster.actors().host()));
+    overrides.put(artery + "canonical.port", cluster.actors().port());
+    cluster
+        .actors()
+        .bindAddress()
+        .ifPresent(address -> overrides.put(artery + "bind.hostname", address));
+    ClusterSettings.FailureDetection failures = cluster.failures();
+    String pekko = "pekko.cluster.";
+    overrides.put(pekko + "roles", List.of(NodeNames.role(settings.node().name())));
+    overrides.put(
+        pekko + "failure-detector.heartbeat-interval", millis(failures.heartbeatInterval()));
+    overrides.put(
+        pekko + "failure-detector.acceptable-heartbeat-pause", millis(failures.acceptablePause()));
+    overrides.put(pekko + "split-brain-resolver.stable-after", millis(failures.stableAfter()));
+    overrides.put(pekko + "down-removal-margin", millis(failures.handoverMargin()));
+    return overrides;
+  }
+
+  private static String millis(Duration duration) {
+    return duration.toMillis() + "ms";
+  }
+}

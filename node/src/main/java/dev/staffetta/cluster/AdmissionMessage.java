@@ -1,6 +1,0 @@
-package dev.staffetta.cluster;
-
-/**
- * A message between nodes that are not yet in the same cluster; see {@link AdmissionSerializer}.
- */
-interface AdmissionMessage {}

@@ -1,0 +1,100 @@
+package dev.staffetta.cluster;
+
+import dev.staffetta.config.NodeAddress;
+import dev.staffetta.store.identity.ClusterLineage;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a node may join the cluster.
+ *
+ * @param self the node that is asked
+ * @param isUp whether it is in a cluster
+ * @param members of that cluster
+ * @param leader of partition 0, if it is known
+ */
+record JoinPolicy(
+    JoinCandidate self, boolean isUp, List<ExistingMember> members, Optional<String> leader) {
+  /**
+   * A member.
+   *
+   * @param isReachable as far as the failure detector knows
+   */
+  record ExistingMember(String node, NodeAddress address, boolean isReachable) {}
+
+  JoinResponse decide(JoinCandidate applicant) {
+    if (!self.isCompatibleWith(applicant)) {
+      return new JoinResponse.Refused(
+          "%s at %s runs Staffetta %s, which does not fit this node's %s (protocol %d and %d); a cluster"
+                  .formatted(
+                      self.node(),
+                      self.address(),
+                      self.version(),
+                      applicant.version(),
+                      self.protocol(),
+                      applicant.protocol())
+              + " goes from each release to the next: install one between them first, or the same",
+          false);
+    }
+    Optional<JoinResponse> apart = DivergedHistoryCheck.answer(self, applicant);
+    if (apart.isPresent()) {
+      return apart.get();
+    }
+    if (self.cluster().isPresent()
+        && applicant.cluster().isPresent()
+        && !self.cluster().equals(applicant.cluster())) {
+      return new JoinResponse.Refused(
+          "%s at %s is of cluster %s, this node's data is of cluster %s: these are two clusters."
+                  .formatted(
+                      self.node(), self.address(), self.cluster().get(), applicant.cluster().get())
+              + " Delete no data. Check cluster.seed-nodes; if a node has founded a cluster by"
+              + " mistake, after it lost its disk, stop that one (docs/trouble.md, \"Two clusters\")",
+          false);
+    }
+    if (applicant.protocol() < JoinCandidate.RENEWING_PROTOCOL
+        && self.cluster().filter(id -> ClusterLineage.of(id).epoch() > 0).isPresent()) {
+      return new JoinResponse.Refused(
+          "the cluster of %s at %s was recovered by a later release, whose data this node cannot"
+                  .formatted(self.node(), self.address())
+              + " read; upgrade it first",
+          false);
+    }
+    if (applicant.partitions() != self.partitions()) {
+      return new JoinResponse.Refused(
+          "the cluster of %s at %s has %d partitions, this node's store.partitions is %d; set it"
+                  .formatted(self.node(), self.address(), self.partitions(), applicant.partitions())
+              + " to "
+              + self.partitions(),
+          false);
+    }
+    return isUp ? ofMember(applicant) : new JoinResponse.RetryLater(self.node(), self.cluster());
+  }
+
+  private JoinResponse ofMember(JoinCandidate applicant) {
+    Optional<ExistingMember> namesake =
+        members.stream()
+            .filter(member -> member.node().equals(applicant.node()))
+            .filter(member -> !member.address().equals(applicant.address()))
+            .findFirst();
+    if (namesake.isEmpty()) {
+      return new JoinResponse.Accepted(
+          self.cluster().orElseThrow(),
+          self.partitions(),
+          self.address(),
+          members.stream()
+              .collect(
+                  Collectors.toMap(
+                      ExistingMember::node, ExistingMember::address, (first, second) -> second)),
+          leader);
+    }
+    // It may be the same node, at its address before a restart: that one will be seen to be gone.
+    return namesake.get().isReachable()
+        ? new JoinResponse.Refused(
+            "a node named %s is already in the cluster and alive, at %s; give this one another"
+                    .formatted(applicant.node(), namesake.get().address())
+                + " node.name",
+            true)
+        : new JoinResponse.RetryLater(self.node(), self.cluster());
+  }
+}

@@ -1,0 +1,101 @@
+package dev.staffetta.cluster;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor that answers other nodes' join requests. Each node has one, from before it joins a
+ * cluster itself until it stops. It is addressed by its path, because requesters know only an
+ * address.
+ *
+ * <p>It owns the identity that this node presents, which is extended when the node gets data; a
+ * crash restarts the node.
+ */
+final class JoinRequestHandler {
+  /** Where it is, in the actor system of every node. */
+  static final String PATH = "/system/admission";
+
+  private static final String NAME = "admission";
+  private static final Logger LOG = LoggerFactory.getLogger(JoinRequestHandler.class);
+
+  /** Of all nodes in the process, as its log is. */
+  private static final LogRateLimiter LOG_LIMITER = new LogRateLimiter();
+
+  private JoinRequestHandler() {}
+
+  /** What it is told. */
+  interface Command {}
+
+  /** The node has data of a cluster from now on. */
+  record DataAcquired(String cluster) implements Command {}
+
+  /**
+   * Starts it.
+   *
+   * @param leader who leads partition 0, as far as this node knows
+   */
+  static ActorRef<Command> start(
+      ActorSystem<?> system, JoinCandidate self, Supplier<Optional<String>> leader) {
+    return start(system, self, leader, new Callers());
+  }
+
+  /** The same, noting who asks. */
+  static ActorRef<Command> start(
+      ActorSystem<?> system,
+      JoinCandidate self,
+      Supplier<Optional<String>> leader,
+      Callers callers) {
+    return system.systemActorOf(
+        Behaviors.setup(
+            context -> answering(Cluster.get(context.getSystem()), self, leader, callers)),
+        NAME,
+        Props.empty());
+  }
+
+  private static Behavior<Command> answering(
+      Cluster cluster, JoinCandidate self, Supplier<Optional<String>> leader, Callers callers) {
+    return Behaviors.receive(Command.class)
+        .onMessage(
+            DataAcquired.class,
+            told -> answering(cluster, self.withData(told.cluster()), leader, callers))
+        .onMessage(
+            JoinRequest.class,
+            request -> {
+              callers.add(request.applicant());
+              JoinResponse answer = rules(cluster, self, leader).decide(request.applicant());
+              if (answer instanceof JoinResponse.Refused refused) {
+                tell(request.applicant(), refused);
+              }
+              request.replyTo().tell(answer);
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private static void tell(JoinCandidate applicant, JoinResponse.Refused refused) {
+    String who = applicant.node() + " at " + applicant.address();
+    if (LOG_LIMITER.tryAcquire(who, System.nanoTime())) {
+      LOG.warn("{} is not let in, and is told: {}", who, refused.why());
+    }
+  }
+
+  private static JoinPolicy rules(
+      Cluster cluster, JoinCandidate self, Supplier<Optional<String>> leader) {
+    ClusterEvent.CurrentClusterState state = cluster.state();
+    return new JoinPolicy(
+        self,
+        self.cluster().isPresent() && cluster.selfMember().status().equals(MemberStatus.up()),
+        ClusterMembers.present(state),
+        leader.get());
+  }
+}

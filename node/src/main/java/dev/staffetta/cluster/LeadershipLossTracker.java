@@ -1,0 +1,41 @@
+package dev.staffetta.cluster;
+
+import dev.staffetta.sharding.PartitionLeaderRegistry;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks which nodes have recently lost a leadership to another node in a newer Raft term, which
+ * means that a quorum of that partition's replicas found the node gone. Thread-safe.
+ */
+final class LeadershipLossTracker {
+  /** Long enough that it does not matter whether Raft or the failure detector is the quicker. */
+  private static final Duration RETENTION = Duration.ofSeconds(10);
+
+  /** When a node last lost one, by {@link System#nanoTime}. */
+  private final Map<String, Long> losses = new ConcurrentHashMap<>();
+
+  private LeadershipLossTracker() {}
+
+  /**
+   * Watches from now on.
+   *
+   * @param heard runs after each loss; must be quick
+   */
+  static LeadershipLossTracker watch(PartitionLeaderRegistry board, Runnable heard) {
+    LeadershipLossTracker watching = new LeadershipLossTracker();
+    board.onLeaderChange(
+        (partition, from) -> {
+          watching.losses.put(from, System.nanoTime());
+          heard.run();
+        });
+    return watching;
+  }
+
+  /** Whether a node has lost one a short while ago. */
+  boolean hasLostRecently(String node) {
+    Long at = losses.get(node);
+    return at != null && System.nanoTime() - at < RETENTION.toNanos();
+  }
+}

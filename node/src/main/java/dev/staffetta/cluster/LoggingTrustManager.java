@@ -1,0 +1,112 @@
+package dev.staffetta.cluster;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The trust manager for peer certificates, which logs each rejection. TLS itself tells the other
+ * side little, and the local operator nothing.
+ */
+final class LoggingTrustManager extends X509ExtendedTrustManager {
+  private static final Logger LOG = LoggerFactory.getLogger(LoggingTrustManager.class);
+
+  private final X509ExtendedTrustManager judge;
+  private final LogRateLimiter told = new LogRateLimiter();
+
+  LoggingTrustManager(X509ExtendedTrustManager judge) {
+    this.judge = judge;
+  }
+
+  /** What one of the judge's verdicts is. */
+  private interface TrustCheck {
+    void check() throws CertificateException;
+  }
+
+  private void judge(X509Certificate[] chain, TrustCheck verdict) throws CertificateException {
+    try {
+      verdict.check();
+    } catch (CertificateException e) {
+      String why = reason(chain, e, Instant.now());
+      if (told.tryAcquire(why, System.nanoTime())) {
+        LOG.warn("somebody who connects as a node is refused: {}", why);
+      }
+      // The cause decides what TLS tells the other side.
+      throw new CertificateException(why, e.getCause() == null ? e : e.getCause());
+    }
+  }
+
+  /** What is wrong with a certificate that was refused. */
+  static String reason(X509Certificate[] chain, CertificateException refusal, Instant now) {
+    if (chain.length == 0) {
+      return "it shows no certificate";
+    }
+    for (X509Certificate each : chain) {
+      if (each.getNotAfter().toInstant().isBefore(now)) {
+        return "the certificate of %s ended on %s"
+            .formatted(each.getSubjectX500Principal(), each.getNotAfter().toInstant());
+      }
+      if (each.getNotBefore().toInstant().isAfter(now)) {
+        return "the certificate of %s begins on %s only: one of the clocks is wrong"
+            .formatted(each.getSubjectX500Principal(), each.getNotBefore().toInstant());
+      }
+    }
+    // Without a cause it is not the way to an authority that fails, but the name, say.
+    return refusal.getCause() == null
+        ? "the certificate of %s: %s"
+            .formatted(chain[0].getSubjectX500Principal(), refusal.getMessage())
+        : "the certificate of %s was issued by %s, another authority than this node's: %s"
+            .formatted(
+                chain[0].getSubjectX500Principal(),
+                chain[0].getIssuerX500Principal(),
+                "both need the same cluster.tls.ca, or without it the same cluster-key");
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    judge(chain, () -> judge.checkClientTrusted(chain, type));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    judge(chain, () -> judge.checkClientTrusted(chain, type, socket));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    judge(chain, () -> judge.checkClientTrusted(chain, type, engine));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    judge(chain, () -> judge.checkServerTrusted(chain, type));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    judge(chain, () -> judge.checkServerTrusted(chain, type, socket));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    judge(chain, () -> judge.checkServerTrusted(chain, type, engine));
+  }
+
+  /**
+   * Who connects is not told whom this node believes: he would show no certificate of others, and
+   * the log could not name it.
+   */
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return new X509Certificate[0];
+  }
+}

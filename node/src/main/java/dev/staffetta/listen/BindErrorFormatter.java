@@ -1,0 +1,24 @@
+package dev.staffetta.listen;
+
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+
+/** Explains to an operator why an address and port could not be bound. */
+public final class BindErrorFormatter {
+  private BindErrorFormatter() {}
+
+  /** What failed, and what can be done; to be followed by "or change" and a setting. */
+  public static String explain(Throwable failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    if (root instanceof UnresolvedAddressException || root instanceof UnknownHostException) {
+      return "this name has no address; give it one in DNS or in the hosts file";
+    }
+    if (String.valueOf(root.getMessage()).contains("Permission denied")) {
+      return "ports below 1024 are for root, or who has CAP_NET_BIND_SERVICE; start it so";
+    }
+    return (root.getMessage() == null ? root : root.getMessage()) + "; free the port";
+  }
+}

@@ -1,0 +1,176 @@
+package dev.staffetta.listen;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
+
+/**
+ * A certificate that the node generates itself, with its own key.
+ *
+ * @param keys the certificate's, and the private one to it
+ */
+record GeneratedCertificate(X509Certificate certificate, KeyPair keys) {
+  /** For how long a certificate is good. */
+  record Validity(Instant begin, Instant end) {}
+
+  /** A server's, signed by itself. */
+  static GeneratedCertificate ofServer(String name, Collection<String> hosts, Validity validity)
+      throws InvalidCertificateException {
+    KeyPair keys = keyPair();
+    return made(
+        builder(name(name), name(name), keys, validity),
+        hosts,
+        new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth},
+        keys,
+        keys);
+  }
+
+  /** An authority's, which others of this program only have to believe. */
+  static GeneratedCertificate ofAuthority(String name, Validity validity)
+      throws InvalidCertificateException {
+    KeyPair keys = keyPair();
+    try {
+      JcaX509v3CertificateBuilder builder = builder(name(name), name(name), keys, validity);
+      builder
+          .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+          .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
+      return new GeneratedCertificate(signed(builder, keys), keys);
+    } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+      throw cannot(e);
+    }
+  }
+
+  /** A node's, for both sides of a connection, signed by an authority. */
+  static GeneratedCertificate ofNode(
+      String name, Collection<String> hosts, Validity validity, ServerCertificate authority)
+      throws InvalidCertificateException {
+    KeyPair keys = keyPair();
+    X500Name issuer = X500Name.getInstance(authority.leaf().getSubjectX500Principal().getEncoded());
+    return made(
+        builder(issuer, name(name), keys, validity),
+        hosts,
+        new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth},
+        keys,
+        new KeyPair(authority.leaf().getPublicKey(), authority.key()));
+  }
+
+  private static GeneratedCertificate made(
+      JcaX509v3CertificateBuilder builder,
+      Collection<String> hosts,
+      KeyPurposeId[] purposes,
+      KeyPair keys,
+      KeyPair issuer)
+      throws InvalidCertificateException {
+    try {
+      builder
+          .addExtension(Extension.subjectAlternativeName, false, names(hosts))
+          .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+          .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+          .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+      return new GeneratedCertificate(signed(builder, issuer), keys);
+    } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+      throw cannot(e);
+    }
+  }
+
+  private static InvalidCertificateException cannot(Exception e) {
+    return new InvalidCertificateException("cannot make a certificate: " + e.getMessage(), e);
+  }
+
+  private static KeyPair keyPair() throws InvalidCertificateException {
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      return generator.generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw cannot(e);
+    }
+  }
+
+  private static X500Name name(String common) {
+    return new X500NameBuilder().addRDN(BCStyle.CN, common).build();
+  }
+
+  private static JcaX509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, KeyPair keys, Validity validity) {
+    return new JcaX509v3CertificateBuilder(
+        issuer,
+        new BigInteger(64, new SecureRandom()).setBit(63),
+        Date.from(validity.begin()),
+        Date.from(validity.end()),
+        subject,
+        keys.getPublic());
+  }
+
+  private static X509Certificate signed(JcaX509v3CertificateBuilder builder, KeyPair issuer)
+      throws GeneralSecurityException, OperatorCreationException {
+    return new JcaX509CertificateConverter()
+        .getCertificate(
+            builder.build(
+                new JcaContentSignerBuilder("SHA256withECDSA").build(issuer.getPrivate())));
+  }
+
+  /** Of this machine, seen from itself, and others. */
+  private static GeneralNames names(Collection<String> hosts) {
+    return new GeneralNames(
+        Stream.concat(Stream.of("localhost", "127.0.0.1", "::1"), hosts.stream())
+            .distinct()
+            .map(host -> new GeneralName(kind(host), host))
+            .toArray(GeneralName[]::new));
+  }
+
+  private static int kind(String host) {
+    return IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName;
+  }
+
+  /** As a node that reads its certificate from files has it. */
+  ServerCertificate toServerCertificate() {
+    return new ServerCertificate(keys.getPrivate(), List.of(certificate));
+  }
+
+  /** The private key, in PEM. */
+  String keyPem() throws IOException {
+    return pem(new JcaPKCS8Generator(keys.getPrivate(), null));
+  }
+
+  /** The certificate, in PEM. */
+  String certificatePem() throws IOException {
+    return pem(certificate);
+  }
+
+  private static String pem(Object object) throws IOException {
+    StringWriter text = new StringWriter();
+    try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+      writer.writeObject(object);
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,61 @@
+package dev.staffetta.metrics;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetAddress;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** Counts successful and failed logins over a protocol. */
+public final class MeteredAccounts implements Accounts {
+  private final Accounts accounts;
+  private final Counter done;
+  private final Counter wrong;
+  private final Counter failed;
+
+  /** Over {@code accounts}. */
+  public MeteredAccounts(Accounts accounts, String protocol, MeterRegistry registry) {
+    this.accounts = accounts;
+    this.done = counter(registry, protocol, "done");
+    this.wrong = counter(registry, protocol, "wrong");
+    this.failed = counter(registry, protocol, "failed");
+  }
+
+  private static Counter counter(MeterRegistry registry, String protocol, String result) {
+    return Counter.builder("staffetta.logins")
+        .description("Attempts to log in, by what came of them")
+        .tag("protocol", protocol)
+        .tag("result", result)
+        .register(registry);
+  }
+
+  @Override
+  public CompletionStage<AuthenticatedSession> authenticate(
+      String user, String password, InetAddress client, Runnable end) {
+    return accounts
+        .authenticate(user, password, client, end)
+        .whenComplete((account, failure) -> (failure == null ? done : reason(failure)).increment());
+  }
+
+  private Counter reason(Throwable failure) {
+    return Refusal.of(failure).code() == Refusal.Code.NOPERM ? wrong : failed;
+  }
+
+  @Override
+  public CompletionStage<Set<String>> validCredentials(AccountId account) {
+    return accounts.validCredentials(account);
+  }
+
+  @Override
+  public CompletionStage<MaildropLock> lockMaildrop(AccountId account) {
+    return accounts.lockMaildrop(account);
+  }
+
+  @Override
+  public CompletionStage<Void> countRecipient(AccountId account) {
+    return accounts.countRecipient(account);
+  }
+}

@@ -1,0 +1,68 @@
+package dev.staffetta.metrics;
+
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.SpooledMessage;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+
+/** Measures the delivery of messages received over SMTP. */
+public final class MeteredDeliveryService implements DeliveryService {
+  private static final long[] BUCKETS_MILLIS = {
+    5, 10, 20, 50, 100, 250, 500, 1000, 2500, 10_000, 30_000
+  };
+
+  private final DeliveryService deliveries;
+  private final Timer accepted;
+  private final Timer refused;
+  private final Timer failed;
+
+  /** Over {@code deliveries}. */
+  public MeteredDeliveryService(
+      DeliveryService deliveries, String service, MeterRegistry registry) {
+    this.deliveries = deliveries;
+    this.accepted = timer(registry, service, "accepted");
+    this.refused = timer(registry, service, "refused");
+    this.failed = timer(registry, service, "failed");
+  }
+
+  private static Timer timer(MeterRegistry registry, String service, String result) {
+    return Timer.builder("staffetta.smtp.messages")
+        .description("Messages received, by what came of them: from their end to the answer")
+        .tag("service", service)
+        .tag("result", result)
+        .serviceLevelObjectives(
+            LongStream.of(BUCKETS_MILLIS).mapToObj(Duration::ofMillis).toArray(Duration[]::new))
+        .register(registry);
+  }
+
+  @Override
+  public CompletionStage<RecipientStatus> find(MailAddress recipient) {
+    return deliveries.find(recipient);
+  }
+
+  @Override
+  public boolean isRelaying() {
+    return deliveries.isRelaying();
+  }
+
+  @Override
+  public CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
+    long begin = System.nanoTime();
+    return deliveries
+        .deliver(envelope, message)
+        .whenComplete(
+            (done, failure) ->
+                (failure == null ? accepted : of(failure))
+                    .record(Duration.ofNanos(System.nanoTime() - begin)));
+  }
+
+  private Timer of(Throwable failure) {
+    return Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE ? failed : refused;
+  }
+}

@@ -1,0 +1,47 @@
+package dev.staffetta.node;
+
+import dev.staffetta.admin.AdminConsole;
+import dev.staffetta.admin.AdminConsolePort;
+import dev.staffetta.web.page.StaticAssets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the admin console for a node's admin port. The console fails over to another node on the
+ * same machine.
+ */
+final class AdminConsoleFactory {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminConsoleFactory.class);
+
+  private AdminConsoleFactory() {}
+
+  /** That of a node with this directory, beside which those of its neighbours are. */
+  static AdminConsole of(Path directory, ActorSystem<?> system) {
+    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    Supplier<CompletionStage<List<String>>> neighbours =
+        () -> CompletableFuture.supplyAsync(() -> neighbours(directory), blocking);
+    return new AdminConsole(
+        StaticAssets.ofThisBuild().route("cluster.html", neighbours), neighbours);
+  }
+
+  /** This node is among them, where its page asks first. */
+  private static List<String> neighbours(Path directory) {
+    try {
+      return NodeDirectory.adminUrls(directory.toAbsolutePath().getParent()).stream()
+          .map(url -> AdminConsolePort.url(url.toString()))
+          .toList();
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.debug("the page does not know of other nodes here: {}", e.toString());
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.staffetta.node;
+
+import dev.staffetta.config.Settings;
+import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.SmtpService;
+import dev.staffetta.smtp.submission.DirectSubmission;
+import dev.staffetta.system.MailSystem;
+import java.time.Clock;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.Materializer;
+
+/** Wires up the submission of mail that users send without SMTP. */
+final class DirectSubmissionFactory {
+  private DirectSubmissionFactory() {}
+
+  /** By the settings of submission, over these ports. */
+  static DirectSubmission of(
+      Settings settings,
+      MailSystem mail,
+      Accounts accounts,
+      DeliveryService deliveries,
+      ActorSystem<?> system) {
+    return new DirectSubmission(
+        new SmtpService(
+            SmtpRole.SUBMISSION,
+            HostName.of(settings.node()),
+            settings.smtp(),
+            accounts,
+            deliveries,
+            mail.spool(),
+            mail.directory(),
+            mail.signatures(),
+            Optional.empty()),
+        Materializer.matFromSystem(system),
+        Clock.systemUTC());
+  }
+}

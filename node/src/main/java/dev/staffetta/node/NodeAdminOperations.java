@@ -1,0 +1,329 @@
+package dev.staffetta.node;
+
+import dev.staffetta.admin.AdminOperations;
+import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.ClusterStatus.DestinationStatus;
+import dev.staffetta.admin.ClusterStatus.ListenerStatus;
+import dev.staffetta.admin.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.ClusterStatus.QueueStatus;
+import dev.staffetta.admin.InboundMailQueries;
+import dev.staffetta.admin.NodeChange;
+import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.config.Settings;
+import dev.staffetta.listen.InvalidCertificateException;
+import dev.staffetta.listen.Listeners;
+import dev.staffetta.listen.PeerCertificateProvider;
+import dev.staffetta.listen.ServerCertificateProvider;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.placement.DesiredNodeState;
+import dev.staffetta.placement.NodeRecord;
+import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.SieveScriptStore;
+import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.setup.InvitationService;
+import dev.staffetta.setup.PublicServices;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.system.MailSystem;
+import dev.staffetta.zone.DomainDnsAdvisor;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Implements the admin API's operations for this node. */
+final class NodeAdminOperations implements AdminOperations {
+  /** How long to wait for what is wanted of the nodes; a status is told without it, too. */
+  private static final Duration RECORDS_TIMEOUT = Duration.ofMillis(2_500);
+
+  /** How long to wait for what the queues have, likewise; and how many destinations to name. */
+  private static final Duration QUEUES_TIMEOUT = Duration.ofMillis(2_500);
+
+  private static final int TOP_DESTINATIONS = 5;
+
+  private final Settings settings;
+  private final Instant startedAt = Instant.now();
+  private final ServerCertificateProvider certificates;
+  private final Optional<PeerCertificateProvider> peerCertificates;
+  private final QueueAdmin queues;
+  private final LateBoundPort<DomainDnsAdvisor> advice =
+      new LateBoundPort<>(DomainDnsAdvisor.class);
+  private final LateBoundPort<AppPasswords> appPasswords = new LateBoundPort<>(AppPasswords.class);
+  private final LateBoundPort<TwoFactorAuth> secondFactors =
+      new LateBoundPort<>(TwoFactorAuth.class);
+  private final LateBoundPort<SieveScriptStore> scripts =
+      new LateBoundPort<>(SieveScriptStore.class);
+  private final LateBoundPort<InboundMailQueries> incoming =
+      new LateBoundPort<>(InboundMailQueries.class);
+
+  /** Empty until it is open, which may be long before the node has its place in the cluster. */
+  private volatile Optional<Store> store = Optional.empty();
+
+  /** Empty until the node has started. */
+  private volatile Optional<StartedComponents> parts = Optional.empty();
+
+  private volatile boolean isStopping;
+
+  /** What there is once the node has started. */
+  private record StartedComponents(
+      Store store,
+      ClusterNodeService nodes,
+      InvitationService newNodes,
+      Supplier<List<Listeners.Status>> listeners) {}
+
+  /**
+   * @param peerCertificates for other nodes; empty: none
+   */
+  NodeAdminOperations(
+      Settings settings,
+      ServerCertificateProvider certificates,
+      Optional<PeerCertificateProvider> peerCertificates,
+      QueueAdmin queues) {
+    this.settings = settings;
+    this.certificates = certificates;
+    this.peerCertificates = peerCertificates;
+    this.queues = queues;
+  }
+
+  /** The store is open from now on. */
+  void onStoreOpened(Store opened) {
+    store = Optional.of(opened);
+  }
+
+  /** Accounts are there, and what comes from other servers is judged, from now on. */
+  void onMailSystemStarted(MailSystem mail) {
+    appPasswords.bind(mail.appPasswords());
+    secondFactors.bind(mail.twoFactorAuth());
+    scripts.bind(mail.scripts());
+    incoming.bind(new StoredInboundMailQueries(mail.spamReasons(), mail.reports()));
+  }
+
+  /** The node takes mail from now on. */
+  void onStarted(
+      Store store,
+      ClusterNodeService nodes,
+      PublicServices desk,
+      Supplier<List<Listeners.Status>> listeners) {
+    advice.bind(desk.domains());
+    parts = Optional.of(new StartedComponents(store, nodes, desk.newNodes(), listeners));
+  }
+
+  @Override
+  public InboundMailQueries incomingMail() {
+    return incoming.port();
+  }
+
+  /** The node takes no more mail from now on. */
+  void onStopping() {
+    isStopping = true;
+  }
+
+  @Override
+  public CompletionStage<ClusterStatus> status() {
+    return parts
+        .map(this::status)
+        .or(() -> store.map(this::waiting))
+        .orElseGet(() -> CompletableFuture.completedFuture(alone()));
+  }
+
+  private CompletionStage<ClusterStatus> status(StartedComponents there) {
+    CompletionStage<List<NodeRecord>> records =
+        there
+            .nodes()
+            .records()
+            .toCompletableFuture()
+            .completeOnTimeout(List.of(), RECORDS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(unknown -> List.of());
+    return there
+        .nodes()
+        .members()
+        .thenCombine(
+            records,
+            (members, wanted) -> new ClusterOverview(members, wanted, there.store().lastHeard()))
+        .thenCombine(
+            queue(),
+            (overview, queue) ->
+                new ClusterStatus(
+                    overview.nodes(),
+                    overview.balance(),
+                    overview.partitions(),
+                    there.listeners().get().stream().map(this::listener).toList(),
+                    overview.moves(),
+                    queue));
+  }
+
+  private CompletionStage<Optional<QueueStatus>> queue() {
+    return queues
+        .sizes(TOP_DESTINATIONS)
+        .thenApply(sizes -> Optional.of(queue(sizes, Instant.now())))
+        .toCompletableFuture()
+        .completeOnTimeout(Optional.empty(), QUEUES_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(unknown -> Optional.empty());
+  }
+
+  private static QueueStatus queue(QueueAdmin.Sizes sizes, Instant now) {
+    return new QueueStatus(
+        sizes.all().messages(),
+        sizes.all().recipients(),
+        sizes.all().held(),
+        age(sizes.all(), now),
+        sizes.destinations(),
+        sizes.top().stream()
+            .map(
+                one ->
+                    new DestinationStatus(
+                        one.destination(),
+                        one.size().messages(),
+                        one.size().recipients(),
+                        one.size().held(),
+                        age(one.size(), now)))
+            .toList(),
+        sizes.silent());
+  }
+
+  private static long age(QueueAdmin.Size size, Instant now) {
+    return size.oldestMillis()
+        .map(millis -> Duration.between(Instant.ofEpochMilli(millis), now).toSeconds())
+        .orElse(0L);
+  }
+
+  /**
+   * What the replicas here know of the others. It reads files, so it is done on a thread of its
+   * own.
+   */
+  private CompletionStage<ClusterStatus> waiting(Store open) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          ClusterOverview overview =
+              ClusterOverview.ofWaitingNode(
+                  ClusterNodeService.report(open, settings.node().dataDirectory(), isStopping),
+                  open.lastHeard());
+          return new ClusterStatus(
+              overview.nodes(),
+              List.of(),
+              overview.partitions(),
+              List.of(),
+              overview.moves(),
+              Optional.empty());
+        });
+  }
+
+  /** Before the store is open the node knows of itself only. */
+  private ClusterStatus alone() {
+    return new ClusterStatus(
+        List.of(
+            new NodeStatus(
+                settings.node().name(),
+                isStopping ? "stopping" : "starting",
+                "unknown",
+                "none",
+                false,
+                BuildVersion.text(),
+                ProcessHandle.current().pid(),
+                Duration.between(startedAt, Instant.now()).toSeconds(),
+                0,
+                0,
+                0,
+                0,
+                0,
+                0)),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<String> changeNode(String name, NodeChange change, boolean force) {
+    DesiredNodeState wanted =
+        switch (change) {
+          case DRAIN -> DesiredNodeState.DRAINING;
+          case RESUME -> DesiredNodeState.JOINED;
+          case REMOVE -> DesiredNodeState.REMOVING;
+        };
+    return parts.map(there -> there.nodes().change(name, wanted, force)).orElseGet(this::notYet);
+  }
+
+  @Override
+  public CompletionStage<NodeInvitation> inviteNode(Optional<String> name) {
+    return parts.map(there -> there.newNodes().invite(name)).orElseGet(this::notYet);
+  }
+
+  @Override
+  public DomainDnsAdvisor domainAdvice() {
+    return advice.port();
+  }
+
+  @Override
+  public AppPasswords appPasswords() {
+    return appPasswords.port();
+  }
+
+  @Override
+  public TwoFactorAuth secondFactors() {
+    return secondFactors.port();
+  }
+
+  @Override
+  public SieveScriptStore scripts() {
+    return scripts.port();
+  }
+
+  private <T> CompletionStage<T> notYet() {
+    return CompletableFuture.failedStage(
+        new Refusal(Refusal.Code.UNAVAILABLE, "this node has not yet joined its cluster"));
+  }
+
+  private ListenerStatus listener(Listeners.Status listener) {
+    return new ListenerStatus(
+        settings.node().name(),
+        listener.service().key(),
+        host(listener.address().getAddress()),
+        listener.address().getPort(),
+        listener.service().tls(),
+        listener.connections());
+  }
+
+  private static String host(InetAddress address) {
+    return address.isAnyLocalAddress() ? "*" : address.getHostAddress();
+  }
+
+  @Override
+  public boolean isReady() {
+    return !isStopping
+        && parts
+            .filter(there -> there.store().diskState() == DiskState.ROOMY)
+            .filter(there -> there.nodes().state() == DesiredNodeState.JOINED)
+            .isPresent();
+  }
+
+  /** Reads files, so it is done on a thread of its own. */
+  @Override
+  public CompletionStage<String> reloadTls() {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            certificates.reload();
+            if (peerCertificates.isPresent()) {
+              peerCertificates.get().reload();
+            }
+          } catch (InvalidCertificateException e) {
+            throw new Refusal(
+                Refusal.Code.CANNOT, "TLS goes on with the old certificate: " + e.getMessage());
+          }
+          X509Certificate now = certificates.certificate();
+          return now.getSubjectX500Principal().getName()
+              + ", good until "
+              + now.getNotAfter().toInstant();
+        });
+  }
+}

@@ -1,0 +1,392 @@
+package dev.staffetta.node;
+
+import dev.staffetta.admin.AdminServer;
+import dev.staffetta.admin.AdminToken;
+import dev.staffetta.admin.MetricsEndpoint;
+import dev.staffetta.cluster.ActorSystemFactory;
+import dev.staffetta.cluster.CannotJoinException;
+import dev.staffetta.cluster.LeadershipHandover;
+import dev.staffetta.cluster.PeerTls;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.config.Settings;
+import dev.staffetta.listen.BindErrorFormatter;
+import dev.staffetta.listen.Listeners;
+import dev.staffetta.listen.ServerCertificateProvider;
+import dev.staffetta.metrics.NodeMetrics;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.setup.PublicServices;
+import dev.staffetta.store.Store;
+import io.micrometer.core.instrument.Gauge;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One incarnation of a node in its cluster, from the start of its actor system to its termination.
+ * A node that has been marked down ends this incarnation and starts another on the same directory.
+ *
+ * <p>It starts bottom-up: actor system, admin API (which reports the node alive from then on),
+ * store and cluster, mail system, listeners. It stops in reverse order.
+ */
+final class NodeIncarnation {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeIncarnation.class);
+
+  /** How long opening a listener or the admin API may take. */
+  private static final Duration BIND_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * What all lives of a node have in common.
+   *
+   * @param isClosed whether it lets nobody in but who administers it
+   */
+  record Setup(
+      Settings settings,
+      NodeDirectory directory,
+      AdminToken token,
+      AdminToken metricsToken,
+      ServerCertificateProvider certificates,
+      Optional<PeerTls> peerTls,
+      boolean isClosed) {}
+
+  /** Why a life ends before anybody asked for it. */
+  sealed interface StopReason {
+    String why();
+
+    /** The store cannot go on, and neither can the process. */
+    record Failure(String why) implements StopReason {}
+
+    /** The cluster goes on without this node, which may join again. */
+    record Downed(String why) implements StopReason {}
+  }
+
+  private final Setup setup;
+  private final ShutdownSteps steps = new ShutdownSteps();
+  private final CompletableFuture<StopReason> ended = new CompletableFuture<>();
+
+  /** Whether the actors have begun to end. */
+  private final AtomicBoolean areEnding = new AtomicBoolean();
+
+  private final LateBoundPort<Directory> mailDirectory = new LateBoundPort<>(Directory.class);
+  private final LateBoundPort<QueueAdmin> queues = new LateBoundPort<>(QueueAdmin.class);
+  private final NodeAdminOperations operations;
+  private final NodeMetrics metrics;
+  private final ActorSystem<Void> system;
+  private final AdminServer admin;
+  private final NodeBackend backend;
+  private final DrainableListeners listeners;
+
+  private NodeIncarnation(Setup setup, CompletionStage<?> stopAsked) throws NodeStartException {
+    this.setup = setup;
+    this.operations =
+        new NodeAdminOperations(
+            setup.settings(),
+            setup.certificates(),
+            setup.peerTls().map(PeerTls::certificates),
+            queues.port());
+    this.metrics = new NodeMetrics(BuildVersion.text(), setup.directory().path());
+    steps.addClosing("metrics", metrics::close);
+    metrics.registerCertificateExpiry("mail", () -> setup.certificates().firstToExpire());
+    setup
+        .peerTls()
+        .ifPresent(
+            tls ->
+                metrics.registerCertificateExpiry(
+                    "nodes", () -> tls.certificates().current().firstToExpire()));
+    try {
+      this.system = startActors();
+      this.admin = startAdmin();
+      this.backend =
+          NodeBackend.start(
+              setup.settings(),
+              setup.peerTls(),
+              system,
+              setup.directory().path(),
+              steps,
+              ended::complete,
+              operations::onStoreOpened,
+              stopAsked,
+              new ShardedRelayQueues.Metering(
+                  metrics.registry(), setup.settings().admin().metrics().destinations()));
+      makeFirstDomain(stopAsked);
+      mailDirectory.bind(backend.mail().directory());
+      queues.bind(backend.mail().queues());
+      operations.onMailSystemStarted(backend.mail());
+      PublicServices desk = openDesk();
+      this.listeners = startListeners(desk);
+      operations.onStarted(backend.store(), backend.mail().nodes(), desk, listeners::status);
+      backend.mail().nodes().subscribe(listeners::applyState);
+    } catch (NodeStartException e) {
+      throw ended(e);
+    } catch (RuntimeException e) {
+      // What is asked of actors that have ended, or do so just now, fails in many ways.
+      if (isGivenUp()) {
+        throw ended(new NodeStartException(ended.join().why(), e));
+      }
+      steps.run(setup.settings().node().shutdownDeadline());
+      throw e;
+    } catch (Error e) {
+      steps.run(setup.settings().node().shutdownDeadline());
+      throw e;
+    }
+  }
+
+  private void makeFirstDomain(CompletionStage<?> stopAsked) throws NodeStartException {
+    try {
+      DemoDomain.createIfPending(
+          setup.settings().node().dataDirectory(),
+          backend.mail().directory(),
+          CompletableFuture.anyOf(stopAsked.toCompletableFuture(), ended));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NodeStartException("interrupted", e);
+    }
+  }
+
+  /** Whether its actors end unasked; waits until they have. */
+  private boolean isGivenUp() {
+    return (ended.isDone() || areEnding.get()) && ended.join() instanceof StopReason.Downed;
+  }
+
+  /** What does not close would stand in another life's way: then there is none in this process. */
+  private NodeStartException ended(NodeStartException failure) {
+    boolean isGivenUp =
+        isGivenUp()
+            || (failure.getCause() instanceof CannotJoinException cannot && cannot.isRetryable());
+    List<String> open = steps.run(setup.settings().node().shutdownDeadline());
+    if (open.isEmpty()) {
+      return new NodeStartException(failure.getMessage(), failure.getCause(), isGivenUp);
+    }
+    return new NodeStartException(
+        "%s; could not close: %s".formatted(failure.getMessage(), String.join(", ", open)),
+        failure.getCause());
+  }
+
+  /**
+   * Begins a life and returns when the node takes mail, however long it has to wait for its
+   * cluster.
+   *
+   * @param stopAsked completes when the node is to stop, started or not
+   * @throws NodeStartException when it cannot; nothing of it is left running
+   */
+  static NodeIncarnation start(Setup setup, CompletionStage<?> stopAsked)
+      throws NodeStartException {
+    long begin = System.nanoTime();
+    NodeIncarnation run = new NodeIncarnation(setup, stopAsked);
+    LOG.info(
+        "{} is up after {} ms; data in {}, admin API on {}",
+        setup.settings().node().name(),
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin),
+        setup.directory().path().toAbsolutePath().normalize(),
+        run.adminUrl());
+    return run;
+  }
+
+  private ActorSystem<Void> startActors() throws NodeStartException {
+    ActorSystem<Void> started;
+    try {
+      started = ActorSystemFactory.start(setup.settings(), setup.peerTls());
+    } catch (CannotJoinException e) {
+      throw new NodeStartException(e.getMessage(), e);
+    }
+    steps.add("actors", left -> terminate(started));
+    CoordinatedShutdown.get(started)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+            "note that the actors end",
+            () -> {
+              areEnding.set(true);
+              return CompletableFuture.completedStage(Done.getInstance());
+            });
+    started
+        .getWhenTerminated()
+        .thenRun(() -> ended.complete(new StopReason.Downed("its cluster has given it up")));
+    return started;
+  }
+
+  private static CompletionStage<Done> terminate(ActorSystem<Void> system) {
+    return CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.actorSystemTerminateReason());
+  }
+
+  private AdminServer startAdmin() throws NodeStartException {
+    AdminServer started =
+        await(
+            AdminServer.start(
+                    system,
+                    setup.settings().admin(),
+                    setup.token(),
+                    mailDirectory.port(),
+                    queues.port(),
+                    operations,
+                    new MetricsEndpoint(setup.metricsToken(), metrics::scrape),
+                    AdminConsoleFactory.of(setup.directory().path(), system))
+                .exceptionallyCompose(this::adminFailure));
+    // It answers that the node is alive until the actors end, and itself with them.
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            "end the admin API",
+            () -> stopAdmin(started));
+    try {
+      setup.directory().writeAdminUrl(started.url());
+    } catch (IOException e) {
+      throw new NodeStartException(
+          "cannot write to " + setup.directory().path() + ": " + e.getMessage(), e);
+    }
+    return started;
+  }
+
+  private CompletionStage<Done> stopAdmin(AdminServer server) {
+    try {
+      setup.directory().removeAdminUrl();
+    } catch (IOException e) {
+      LOG.warn("Cannot remove {}: {}", NodeDirectory.ADMIN_URL, e.toString());
+    }
+    return server.stop(Duration.ofSeconds(1)).thenApply(ended -> Done.getInstance());
+  }
+
+  private CompletionStage<AdminServer> adminFailure(Throwable failure) {
+    return CompletableFuture.failedStage(
+        new IllegalStateException(
+            "cannot listen on %s port %d for the admin API: %s or change"
+                    .formatted(
+                        setup.settings().admin().address(),
+                        setup.settings().admin().port(),
+                        BindErrorFormatter.explain(failure))
+                + " staffetta.admin",
+            failure));
+  }
+
+  private PublicServices openDesk() {
+    return PublicServices.open(
+        system,
+        setup.settings(),
+        HostName.of(setup.settings().node()),
+        backend.mail(),
+        backend.store(),
+        setup.certificates(),
+        metrics.registry());
+  }
+
+  private DrainableListeners startListeners(PublicServices desk) throws NodeStartException {
+    Settings settings = setup.settings();
+    DrainableListeners started =
+        new DrainableListeners(
+            () ->
+                Listeners.start(
+                    system,
+                    setup.isClosed()
+                        ? settings.listeners().withAllDisabled()
+                        : settings.listeners(),
+                    settings.tls(),
+                    setup.certificates(),
+                    SessionFactories.of(
+                        settings,
+                        HostName.of(settings.node()),
+                        backend.mail(),
+                        desk,
+                        system,
+                        metrics.registry()),
+                    metrics.registry()),
+            settings.node().shutdownDeadline());
+    for (ListenerService service : ListenerService.values()) {
+      Gauge.builder("staffetta.sessions", started, all -> sessions(all, service))
+          .description("Sessions open now")
+          .tag("service", service.key())
+          .register(metrics.registry());
+    }
+    await(started.start());
+    steps.add("listeners", left -> started.stop(left.dividedBy(2)));
+    // Sessions go on while what they use moves to other nodes; then they are told to go there too.
+    steps.add(
+        "leaderships",
+        left -> {
+          backend.mail().nodes().markStopping();
+          return backend
+              .mail()
+              .drain()
+              .thenCompose(
+                  settled -> LeadershipHandover.transferAll(backend.store(), left.dividedBy(4)));
+        });
+    steps.add("acceptors", left -> started.unbind());
+    // The actors of a node that is given up end first: its next life needs the ports.
+    CoordinatedShutdown.get(system)
+        .addTask(CoordinatedShutdown.PhaseServiceUnbind(), "take no connections", started::unbind);
+    return started;
+  }
+
+  private static double sessions(DrainableListeners listeners, ListenerService service) {
+    return listeners.status().stream()
+        .filter(status -> status.service() == service)
+        .mapToInt(Listeners.Status::connections)
+        .sum();
+  }
+
+  /** Not for what can never come: who has ended already is not waited for. */
+  private <T> T await(CompletionStage<T> stage) throws NodeStartException {
+    CompletableFuture<T> wanted = stage.toCompletableFuture();
+    try {
+      CompletableFuture.anyOf(wanted, ended).get(BIND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      if (!wanted.isDone()) {
+        throw new NodeStartException(ended.join().why());
+      }
+      return wanted.join();
+    } catch (ExecutionException e) {
+      throw new NodeStartException(e.getCause().getMessage(), e.getCause());
+    } catch (TimeoutException e) {
+      throw new NodeStartException("not started after " + BIND_TIMEOUT.toSeconds() + " s", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NodeStartException("interrupted", e);
+    }
+  }
+
+  /** Completes when it cannot go on. */
+  CompletionStage<StopReason> ended() {
+    return ended;
+  }
+
+  Store store() {
+    return backend.store();
+  }
+
+  ActorSystem<Void> system() {
+    return system;
+  }
+
+  URI adminUrl() {
+    return URI.create(admin.url());
+  }
+
+  List<Listeners.Status> listeners() {
+    return listeners.status();
+  }
+
+  Directory directory() {
+    return mailDirectory.port();
+  }
+
+  /**
+   * Stops in order, within the deadline of the settings.
+   *
+   * @return what did not close and may stand in another life's way
+   */
+  List<String> stop() {
+    operations.onStopping();
+    return steps.run(setup.settings().node().shutdownDeadline());
+  }
+}

@@ -1,0 +1,176 @@
+package dev.staffetta.node;
+
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.config.Settings;
+import dev.staffetta.imap.ImapPorts;
+import dev.staffetta.imap.ImapProtocol;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.listen.ProtocolFactory;
+import dev.staffetta.listen.SessionFactory;
+import dev.staffetta.managesieve.ManageSieveProtocol;
+import dev.staffetta.metrics.MeteredAccounts;
+import dev.staffetta.metrics.MeteredDeliveryService;
+import dev.staffetta.metrics.SmtpReplyCounter;
+import dev.staffetta.model.MailProtocol;
+import dev.staffetta.pop3.Pop3Protocol;
+import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.setup.PublicServices;
+import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.SmtpService;
+import dev.staffetta.smtp.session.SmtpProtocol;
+import dev.staffetta.system.MailSystem;
+import dev.staffetta.web.VapidKeyProvider;
+import dev.staffetta.web.WebAuthenticator;
+import dev.staffetta.web.WebContext;
+import dev.staffetta.web.WebService;
+import dev.staffetta.wire.ConnectionInfo;
+import dev.staffetta.wire.SessionProtocol;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.util.ByteString;
+
+/** Creates the session factory of each service, all over one mail system. */
+final class SessionFactories {
+  private SessionFactories() {}
+
+  /**
+   * A factory a service.
+   *
+   * @param hostName in greetings and trace fields
+   * @param meters where is counted what they do
+   */
+  static Map<ListenerService, SessionFactory> of(
+      Settings settings,
+      String hostName,
+      MailSystem mail,
+      PublicServices desk,
+      ActorSystem<?> system,
+      MeterRegistry meters) {
+    Materializer materializer = SystemMaterializer.get(system).materializer();
+    ProtocolFactory receive = smtp(SmtpRole.RECEIVE, settings, hostName, mail, "smtp", meters);
+    ProtocolFactory submission =
+        smtp(SmtpRole.SUBMISSION, settings, hostName, mail, "submission", meters);
+    Accounts pop3Accounts = new MeteredAccounts(mail.accounts(MailProtocol.POP3), "pop3", meters);
+    ProtocolFactory pop3 =
+        factory(
+            "-ERR [SYS/TEMP] no more connections now, try again later\r\n",
+            connection ->
+                new Pop3Protocol(settings.pop3(), pop3Accounts, mail.mailboxes(), mail.contents()));
+    ImapPorts imapPorts =
+        new ImapPorts(
+            new MeteredAccounts(mail.accounts(MailProtocol.IMAP), "imap", meters),
+            mail.folders(),
+            mail.directory(),
+            mail.notes(),
+            mail.mailboxes(),
+            mail.emailIndex(),
+            mail.contents(),
+            mail.spool());
+    ProtocolFactory imap =
+        factory(
+            "* BYE [UNAVAILABLE] no more connections now, try again later\r\n",
+            connection -> new ImapProtocol(settings.imap(), imapPorts, materializer));
+    // Whoever may read mail by IMAP may sort it.
+    Accounts sieveAccounts = new MeteredAccounts(mail.accounts(MailProtocol.IMAP), "sieve", meters);
+    ProtocolFactory sieve =
+        factory(
+            "BYE (TRYLATER) \"no more connections now, try again later\"\r\n",
+            connection -> new ManageSieveProtocol(settings.imap(), sieveAccounts, mail.scripts()));
+    WebContext web = web(settings, mail, desk, system, meters);
+    Map<ListenerService, SessionFactory> all = new EnumMap<>(ListenerService.class);
+    for (ListenerService service : ListenerService.values()) {
+      all.put(
+          service,
+          switch (service) {
+            case SMTP -> receive;
+            case SUBMISSION, SUBMISSIONS -> submission;
+            case POP3, POP3S -> pop3;
+            case IMAP, IMAPS -> imap;
+            case SIEVE -> sieve;
+            case WEB, HTTP -> WebService.of(service, web);
+          });
+    }
+    return all;
+  }
+
+  private static WebContext web(
+      Settings settings,
+      MailSystem mail,
+      PublicServices desk,
+      ActorSystem<?> system,
+      MeterRegistry meters) {
+    Accounts accounts = new MeteredAccounts(mail.accounts(MailProtocol.JMAP), "web", meters);
+    DeliveryService deliveries = new MeteredDeliveryService(mail.deliveries(), "web", meters);
+    JmapPorts ports =
+        new JmapPorts(
+            accounts,
+            mail.folders(),
+            mail.directory(),
+            mail.mailboxes(),
+            mail.emailIndex(),
+            mail.contents(),
+            mail.spool(),
+            deliveries,
+            DirectSubmissionFactory.of(settings, mail, accounts, deliveries, system),
+            mail.notes(),
+            mail.scripts(),
+            mail.vacationSettings(),
+            Materializer.matFromSystem(system),
+            StoreExtension.of(system).store().recoveryEpoch());
+    return new WebContext(
+        system,
+        settings,
+        ports,
+        new WebAuthenticator(system, accounts, mail.browserSessions()),
+        new WebContext.Access(mail.browserSessions(), mail.appPasswords(), mail.twoFactorAuth()),
+        desk,
+        VapidKeyProvider.of(system, mail.certificateStore()));
+  }
+
+  private static ProtocolFactory smtp(
+      SmtpRole role,
+      Settings settings,
+      String hostName,
+      MailSystem mail,
+      String name,
+      MeterRegistry meters) {
+    SmtpService service =
+        new SmtpService(
+            role,
+            hostName,
+            settings.smtp(),
+            new MeteredAccounts(mail.accounts(MailProtocol.SMTP), name, meters),
+            new MeteredDeliveryService(mail.deliveries(), name, meters),
+            mail.spool(),
+            mail.directory(),
+            mail.signatures(),
+            mail.inboundChecker());
+    SmtpReplyCounter replies = new SmtpReplyCounter(name, meters);
+    return factory(
+        "421 4.7.0 " + hostName + " no more connections now, try again later\r\n",
+        connection -> new SmtpProtocol(service, replies::count));
+  }
+
+  private static ProtocolFactory factory(
+      String tooMany, Function<ConnectionInfo, SessionProtocol<?, ?, ?, ?, ?>> open) {
+    ByteString refusal = ByteString.fromString(tooMany);
+    return new ProtocolFactory() {
+      @Override
+      public SessionProtocol<?, ?, ?, ?, ?> open(ConnectionInfo connection) {
+        return open.apply(connection);
+      }
+
+      @Override
+      public ByteString tooManyConnections() {
+        return refusal;
+      }
+    };
+  }
+}

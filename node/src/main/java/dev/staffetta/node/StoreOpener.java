@@ -1,0 +1,74 @@
+package dev.staffetta.node;
+
+import dev.staffetta.cluster.ClusterJoiner;
+import dev.staffetta.config.Settings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.StoreBuilder;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.link.TransportSecurity;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** Opens or creates a node's store according to its settings and its role in the cluster. */
+final class StoreOpener {
+  private final Settings settings;
+  private final Optional<? extends TransportSecurity> security;
+  private final Path directory;
+  private final Executor readers;
+  private final StoreListener listener;
+
+  /**
+   * @param security between stores; empty: none
+   * @param node its directory
+   */
+  StoreOpener(
+      Settings settings,
+      Optional<? extends TransportSecurity> security,
+      Path node,
+      Executor readers,
+      StoreListener listener) {
+    this.settings = settings;
+    this.security = security;
+    this.directory = node.resolve("store");
+    this.readers = readers;
+    this.listener = listener;
+  }
+
+  /** Whether it has been decided whose data the node of a directory has. */
+  static boolean hasData(Path node) {
+    return Files.exists(node.resolve("store/founding"));
+  }
+
+  /** Opens what there is. */
+  Store open() throws NodeStartException {
+    return open(builder());
+  }
+
+  /** Makes a new one. */
+  Store create(ClusterJoiner.BootstrapRole place) throws NodeStartException {
+    return place instanceof ClusterJoiner.BootstrapRole.Joiner newcomer
+        ? open(builder().cluster(newcomer.cluster()).bootstrap(false))
+        : open(builder().bootstrap(true));
+  }
+
+  private StoreBuilder builder() {
+    StoreBuilder builder =
+        Store.at(directory, settings.store(), readers)
+            .node(settings.node().name())
+            .listener(listener);
+    security.ifPresent(builder::transport);
+    return builder;
+  }
+
+  private static Store open(StoreBuilder builder) throws NodeStartException {
+    try {
+      return builder.open();
+    } catch (StoreException | Refusal e) {
+      throw new NodeStartException("cannot open the store: " + e.getMessage(), e);
+    }
+  }
+}

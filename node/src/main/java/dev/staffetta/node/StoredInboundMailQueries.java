@@ -1,0 +1,25 @@
+package dev.staffetta.node;
+
+import dev.staffetta.admin.InboundMailQueries;
+import dev.staffetta.incoming.learning.SpamVerdictExplainer;
+import dev.staffetta.incoming.reports.DmarcReportService;
+import dev.staffetta.incoming.reports.ReceivedDmarcReport;
+import dev.staffetta.model.AccountId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Implements {@link InboundMailQueries} with the data stored in the cluster. */
+record StoredInboundMailQueries(SpamVerdictExplainer reasons, DmarcReportService reports)
+    implements InboundMailQueries {
+  @Override
+  public CompletionStage<Optional<SpamVerdictExplainer.VerdictExplanation>> explain(
+      AccountId account, String messageId) {
+    return reasons.of(account, messageId);
+  }
+
+  @Override
+  public CompletionStage<List<ReceivedDmarcReport>> reports(String domain) {
+    return reports.received(domain);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.staffetta.setup;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+
+/** Describes a failure in words, because Java's message is often only a file name. */
+public final class FailureDescription {
+  private FailureDescription() {}
+
+  /** A few words, without what was to be done. */
+  public static String of(IOException failure) {
+    if (failure instanceof AccessDeniedException) {
+      return "permission denied, try it as root or as who owns that";
+    }
+    if (failure instanceof NoSuchFileException) {
+      return "there is no " + failure.getMessage();
+    }
+    if (failure instanceof FileAlreadyExistsException) {
+      return failure.getMessage() + " is a file";
+    }
+    Optional<String> said =
+        failure instanceof FileSystemException file
+            ? Optional.ofNullable(file.getReason())
+            : Optional.ofNullable(failure.getMessage());
+    return said.orElseGet(() -> failure.getClass().getSimpleName());
+  }
+}

@@ -1,0 +1,89 @@
+package dev.staffetta.setup;
+
+import dev.staffetta.acme.AcmeCertificateManager;
+import dev.staffetta.certificate.CertificateStore;
+import dev.staffetta.config.Settings;
+import dev.staffetta.listen.ServerCertificateProvider;
+import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.relay.route.UncachedDnsResolver;
+import dev.staffetta.store.Store;
+import dev.staffetta.system.MailSystem;
+import dev.staffetta.zone.CertificateNameFinder;
+import dev.staffetta.zone.DomainDnsAdvisor;
+import dev.staffetta.zone.DomainDnsChecker;
+import dev.staffetta.zone.DomainDnsMonitor;
+import dev.staffetta.zone.LocalMailHostSupplier;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/**
+ * The services that a node offers to parties outside the cluster: domain records and policies,
+ * invitations, and ACME challenge responses.
+ *
+ * @param domains what DNS and the web should say of them
+ * @param newNodes machines that are to join
+ * @param papers with the answers to an authority's challenges
+ */
+public record PublicServices(
+    DomainDnsAdvisor domains, InvitationService newNodes, CertificateStore papers) {
+  /**
+   * Opens it, and lets the other nodes know how this one is seen.
+   *
+   * @param hostName of this node
+   */
+  public static PublicServices open(
+      ActorSystem<?> system,
+      Settings settings,
+      String hostName,
+      MailSystem mail,
+      Store store,
+      ServerCertificateProvider certificates,
+      MeterRegistry meters) {
+    ClusterNodeService nodes = mail.nodes();
+    UncachedDnsResolver dns = new UncachedDnsResolver(system, settings.relay());
+    String clientHost = settings.domains().clientHost().orElse(hostName.toLowerCase(Locale.ROOT));
+    nodes.advertise(
+        new LocalMailHostSupplier(
+            hostName,
+            settings.domains(),
+            dns,
+            certificates::certificate,
+            settings.acme().directory().isPresent() && settings.tls().files().isEmpty()));
+    DomainDnsChecker check =
+        new DomainDnsChecker(system, settings, hostName, mail.directory(), nodes);
+    DomainDnsMonitor.start(
+        system,
+        settings.domains().checkInterval(),
+        check,
+        mail.directory()::domains,
+        () -> store.leads(0),
+        meters);
+    if (settings.acme().directory().isPresent()) {
+      AcmeCertificateManager common =
+          AcmeCertificateManager.start(
+              settings.acme(),
+              mail.certificateStore(),
+              certificates,
+              new CertificateNameFinder(clientHost, mail.directory(), nodes, dns)::find,
+              () -> store.leads(0));
+      system.getWhenTerminated().thenRun(common::close);
+    }
+    return new PublicServices(
+        check,
+        new InvitationService(
+            settings,
+            hostName,
+            new ClusterNodeNames(nodes, mail.certificateStore()),
+            system.dispatchers().lookup(DispatcherSelector.blocking())),
+        mail.certificateStore());
+  }
+
+  /** What an authority is shown that asks for a token; empty: there is no such challenge. */
+  public CompletionStage<Optional<String>> challengeResponse(String token) {
+    return AcmeCertificateManager.challengeResponse(papers, token);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.JmapProcessor;
+import dev.staffetta.jmap.JmapRequest;
+import dev.staffetta.jmap.submission.SubmissionScheduler;
+import java.time.Clock;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** {@code /jmap/api}: requests with method calls (RFC 8620 3). */
+final class JmapApiRoute extends JmapRoute {
+  private final JmapProcessor processor;
+  private final AccountConcurrencyLimiter running;
+
+  /**
+   * All that its account may ask.
+   *
+   * @param running requests, by whichever path they came
+   */
+  JmapApiRoute(WebContext context, AccountConcurrencyLimiter running) {
+    super(context);
+    this.processor =
+        new JmapProcessor(context.ports(), context.settings().jmap(), context.uploads());
+    SubmissionScheduler.start(context.ports(), Clock.systemUTC());
+    WebPushDispatcher.start(context);
+    this.running = running;
+  }
+
+  @Override
+  public Route route() {
+    return pathPrefix(
+        "jmap",
+        () ->
+            path(
+                "api",
+                () ->
+                    post(
+                        () ->
+                            authenticated(
+                                login ->
+                                    extractRequest(
+                                        request ->
+                                            respondOrProblem(
+                                                () ->
+                                                    running.run(
+                                                        login.account(),
+                                                        taken ->
+                                                            answer(request, login, taken))))))));
+  }
+
+  private CompletionStage<HttpResponse> answer(
+      HttpRequest request, WebLogin login, Runnable taken) {
+    return JmapHttpResponses.read(
+            request.entity(), context().settings().jmap().maxRequestSizeInBytes(), context())
+        .thenCompose(
+            json ->
+                processor.process(
+                    JmapRequest.read(json),
+                    login.account(),
+                    login.credential(),
+                    context().session(login.account()).state()))
+        .thenApply(
+            response -> JmapHttpResponses.json(response.json(), CloseSignal.of(request), taken));
+  }
+}

@@ -1,0 +1,106 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.blob.BlobResolver;
+import dev.staffetta.jmap.mail.EmailBlob;
+import dev.staffetta.model.AccountId;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ResponseEntity;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * {@code /jmap/download/ACCOUNT/BLOB/NAME}: serves the bytes of a message, a message part or an
+ * upload (RFC 8620 6.2). The content is untrusted: a browser that displays it grants it no rights
+ * on this server.
+ */
+final class JmapDownloadRoute extends JmapRoute {
+  JmapDownloadRoute(WebContext context) {
+    super(context);
+  }
+
+  @Override
+  public Route route() {
+    return pathPrefix(
+        "jmap",
+        () ->
+            pathPrefix(
+                "download",
+                () ->
+                    pathPrefix(
+                        account ->
+                            pathPrefix(
+                                blob -> path(name -> get(() -> download(account, blob, name)))))));
+  }
+
+  private Route download(String accountId, String blobId, String name) {
+    return authenticated(
+        login ->
+            inAccount(
+                accountId,
+                login,
+                () ->
+                    parameterOptional(
+                        "accept",
+                        type ->
+                            withRangeSupport(
+                                () ->
+                                    respondOrProblem(
+                                        () ->
+                                            bytes(
+                                                login.account(),
+                                                blobId,
+                                                name,
+                                                DownloadType.of(type)))))));
+  }
+
+  private CompletionStage<HttpResponse> bytes(
+      AccountId account, String blobId, String name, ContentType type) {
+    return BlobResolver.open(context().ports(), account, blobId)
+        .thenApply(
+            opened ->
+                opened
+                    .map(blob -> response(entity(blob, type), name))
+                    .orElseGet(() -> text(StatusCodes.NOT_FOUND, "there is no such blob")));
+  }
+
+  private static ResponseEntity entity(EmailBlob.OpenBlob blob, ContentType type) {
+    return blob.size()
+        .<ResponseEntity>map(
+            size ->
+                size == 0
+                    ? HttpEntities.create(type, new byte[0])
+                    : HttpEntities.create(type, size, blob.bytes()))
+        .orElseGet(() -> HttpEntities.create(type, blob.bytes()));
+  }
+
+  private static HttpResponse response(ResponseEntity entity, String name) {
+    return HttpResponse.create()
+        .withEntity(entity)
+        .addHeader(RawHeader.create("Content-Disposition", disposition(name)))
+        .addHeader(RawHeader.create("Content-Security-Policy", "sandbox; default-src 'none'"))
+        .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
+        .addHeader(RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"))
+        // What a blob's id names never changes, but it is nobody else's.
+        .addHeader(RawHeader.create("Cache-Control", "private, max-age=31536000, immutable"));
+  }
+
+  /** Any name as text that is one word in the field (RFC 6266 4.3, RFC 8187 3.2). */
+  static String disposition(String name) {
+    StringBuilder encoded = new StringBuilder("attachment; filename*=UTF-8''");
+    for (byte octet : name.getBytes(StandardCharsets.UTF_8)) {
+      char c = (char) (octet & 0xff);
+      boolean isPlain =
+          (c >= 'a' && c <= 'z')
+              || (c >= 'A' && c <= 'Z')
+              || (c >= '0' && c <= '9')
+              || "-._~".indexOf(c) >= 0;
+      encoded.append(isPlain ? String.valueOf(c) : "%%%02X".formatted((int) c));
+    }
+    return encoded.toString();
+  }
+}

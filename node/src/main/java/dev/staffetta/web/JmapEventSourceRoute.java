@@ -1,0 +1,122 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.DataTypeStates;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.model.AccountId;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * {@code /jmap/eventsource}: pushes state changes (RFC 8620 7.3). A client that stops reading gets
+ * only the latest state when it reads again.
+ */
+final class JmapEventSourceRoute extends JmapRoute {
+  /** What a client may wish for (RFC 8620 7.3). */
+  private static final int MIN_PING_SECONDS = 5;
+
+  private static final int MAX_PING_SECONDS = 300;
+
+  /** Keeps the way open through whatever is between, and means nothing. */
+  private static final ByteString COMMENT = ByteString.fromString(":\n\n");
+
+  private final Duration silence;
+
+  JmapEventSourceRoute(WebContext context) {
+    super(context);
+    this.silence = context.settings().web().idleTimeout().dividedBy(2);
+  }
+
+  @Override
+  public Route route() {
+    return pathPrefix(
+        "jmap",
+        () ->
+            path(
+                "eventsource",
+                () ->
+                    get(
+                        () ->
+                            authenticated(
+                                login ->
+                                    extractRequest(request -> complete(events(request, login)))))));
+  }
+
+  private HttpResponse events(HttpRequest request, WebLogin login) {
+    String types = request.getUri().query().get("types").orElse("*");
+    Predicate<String> isWanted =
+        types.equals("*") ? type -> true : Set.copyOf(List.of(types.split(",")))::contains;
+    boolean endsAfterOne =
+        request.getUri().query().get("closeafter").filter("state"::equals).isPresent();
+    int ping = request.getUri().query().get("ping").map(JmapEventSourceRoute::seconds).orElse(0);
+    Optional<String> last = request.getHeader("Last-Event-ID").map(HttpHeader::value);
+
+    Source<ByteString, NotUsed> changes =
+        StateChangeSource.of(context().feeds(), login, request)
+            .statefulMap(
+                () -> Optional.<DataTypeStates>empty(),
+                (before, now) ->
+                    Pair.create(
+                        Optional.of(now), event(before, now, last, isWanted, login.account())),
+                before -> Optional.empty())
+            .mapConcat(event -> event.map(List::of).orElse(List.of()))
+            .take(endsAfterOne ? 1 : Long.MAX_VALUE);
+    return HttpResponse.create()
+        .withEntity(
+            HttpEntities.createChunked(
+                ContentTypes.parse("text/event-stream"),
+                ping > 0
+                    ? changes.keepAlive(Duration.ofSeconds(ping), () -> ping(ping))
+                    : changes.keepAlive(silence, () -> COMMENT)))
+        .addHeader(RawHeader.create("Cache-Control", "no-store"))
+        // Else some proxies keep what is said until it is much.
+        .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
+  }
+
+  private static int seconds(String text) {
+    try {
+      int seconds = Integer.parseInt(text);
+      return seconds <= 0 ? 0 : Math.min(MAX_PING_SECONDS, Math.max(MIN_PING_SECONDS, seconds));
+    } catch (NumberFormatException e) {
+      return 0;
+    }
+  }
+
+  /**
+   * What is said of new states; empty: nothing.
+   *
+   * @param before empty: the client has just come, and is told what it missed since {@code last}
+   */
+  private static Optional<ByteString> event(
+      Optional<DataTypeStates> before,
+      DataTypeStates now,
+      Optional<String> last,
+      Predicate<String> isWanted,
+      AccountId account) {
+    return now.changeSince(before.orElseGet(() -> now.asKnown(last)), isWanted, account)
+        .map(
+            change ->
+                ByteString.fromString("event: state\nid: " + now.id() + "\ndata: ")
+                    .concat(ByteString.fromArrayUnsafe(JmapJson.write(change)))
+                    .concat(ByteString.fromString("\n\n")));
+  }
+
+  private static ByteString ping(int interval) {
+    return ByteString.fromString(
+        "event: ping\ndata: {\"interval\":" + interval + "}\n\n", StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,50 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.model.Refusal;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** The base class of the JMAP routes, which all report errors in the same way. */
+abstract class JmapRoute extends WebRoute {
+  JmapRoute(WebContext context) {
+    super(context);
+  }
+
+  /** Answers, or says what is wrong (RFC 8620 3.6.1). */
+  final Route respondOrProblem(Supplier<CompletionStage<HttpResponse>> answer) {
+    CompletionStage<HttpResponse> response;
+    try {
+      response = answer.get();
+    } catch (JmapRequestException e) {
+      return complete(JmapHttpResponses.problem(e));
+    }
+    return completeWithFuture(response.exceptionally(JmapRoute::failed));
+  }
+
+  /** Answers within the login's own account only. */
+  final Route inAccount(String accountId, WebLogin login, Supplier<Route> inner) {
+    return accountId.equals(JmapIds.of(login.account()))
+        ? inner.get()
+        : complete(text(StatusCodes.NOT_FOUND, "there is no such account for you"));
+  }
+
+  private static HttpResponse failed(Throwable failure) {
+    for (Throwable t = failure; t != null; t = t.getCause()) {
+      if (t instanceof JmapRequestException error) {
+        return JmapHttpResponses.problem(error);
+      }
+    }
+    Refusal refusal = Refusal.of(failure);
+    return switch (refusal.code()) {
+      case UNAVAILABLE, INUSE -> text(StatusCodes.SERVICE_UNAVAILABLE, refusal.getMessage());
+      case NONEXISTENT -> text(StatusCodes.NOT_FOUND, "there is no such thing");
+      case TOOBIG, OVERQUOTA, LIMIT -> text(StatusCodes.CONTENT_TOO_LARGE, refusal.getMessage());
+      case ALREADYEXISTS, NOPERM, CANNOT, LOOP -> text(StatusCodes.FORBIDDEN, refusal.getMessage());
+    };
+  }
+}

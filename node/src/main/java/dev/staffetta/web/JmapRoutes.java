@@ -1,0 +1,33 @@
+package dev.staffetta.web;
+
+import dev.staffetta.web.page.WebmailRoute;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Combines the routes for account holders: JMAP (RFC 8620), login and webmail. */
+final class JmapRoutes extends WebRoute {
+  private final Route[] routes;
+
+  JmapRoutes(WebContext context) {
+    super(context);
+    AccountConcurrencyLimiter running =
+        new AccountConcurrencyLimiter(
+            "maxConcurrentRequests", context.settings().jmap().maxConcurrentRequests());
+    this.routes =
+        Stream.of(
+                new JmapApiRoute(context, running),
+                new JmapUploadRoute(context),
+                new JmapDownloadRoute(context),
+                new JmapEventSourceRoute(context),
+                new JmapWebSocketRoute(context, running),
+                new LoginRoute(context),
+                new WebmailRoute(context))
+            .map(WebRoute::route)
+            .toArray(Route[]::new);
+  }
+
+  @Override
+  public Route route() {
+    return concat(reject(), routes);
+  }
+}

@@ -1,0 +1,43 @@
+package dev.staffetta.web;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.CacheControl;
+import org.apache.pekko.http.javadsl.model.headers.CacheDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * {@code /.well-known/jmap}: the JMAP session resource, which every client fetches first to learn
+ * what is available and where (RFC 8620 2).
+ */
+final class JmapSessionRoute extends WebRoute {
+  JmapSessionRoute(WebContext context) {
+    super(context);
+  }
+
+  @Override
+  public Route route() {
+    return concat(
+        pathPrefix(".well-known", () -> path("jmap", this::session)),
+        // Some clients know only where requests go, and ask there what there is.
+        pathPrefix(
+            "jmap", () -> concat(path("session", this::session), path("api", this::session))));
+  }
+
+  private Route session() {
+    return get(
+        () -> authenticated(login -> extractRequest(request -> complete(session(request, login)))));
+  }
+
+  private HttpResponse session(HttpRequest request, WebLogin login) {
+    ObjectNode session = context().session(login.account()).json(ServerOrigin.of(request));
+    return JmapHttpResponses.json(StatusCodes.OK, session)
+        .addHeader(
+            CacheControl.create(
+                CacheDirectives.NO_CACHE,
+                CacheDirectives.NO_STORE,
+                CacheDirectives.MUST_REVALIDATE));
+  }
+}

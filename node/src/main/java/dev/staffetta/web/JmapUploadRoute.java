@@ -1,0 +1,70 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.model.AccountId;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * {@code /jmap/upload/ACCOUNT}: accepts a file that a later request adds to a message (RFC 8620
+ * 6.1).
+ */
+final class JmapUploadRoute extends JmapRoute {
+  private final AccountConcurrencyLimiter running;
+
+  JmapUploadRoute(WebContext context) {
+    super(context);
+    this.running =
+        new AccountConcurrencyLimiter(
+            "maxConcurrentUpload", context.settings().jmap().maxConcurrentUploads());
+  }
+
+  @Override
+  public Route route() {
+    return pathPrefix("jmap", () -> pathPrefix("upload", () -> path(this::upload)));
+  }
+
+  private Route upload(String accountId) {
+    return post(
+        () ->
+            authenticated(
+                login ->
+                    inAccount(
+                        accountId,
+                        login,
+                        () ->
+                            extractRequestEntity(
+                                entity ->
+                                    respondOrProblem(
+                                        () ->
+                                            running.run(
+                                                login.account(),
+                                                () -> take(login.account(), entity)))))));
+  }
+
+  private CompletionStage<HttpResponse> take(AccountId account, RequestEntity entity) {
+    long most = context().settings().jmap().maxUploadSizeInBytes();
+    Source<ByteString, ?> bytes =
+        entity.getDataBytes().completionTimeout(JmapHttpResponses.bodyTimeout(most, context()));
+    CompletionStage<UploadHandler.Upload> taken =
+        entity.getContentLengthOption().orElse(0) > most
+            ? context().uploads().drainAndReject(bytes)
+            : context().uploads().store(account, bytes);
+    return taken.thenApply(
+        upload ->
+            JmapHttpResponses.json(
+                StatusCodes.CREATED,
+                JmapJson.object()
+                    .put("accountId", JmapIds.of(account))
+                    .put("blobId", upload.blobId())
+                    .put("type", entity.getContentType().toString())
+                    .put("size", upload.size())));
+  }
+}

@@ -1,0 +1,59 @@
+package dev.staffetta.web;
+
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.ExceptionHandler;
+import org.apache.pekko.http.javadsl.server.MethodRejection;
+import org.apache.pekko.http.javadsl.server.Rejection;
+import org.apache.pekko.http.javadsl.server.RejectionHandler;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Combines all routes of a listener, and answers requests that match none. */
+final class RootRoute extends WebRoute {
+  private static final Logger LOG = LoggerFactory.getLogger(RootRoute.class);
+
+  /** What is answered is of the type that it says, whatever it looks like. */
+  private static final HttpHeader NOSNIFF = RawHeader.create("X-Content-Type-Options", "nosniff");
+
+  private final Route[] routes;
+
+  RootRoute(WebContext context, Route... routes) {
+    super(context);
+    this.routes = routes;
+  }
+
+  @Override
+  public Route route() {
+    return respondWithDefaultHeader(
+        NOSNIFF,
+        () ->
+            handleRejections(
+                rejections(),
+                () ->
+                    handleExceptions(exceptions(), () -> guarded(() -> concat(reject(), routes)))));
+  }
+
+  private ExceptionHandler exceptions() {
+    return ExceptionHandler.newBuilder()
+        .matchAny(
+            failure -> {
+              LOG.warn("a request could not be answered", failure);
+              return complete(
+                  text(StatusCodes.INTERNAL_SERVER_ERROR, "this could not be answered"));
+            })
+        .build();
+  }
+
+  private RejectionHandler rejections() {
+    return RejectionHandler.newBuilder()
+        .handleAll(
+            MethodRejection.class,
+            all -> complete(text(StatusCodes.METHOD_NOT_ALLOWED, "not allowed here")))
+        .handleAll(Rejection.class, all -> complete(text(StatusCodes.BAD_REQUEST, "a bad request")))
+        .handleNotFound(complete(text(StatusCodes.NOT_FOUND, "there is nothing here")))
+        .build();
+  }
+}

@@ -1,0 +1,99 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.DataTypeStates;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.SourceShape;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+
+/**
+ * A stream of an account's state changes, which keeps only the latest states while there is no
+ * demand. It completes when the login ends or the server closes the connection.
+ */
+final class StateChangeSource extends GraphStage<SourceShape<DataTypeStates>> {
+  private final Outlet<DataTypeStates> out = Outlet.create("StateChanges.out");
+  private final AccountChangeFeeds feeds;
+  private final WebLogin login;
+  private final CloseSignal farewell;
+
+  private StateChangeSource(AccountChangeFeeds feeds, WebLogin login, CloseSignal farewell) {
+    this.feeds = feeds;
+    this.login = login;
+    this.farewell = farewell;
+  }
+
+  /** For who has sent this request. */
+  static Source<DataTypeStates, NotUsed> of(
+      AccountChangeFeeds feeds, WebLogin login, HttpRequest request) {
+    return Source.fromGraph(new StateChangeSource(feeds, login, CloseSignal.of(request)));
+  }
+
+  @Override
+  public SourceShape<DataTypeStates> shape() {
+    return SourceShape.of(out);
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  /** Its fields are used on the stage's thread only. */
+  private final class Logic extends GraphStageLogic {
+    private final AsyncCallback<DataTypeStates> changed = createAsyncCallback(this::changed);
+    private final AsyncCallback<NotUsed> ended = createAsyncCallback(end -> completeStage());
+    private Runnable release = () -> {};
+
+    /** Null when the newest was given on. */
+    private DataTypeStates newest;
+
+    Logic() {
+      super(StateChangeSource.this.shape());
+      setHandler(
+          out,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              give();
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      Runnable end = () -> ended.invoke(NotUsed.getInstance());
+      Runnable letGo = login.hold(end);
+      Runnable alone = farewell.listen(end);
+      Runnable deaf = feeds.listen(login.account(), changed::invoke);
+      release =
+          () -> {
+            deaf.run();
+            alone.run();
+            letGo.run();
+          };
+    }
+
+    @Override
+    public void postStop() {
+      release.run();
+    }
+
+    private void changed(DataTypeStates states) {
+      newest = states;
+      give();
+    }
+
+    private void give() {
+      if (newest != null && isAvailable(out)) {
+        push(out, newest);
+        newest = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.staffetta.web;
+
+import dev.staffetta.model.Refusal;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.HttpChallenge;
+import org.apache.pekko.http.javadsl.model.headers.WWWAuthenticate;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.server.directives.RouteAdapter;
+
+/** The base class of the routes that a listener serves, each below its own path. */
+public abstract class WebRoute extends AllDirectives {
+  private final WebContext context;
+
+  protected WebRoute(WebContext context) {
+    this.context = context;
+  }
+
+  /** Begins with the path, and rejects what is not below it. */
+  public abstract Route route();
+
+  /** What the node has for its paths. */
+  protected final WebContext context() {
+    return context;
+  }
+
+  /** Answers who is logged in; asks anybody else to. */
+  protected final Route authenticated(Function<WebLogin, Route> inner) {
+    return extractRequest(
+        request ->
+            onComplete(
+                () -> context.logins().authenticate(request),
+                login ->
+                    login.isSuccess()
+                        ? guarded(() -> inner.apply(login.get()))
+                        : complete(refused(request, Refusal.of(login.failed().get())))));
+  }
+
+  /**
+   * Turns a stack overflow in a route into an exception, which is answered with 500. Pekko treats
+   * the error itself as fatal and ends the JVM. A route that goes on in a callback needs its own
+   * guard.
+   */
+  static Route guarded(Supplier<Route> inner) {
+    return RouteAdapter.asJava(
+        request -> {
+          try {
+            return inner.get().asScala().apply(request);
+          } catch (StackOverflowError overflow) {
+            throw new IllegalStateException("stack overflow in a route", overflow);
+          }
+        });
+  }
+
+  private static HttpResponse refused(HttpRequest request, Refusal refusal) {
+    if (refusal.code() != Refusal.Code.NOPERM) {
+      return text(StatusCodes.SERVICE_UNAVAILABLE, refusal.getMessage());
+    }
+    HttpResponse response = text(StatusCodes.UNAUTHORIZED, refusal.getMessage());
+    // A browser would ask for a password by itself, where a page has its own way to.
+    return request.getHeader("Sec-Fetch-Site").isPresent()
+        ? response
+        : response.addHeader(WWWAuthenticate.create(HttpChallenge.createBasic("mail")));
+  }
+
+  /** Answers a request. */
+  protected final Route respond(
+      Function<HttpRequest, ? extends CompletionStage<HttpResponse>> answer) {
+    return extractRequest(request -> completeWithFuture(answer.apply(request)));
+  }
+
+  /** A sentence. */
+  protected static HttpResponse text(
+      org.apache.pekko.http.javadsl.model.StatusCode status, String sentence) {
+    return HttpResponse.create().withStatus(status).withEntity(sentence + "\n");
+  }
+}

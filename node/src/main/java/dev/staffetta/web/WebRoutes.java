@@ -1,0 +1,39 @@
+package dev.staffetta.web;
+
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.web.discovery.AcmeChallengeRoute;
+import dev.staffetta.web.discovery.AppleProfileRoute;
+import dev.staffetta.web.discovery.InvitationRoute;
+import dev.staffetta.web.discovery.MtaStsPolicyRoute;
+import dev.staffetta.web.discovery.OutlookAutodiscoverRoute;
+import dev.staffetta.web.discovery.ThunderbirdAutoconfigRoute;
+import java.util.List;
+
+/** All routes that the listeners serve, in matching order. */
+final class WebRoutes {
+  private WebRoutes() {}
+
+  static List<WebRoute> of(ListenerService service, WebContext context) {
+    return service == ListenerService.WEB ? secured(context) : plain(context);
+  }
+
+  /** By HTTPS. */
+  private static List<WebRoute> secured(WebContext context) {
+    return List.of(
+        new JmapSessionRoute(context),
+        new JmapRoutes(context),
+        new MtaStsPolicyRoute(context),
+        new ThunderbirdAutoconfigRoute(context),
+        new OutlookAutodiscoverRoute(context),
+        new AppleProfileRoute(context),
+        new InvitationRoute(context));
+  }
+
+  /** Without TLS: nothing that anybody logs in for. */
+  private static List<WebRoute> plain(WebContext context) {
+    return List.of(
+        new AcmeChallengeRoute(context),
+        new ThunderbirdAutoconfigRoute(context),
+        new HttpsRedirectRoute(context));
+  }
+}

@@ -1,0 +1,96 @@
+package dev.staffetta.web.discovery;
+
+import dev.staffetta.web.WebContext;
+import dev.staffetta.web.WebRoute;
+import dev.staffetta.web.discovery.MailClientEndpoints.Server;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * Serves a configuration profile for iPhones and Macs at {@code /apple.mobileconfig?address=…}.
+ * Opening it in the device's browser sets up the account; the device asks for the password.
+ */
+public final class AppleProfileRoute extends WebRoute {
+  private final MailClientEndpoints servers;
+
+  public AppleProfileRoute(WebContext context) {
+    super(context);
+    this.servers = MailClientEndpoints.of(context.settings());
+  }
+
+  @Override
+  public Route route() {
+    return path(
+        "apple.mobileconfig",
+        () -> get(() -> parameterOptional("address", asked -> complete(answer(asked)))));
+  }
+
+  private HttpResponse answer(Optional<String> asked) {
+    return asked
+        .flatMap(MailClientEndpoints::address)
+        .filter(address -> !servers.incoming().isEmpty() && !servers.outgoing().isEmpty())
+        .map(address -> XmlResponses.response("x-apple-aspen-config", document(address, servers)))
+        .orElseGet(
+            () -> text(StatusCodes.BAD_REQUEST, "say whose: /apple.mobileconfig?address=ADDRESS"));
+  }
+
+  static String document(String address, MailClientEndpoints servers) {
+    Server in = servers.incoming().get(0);
+    Server out = servers.outgoing().get(0);
+    StringBuilder account = new StringBuilder();
+    text(
+        account,
+        "EmailAccountType",
+        in.protocol().equals("imap") ? "EmailTypeIMAP" : "EmailTypePOP");
+    text(account, "EmailAddress", address);
+    server(account, "Incoming", address, in);
+    server(account, "Outgoing", address, out);
+    flag(account, "OutgoingPasswordSameAsIncomingPassword", true);
+    header(account, "com.apple.mail.managed", address, "account");
+    StringBuilder profile = new StringBuilder();
+    profile.append("<key>PayloadContent</key>\n<array>\n<dict>\n").append(account);
+    profile.append("</dict>\n</array>\n");
+    header(profile, "Configuration", address, "profile");
+    return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+        + "<!DOCTYPE plist PUBLIC \"-//Apple//DTD PLIST 1.0//EN\""
+        + " \"http://www.apple.com/DTDs/PropertyList-1.0.dtd\">\n"
+        + "<plist version=\"1.0\">\n<dict>\n"
+        + profile
+        + "</dict>\n</plist>\n";
+  }
+
+  private static void server(StringBuilder xml, String way, String address, Server server) {
+    text(xml, way + "MailServerHostName", server.host());
+    xml.append("<key>").append(way).append("MailServerPortNumber</key>\n");
+    xml.append("<integer>").append(server.port()).append("</integer>\n");
+    flag(xml, way + "MailServerUseSSL", true);
+    text(xml, way + "MailServerAuthentication", "EmailAuthPassword");
+    text(xml, way + "MailServerUsername", address);
+  }
+
+  /** The same address has the same profile, so that a second one replaces the first. */
+  private static void header(StringBuilder xml, String type, String address, String part) {
+    String domain = address.substring(address.lastIndexOf('@') + 1);
+    String name = part + " " + address;
+    UUID id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+    text(xml, "PayloadType", type);
+    text(xml, "PayloadDisplayName", address);
+    text(xml, "PayloadIdentifier", domain + "." + id.toString().toLowerCase(Locale.ROOT));
+    text(xml, "PayloadUUID", id.toString().toUpperCase(Locale.ROOT));
+    xml.append("<key>PayloadVersion</key>\n<integer>1</integer>\n");
+  }
+
+  private static void text(StringBuilder xml, String key, String value) {
+    xml.append("<key>").append(key).append("</key>\n<string>");
+    xml.append(XmlResponses.escape(value)).append("</string>\n");
+  }
+
+  private static void flag(StringBuilder xml, String key, boolean value) {
+    xml.append("<key>").append(key).append("</key>\n<").append(value).append("/>\n");
+  }
+}

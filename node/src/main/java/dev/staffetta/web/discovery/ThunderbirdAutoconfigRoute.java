@@ -1,0 +1,89 @@
+package dev.staffetta.web.discovery;
+
+import dev.staffetta.web.WebContext;
+import dev.staffetta.web.WebRoute;
+import dev.staffetta.web.discovery.MailClientEndpoints.Server;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * Serves the autoconfig document that Thunderbird and other clients fetch from {@code
+ * autoconfig.DOMAIN}, also without TLS, or from {@code /.well-known} on the domain itself.
+ */
+public final class ThunderbirdAutoconfigRoute extends WebRoute {
+  private static final String FILE = "config-v1.1.xml";
+  private static final String HOST = "autoconfig.";
+
+  private final MailClientEndpoints servers;
+
+  public ThunderbirdAutoconfigRoute(WebContext context) {
+    super(context);
+    this.servers = MailClientEndpoints.of(context.settings());
+  }
+
+  @Override
+  public Route route() {
+    return concat(
+        pathPrefix("mail", () -> path(FILE, this::file)),
+        pathPrefix(
+            ".well-known",
+            () ->
+                pathPrefix("autoconfig", () -> pathPrefix("mail", () -> path(FILE, this::file)))));
+  }
+
+  private Route file() {
+    return get(() -> extractRequest(request -> complete(answer(request))));
+  }
+
+  private HttpResponse answer(HttpRequest request) {
+    String host = request.getUri().getHost().address();
+    Optional<String> domain =
+        request
+            .getUri()
+            .query()
+            .get("emailaddress")
+            .flatMap(MailClientEndpoints::address)
+            .map(address -> address.substring(address.lastIndexOf('@') + 1))
+            .or(
+                () ->
+                    MailClientEndpoints.domain(
+                        host.startsWith(HOST) ? host.substring(HOST.length()) : host));
+    return domain
+        .map(name -> XmlResponses.response(document(name, servers)))
+        .orElseGet(() -> text(StatusCodes.NOT_FOUND, "there are no settings for this name"));
+  }
+
+  static String document(String domain, MailClientEndpoints servers) {
+    StringBuilder xml = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+    xml.append("<clientConfig version=\"1.1\">\n");
+    xml.append("  <emailProvider id=\"").append(XmlResponses.escape(domain)).append("\">\n");
+    for (String name : new String[] {"domain", "displayName", "displayShortName"}) {
+      xml.append("    ").append(element(name, domain)).append('\n');
+    }
+    servers.incoming().forEach(server -> append(xml, "incomingServer", server));
+    servers.outgoing().forEach(server -> append(xml, "outgoingServer", server));
+    return xml.append("  </emailProvider>\n</clientConfig>\n").toString();
+  }
+
+  private static void append(StringBuilder xml, String kind, Server server) {
+    xml.append("    <").append(kind).append(" type=\"").append(server.protocol()).append("\">\n");
+    String[][] elements = {
+      {"hostname", server.host()},
+      {"port", Integer.toString(server.port())},
+      {"socketType", server.startsWithTls() ? "SSL" : "STARTTLS"},
+      {"authentication", "password-cleartext"},
+      {"username", "%EMAILADDRESS%"}
+    };
+    for (String[] element : elements) {
+      xml.append("      ").append(element(element[0], element[1])).append('\n');
+    }
+    xml.append("    </").append(kind).append(">\n");
+  }
+
+  private static String element(String name, String text) {
+    return "<" + name + ">" + XmlResponses.escape(text) + "</" + name + ">";
+  }
+}

@@ -1,0 +1,35 @@
+package dev.staffetta.web.discovery;
+
+import java.nio.charset.StandardCharsets;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+
+/** Escapes text for XML and builds XML responses. */
+final class XmlResponses {
+  static final ContentType.WithCharset TYPE = ContentTypes.TEXT_XML_UTF8;
+
+  private XmlResponses() {}
+
+  /** A stranger's words as text between two tags. */
+  static String escape(String words) {
+    return words
+        .replace("&", "&amp;")
+        .replace("<", "&lt;")
+        .replace(">", "&gt;")
+        .replace("\"", "&quot;");
+  }
+
+  static HttpResponse response(String document) {
+    return HttpResponse.create().withEntity(TYPE, document.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** A document of a type of its own. */
+  static HttpResponse response(String subtype, String document) {
+    return HttpResponse.create()
+        .withEntity(
+            ContentTypes.create(MediaTypes.applicationBinary(subtype, false)),
+            document.getBytes(StandardCharsets.UTF_8));
+  }
+}

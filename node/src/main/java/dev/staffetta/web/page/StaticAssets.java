@@ -1,0 +1,236 @@
+package dev.staffetta.web.page;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.JarURLConnection;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * The static files of webmail and the admin console, and the libraries they use, read and
+ * compressed once.
+ *
+ * <p>All are served below a path that contains a hash of them all, so browsers can cache them
+ * forever and no URL ever changes its content. Modules refer to each other by relative paths, which
+ * work below any hash.
+ */
+public final class StaticAssets extends AllDirectives {
+  private static final String FOLDER = "page";
+
+  /** Files of the libraries' artifacts, which stand as {@code lib/ARTIFACT/FILE}. */
+  private static final Map<String, List<String>> LIBRARIES =
+      Map.of(
+          "lit-html",
+          List.of(
+              "lit-html.js",
+              "directive.js",
+              "directive-helpers.js",
+              "directives/guard.js",
+              "directives/live.js",
+              "directives/repeat.js"),
+          "dompurify",
+          List.of("dist/purify.es.mjs"));
+
+  /** In a page: which folders' modules it is going to load. */
+  private static final Pattern MODULES = Pattern.compile("<!-- modules of ([a-z /-]+) -->");
+
+  private static final String CACHE_IMMUTABLE = "public, max-age=31536000, immutable";
+  private static final String CACHE_REVALIDATE = "no-cache";
+
+  private final Map<String, StaticAsset> files;
+  private final String hash;
+
+  private StaticAssets(SortedMap<String, byte[]> contents) {
+    this.hash = hash(contents);
+    this.files =
+        contents.entrySet().stream()
+            .collect(
+                Collectors.toUnmodifiableMap(
+                    Map.Entry::getKey,
+                    file ->
+                        StaticAsset.of(
+                            file.getKey(),
+                            file.getKey().endsWith(".html")
+                                ? page(file.getValue(), contents)
+                                : file.getValue())));
+  }
+
+  /** Those of this build, read when they are first asked for. */
+  public static StaticAssets ofThisBuild() {
+    return LazyHolder.FILES;
+  }
+
+  private static final class LazyHolder {
+    static final StaticAssets FILES = load();
+  }
+
+  private static StaticAssets load() {
+    SortedMap<String, byte[]> contents = new TreeMap<>();
+    try {
+      readOwn(contents);
+      for (Map.Entry<String, List<String>> library : LIBRARIES.entrySet()) {
+        readLibrary(library.getKey(), library.getValue(), contents);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("the pages' files cannot be read", e);
+    }
+    return new StaticAssets(contents);
+  }
+
+  /** They lie in a folder, or in a jar when the product is packaged. */
+  private static void readOwn(SortedMap<String, byte[]> contents) throws IOException {
+    // One of the files, since others may have a folder of this name.
+    URL one = resource(FOLDER + "/mail.html");
+    try {
+      if (one.openConnection() instanceof JarURLConnection jar) {
+        try (FileSystem packed = FileSystems.newFileSystem(Path.of(jar.getJarFileURL().toURI()))) {
+          readFolder(packed.getPath(FOLDER), contents);
+        }
+      } else {
+        readFolder(Path.of(one.toURI()).getParent(), contents);
+      }
+    } catch (URISyntaxException e) {
+      throw new IOException("no file can be found at " + one, e);
+    }
+  }
+
+  private static void readFolder(Path folder, SortedMap<String, byte[]> contents)
+      throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        contents.put(
+            folder.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
+      }
+    }
+  }
+
+  /** As artifacts of mvnpm have them: in a folder named by the version. */
+  private static void readLibrary(
+      String artifact, List<String> names, SortedMap<String, byte[]> contents) throws IOException {
+    Properties about = new Properties();
+    try (InputStream in =
+        resource("META-INF/maven/org.mvnpm/" + artifact + "/pom.properties").openStream()) {
+      about.load(in);
+    }
+    String folder =
+        "META-INF/resources/_static/" + artifact + "/" + about.getProperty("version") + "/";
+    for (String name : names) {
+      try (InputStream in = resource(folder + name).openStream()) {
+        contents.put(
+            "lib/" + artifact + "/" + name.replaceFirst("\\.mjs$", ".js"), in.readAllBytes());
+      }
+    }
+  }
+
+  private static URL resource(String name) throws IOException {
+    return Optional.ofNullable(StaticAssets.class.getClassLoader().getResource(name))
+        .orElseThrow(() -> new IOException("there is no " + name + " on the class path"));
+  }
+
+  private static String hash(SortedMap<String, byte[]> contents) {
+    Hasher hasher = Hashing.sha256().newHasher();
+    contents.forEach(
+        (name, bytes) ->
+            hasher.putString(name, StandardCharsets.UTF_8).putInt(bytes.length).putBytes(bytes));
+    return hasher.hash().toString().substring(0, 16);
+  }
+
+  /**
+   * A page that knows where its files are, and has its modules loaded at once, not one after the
+   * other as each names the next.
+   */
+  private byte[] page(byte[] written, SortedMap<String, byte[]> contents) {
+    String located = new String(written, StandardCharsets.UTF_8).replace("{files}", path());
+    return MODULES
+        .matcher(located)
+        .replaceAll(
+            named ->
+                Stream.of(named.group(1).split(" "))
+                    .flatMap(folder -> modules(folder + "/", contents))
+                    .map(
+                        name -> "<link rel=\"modulepreload\" href=\"" + path() + "/" + name + "\">")
+                    .collect(Collectors.joining("\n")))
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Stream<String> modules(String folder, SortedMap<String, byte[]> contents) {
+    return contents.keySet().stream()
+        .filter(name -> name.startsWith(folder) && name.endsWith(".js"))
+        .filter(name -> name.indexOf('/', folder.length()) < 0);
+  }
+
+  private String path() {
+    return "/" + FOLDER + "/" + hash;
+  }
+
+  /**
+   * A page at {@code /}, and the files of all below {@code /page}.
+   *
+   * @param name of the page's file
+   * @param nodes where else the page may go on at that moment, as {@code https://mail2.example.com}
+   */
+  public Route route(String name, Supplier<CompletionStage<List<String>>> nodes) {
+    StaticAsset page = files.get(name);
+    return concat(
+        pathSingleSlash(
+            () ->
+                get(
+                    () ->
+                        onSuccess(
+                            nodes.get(),
+                            there ->
+                                extractRequest(
+                                    request ->
+                                        complete(
+                                            page.withNodeOrigins(there)
+                                                .response(request, CACHE_REVALIDATE)))))),
+        pathPrefix(
+            FOLDER,
+            () ->
+                pathPrefix(
+                    PathMatchers.segment(),
+                    version ->
+                        path(PathMatchers.remaining(), part -> get(() -> part(version, part))))));
+  }
+
+  /** While a cluster is upgraded, another node's page may ask here: it gets what there is. */
+  private Route part(String version, String name) {
+    String caching = version.equals(hash) ? CACHE_IMMUTABLE : CACHE_REVALIDATE;
+    return extractRequest(
+        request ->
+            complete(
+                Optional.ofNullable(files.get(name))
+                    .map(file -> file.response(request, caching))
+                    .orElseGet(StaticAssets::noSuchFile)));
+  }
+
+  private static HttpResponse noSuchFile() {
+    return HttpResponse.create()
+        .withStatus(StatusCodes.NOT_FOUND)
+        .withEntity("there is no such file\n");
+  }
+}

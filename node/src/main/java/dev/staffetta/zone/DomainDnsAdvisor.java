@@ -1,0 +1,18 @@
+package dev.staffetta.zone;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * An administrator's queries about a domain's DNS records. They are refused if the domain does not
+ * exist.
+ */
+public interface DomainDnsAdvisor {
+  /** The records that it should have. */
+  CompletionStage<DomainZone> records(String domain);
+
+  /** Whether it has them, and whether strangers reach the nodes. */
+  CompletionStage<DomainCheckReport> check(String domain);
+
+  /** The policy by which others send mail here over TLS; refused where there is none now. */
+  CompletionStage<String> tlsPolicy();
+}

@@ -1,0 +1,70 @@
+package dev.staffetta.zone;
+
+import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.placement.ClusterNodeService.NodeMember;
+import dev.staffetta.placement.DesiredNodeState;
+import dev.staffetta.placement.MailHost;
+import dev.staffetta.placement.NodeRecord;
+import dev.staffetta.placement.NodeStatusReport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The nodes as they are seen from the internet. A node that is down is included as last seen, since
+ * it may receive mail again at any moment. Thread-safe.
+ */
+final class PublicMailHosts {
+  private final ClusterNodeService nodes;
+  private final Map<String, MailHost> lastSeen = new ConcurrentHashMap<>();
+
+  PublicMailHosts(ClusterNodeService nodes) {
+    this.nodes = nodes;
+  }
+
+  /**
+   * Those that take mail.
+   *
+   * @param awake those that answer now
+   * @param silent names of nodes that do not answer and were never seen here
+   */
+  record KnownHosts(List<MailHost> hosts, List<MailHost> awake, List<String> silent) {
+    KnownHosts {
+      hosts = List.copyOf(hosts);
+      awake = List.copyOf(awake);
+      silent = List.copyOf(silent);
+    }
+  }
+
+  /** Fails with a refusal when nobody can tell which nodes there are. */
+  CompletionStage<KnownHosts> current() {
+    return nodes.records().thenCombine(nodes.members(), this::known);
+  }
+
+  private KnownHosts known(List<NodeRecord> records, List<NodeMember> members) {
+    Map<String, MailHost> answering = new HashMap<>();
+    for (NodeMember member : members) {
+      member
+          .report()
+          .flatMap(NodeStatusReport::host)
+          .ifPresent(host -> answering.put(member.node(), host));
+    }
+    lastSeen.putAll(answering);
+    List<MailHost> hosts = new ArrayList<>();
+    List<MailHost> awake = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    for (NodeRecord record : records) {
+      if (record.state() == DesiredNodeState.JOINED
+          || record.state() == DesiredNodeState.DRAINING) {
+        Optional.ofNullable(lastSeen.get(record.node()))
+            .ifPresentOrElse(hosts::add, () -> silent.add(record.node()));
+        Optional.ofNullable(answering.get(record.node())).ifPresent(awake::add);
+      }
+    }
+    return new KnownHosts(hosts, awake, silent);
+  }
+}

@@ -1,0 +1,332 @@
+package dev.staffetta.acme;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.config.AcmeSettings;
+import dev.staffetta.relay.route.ZoneServer;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What becomes of certificates while nodes die and time goes by. */
+class CertificateRenewerTest {
+  private static final String NAME = "mail.example.com";
+  private static final Duration LIFE = Duration.ofHours(1);
+
+  /** By then two thirds of it are over. */
+  private static final Duration RENEWED = Duration.ofMinutes(41);
+
+  @TempDir private Path directory;
+  private final ZoneServer zone = ZoneServer.start();
+
+  private volatile List<String> names = List.of(NAME);
+
+  /** How much later it is than it was. */
+  private volatile Duration later = Duration.ZERO;
+
+  private Pebble pebble;
+
+  @BeforeEach
+  void start() throws Exception {
+    pebble = Pebble.startBelieving(directory, zone, LIFE);
+  }
+
+  @AfterEach
+  void stop() {
+    if (pebble != null) {
+      pebble.close();
+    }
+    zone.close();
+  }
+
+  /** What ends a node: nothing that it does afterwards counts. */
+  private static final class Death extends Error {
+    private static final long serialVersionUID = 1;
+  }
+
+  /** A node's time, in things done: papers that were changed, requests that were answered. */
+  private static final class Life {
+    private final int steps;
+    private int done;
+
+    Life(int steps) {
+      this.steps = steps;
+    }
+
+    /** Whether the node lives after one more. */
+    synchronized boolean lives() {
+      return ++done < steps;
+    }
+
+    /** Changes a paper; the dead change none. */
+    void change(Runnable paper) {
+      if (isOver()) {
+        throw new Death();
+      }
+      paper.run();
+      if (!lives()) {
+        throw new Death();
+      }
+    }
+
+    private synchronized boolean isOver() {
+      return done >= steps;
+    }
+
+    /** Looks until the end; how many steps that were. */
+    int live(CertificateRenewer keeper) throws InterruptedException {
+      try {
+        keeper.renewIfNeeded();
+      } catch (Death e) {
+        // As was meant.
+      }
+      synchronized (this) {
+        return done;
+      }
+    }
+  }
+
+  /** How a paper is changed. */
+  private interface Kept {
+    void change(Runnable paper) throws BlockingCertificateStore.ClusterUnavailableException;
+  }
+
+  private CertificateRenewer keeper(
+      RecordingAcmeProxy authority, Map<String, String> all, Kept kept) throws Exception {
+    return keeper(authority, all, kept, () -> Instant.now().plus(later));
+  }
+
+  private CertificateRenewer keeper(
+      RecordingAcmeProxy authority, Map<String, String> all, Kept kept, InstantSource clock)
+      throws Exception {
+    return new CertificateRenewer(
+        new AcmeSettings(
+            Optional.of(authority.directory()),
+            Optional.empty(),
+            AcmeSettings.Challenge.HTTP_01,
+            Optional.empty(),
+            Optional.of(authority.ca(directory))),
+        new BlockingCertificateStore() {
+          @Override
+          public Optional<String> read(String name) {
+            return Optional.ofNullable(all.get(name));
+          }
+
+          @Override
+          public List<String> names(String beginning) {
+            return all.keySet().stream().filter(name -> name.startsWith(beginning)).toList();
+          }
+
+          @Override
+          public void write(String name, String text) throws ClusterUnavailableException {
+            kept.change(() -> all.put(name, text));
+          }
+
+          @Override
+          public void delete(String name) throws ClusterUnavailableException {
+            kept.change(() -> all.remove(name));
+          }
+        },
+        () -> CompletableFuture.completedStage(List.of(names)),
+        () -> true,
+        clock);
+  }
+
+  private static X509Certificate certificate(Map<String, String> all) throws Exception {
+    return PemCodec.chain(all.get(AcmeEntryNames.CERTIFICATE + NAME)).get(0);
+  }
+
+  /** Whether the answer lies there when the authority is told to look for it. */
+  private static void look(
+      RecordingAcmeProxy authority, Map<String, String> all, AtomicBoolean unanswered) {
+    List<RecordingAcmeProxy.Request> requests = authority.requests();
+    RecordingAcmeProxy.Request last = requests.get(requests.size() - 1);
+    if (last.path().startsWith("/chalZ/")
+        && last.payload().equals("{}")
+        && all.keySet().stream().noneMatch(name -> name.startsWith(AcmeEntryNames.TOKEN))) {
+      unanswered.set(true);
+    }
+  }
+
+  /** A node dies after so many steps, and the next one looks; how many steps the first one did. */
+  private int dies(int steps) throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      Life life = new Life(steps);
+      CertificateRenewer first = keeper(authority, all, life::change);
+      AtomicBoolean unanswered = new AtomicBoolean();
+      authority.onStep(
+          () -> {
+            look(authority, all, unanswered);
+            return life.lives();
+          });
+      int done = life.live(first);
+      authority.onStep(
+          () -> {
+            look(authority, all, unanswered);
+            return true;
+          });
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      String certificate = all.get(AcmeEntryNames.CERTIFICATE + NAME);
+      assertThat(certificate).as("after %d steps, of %s", steps, authority.requests()).isNotNull();
+      assertThat(unanswered).as("after %d steps", steps).isFalse();
+      assertThat(authority.count("/sign-me-up", 201)).as("accounts, %d steps", steps).isOne();
+      assertThat(authority.count("/finalize-order/", 200))
+          .as("certificates, %d steps", steps)
+          .isOne();
+
+      keeper(authority, all, Runnable::run, () -> Instant.now().plus(RENEWED)).renewIfNeeded();
+      assertThat(all.keySet())
+          .as("after %d steps, of %s", steps, authority.requests())
+          .containsExactlyInAnyOrder(
+              AcmeEntryNames.CERTIFICATE + NAME, AcmeEntryNames.account(authority.directory()));
+      assertThat(all.get(AcmeEntryNames.CERTIFICATE + NAME)).isNotEqualTo(certificate);
+      return done;
+    }
+  }
+
+  @Test
+  void whereverANodeDiesTheNextOneGoesOnAndNothingIsAskedForTwice() throws Exception {
+    int steps = dies(Integer.MAX_VALUE);
+    assertThat(steps).isGreaterThan(10);
+    ExecutorService threads = Executors.newFixedThreadPool(steps);
+    try {
+      List<Future<Integer>> deaths = new ArrayList<>();
+      for (int step = 1; step <= steps; step++) {
+        int last = step;
+        deaths.add(threads.submit(() -> dies(last)));
+      }
+      for (Future<Integer> death : deaths) {
+        death.get(8, TimeUnit.MINUTES);
+      }
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  @Test
+  void aShortLifeIsRenewedAfterTwoThirdsWithTheSameKey() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      CertificateRenewer keeper = keeper(authority, all, Runnable::run);
+      keeper.renewIfNeeded();
+      X509Certificate first = certificate(all);
+      later = Duration.ofMinutes(25);
+      keeper.renewIfNeeded();
+      assertThat(certificate(all)).isEqualTo(first);
+      later = RENEWED;
+      keeper.renewIfNeeded();
+      assertThat(certificate(all)).isNotEqualTo(first);
+      assertThat(certificate(all).getPublicKey()).isEqualTo(first.getPublicKey());
+    }
+  }
+
+  @Test
+  void theAuthorityMaySayWhenToRenewAndHearsWhatIsReplaced() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    Instant now = Instant.now();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      authority.renewal(now.plus(Duration.ofMinutes(50)), now.plus(Duration.ofMinutes(55)));
+      CertificateRenewer keeper = keeper(authority, all, Runnable::run);
+      keeper.renewIfNeeded();
+      X509Certificate first = certificate(all);
+      later = Duration.ofMinutes(45);
+      keeper.renewIfNeeded();
+      assertThat(certificate(all)).isEqualTo(first);
+      // All at once: the authority has to revoke it.
+      authority.renewal(now.minus(Duration.ofMinutes(2)), now.minus(Duration.ofMinutes(1)));
+      later = Duration.ofMinutes(47);
+      keeper.renewIfNeeded();
+      assertThat(certificate(all)).isNotEqualTo(first);
+      assertThat(authority.requests())
+          .filteredOn(request -> request.path().equals("/order-plz"))
+          .extracting(request -> request.payload().contains("\"replaces\""))
+          .containsExactly(false, true);
+    }
+  }
+
+  @Test
+  void aNodeThatIsDownCostsNoOtherCertificate() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      names = List.of("a.example.com", NAME);
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      String first = all.get(AcmeEntryNames.CERTIFICATE + "a.example.com");
+      names = List.of(NAME);
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      assertThat(authority.count("/finalize-order/", 200)).isOne();
+
+      later = RENEWED;
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      assertThat(certificate(all).getPublicKey())
+          .as("what DNS says of it")
+          .isEqualTo(PemCodec.keys(first).getPublic());
+    }
+  }
+
+  @Test
+  void noNodeAsksAnAuthorityAgainAndAgainThatFails() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      authority.breakDown("/authZ/");
+      CertificateRenewer keeper = keeper(authority, all, Runnable::run);
+      keeper.renewIfNeeded();
+      int asked = authority.requests().size();
+      later = Duration.ofMinutes(1);
+      keeper.renewIfNeeded();
+      assertThat(authority.requests()).hasSize(asked);
+      // Others take over, or it is started again.
+      for (int other = 0; other < 5; other++) {
+        keeper(authority, all, Runnable::run).renewIfNeeded();
+      }
+      assertThat(authority.count("/authZ/", 503)).isEqualTo(3);
+
+      authority.breakDown("none");
+      later = Duration.ofMinutes(62);
+      keeper.renewIfNeeded();
+      assertThat(certificate(all)).isNotNull();
+      assertThat(authority.count("/order-plz", 201)).isOne();
+    }
+  }
+
+  @Test
+  void whoHadNoAnswerFromTheClusterGoesOnAtTheNextLook() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      AtomicInteger changes = new AtomicInteger();
+      CertificateRenewer keeper =
+          keeper(
+              authority,
+              all,
+              paper -> {
+                paper.run();
+                if (changes.incrementAndGet() == 4) {
+                  throw new BlockingCertificateStore.ClusterUnavailableException(
+                      new TimeoutException("no majority"));
+                }
+              });
+      keeper.renewIfNeeded();
+      keeper.renewIfNeeded();
+      assertThat(certificate(all)).isNotNull();
+    }
+  }
+}

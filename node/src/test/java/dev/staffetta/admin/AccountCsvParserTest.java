@@ -1,0 +1,84 @@
+package dev.staffetta.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.admin.AccountCsvParser.Row;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AccountCsvParserTest {
+  private static final Row ALICE = new Row.Account("alice@example.com", "one two");
+  private static final Row BOB = new Row.Account("bob@example.com", "a,b;c");
+
+  /** Every file has alice and bob, as some program or person saves them; ¶ ends a line. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alice@example.com,one two¶bob@example.com,\"a,b;c\"",
+        "alice@example.com, one two ¶\"bob@example.com\" , \"a,b;c\" ",
+        "address,password¶alice@example.com,one two¶bob@example.com,\"a,b;c\"",
+        "\uFEFFE-Mail;Passwort¶alice@example.com;one two¶bob@example.com;\"a,b;c\"¶;¶",
+        "alice@example.com;one two;¶bob@example.com;\"a,b;c\";¶;;",
+        "alice@example.com\tone two¶bob@example.com\ta,b;c",
+        "Our people in 2026,,¶,,¶Address,Password,¶alice@example.com,one"
+            + " two,¶bob@example.com,\"a,b;c\",",
+        "Our people¶alice@example.com,one two¶bob@example.com,\"a,b;c\"",
+        "sep=;¶User name;Password¶alice@example.com;one two¶bob@example.com;\"a,b;c\"",
+        "Nom;Mot de passe;Courriel¶Martin, Alice;one"
+            + " two;alice@example.com¶;\"a,b;c\";bob@example.com",
+        "alice@example.com,\u00A0one two\u00A0\r¶bob@example.com,\"a,b;c\"\r¶\r¶",
+        "First Name [Required],Email Address [Required],Password"
+            + " [Required]¶Alice,alice@example.com,one two¶Bob,bob@example.com,\"a,b;c\"",
+      })
+  void aListIsReadAsPeopleSaveIt(String file) {
+    assertThat(read(file.replace('¶', '\n'))).containsExactly(ALICE, BOB);
+  }
+
+  @Test
+  void inQuotesEachSpaceCounts() {
+    assertThat(read("a@example.com,\" x \""))
+        .containsExactly(new Row.Account("a@example.com", " x "));
+    assertThat(read("a@example.com,\"x\"\"y\""))
+        .containsExactly(new Row.Account("a@example.com", "x\"y"));
+  }
+
+  @Test
+  void whatCannotBeReadIsTold() {
+    assertThat(
+            read(
+                """
+                user1,secret1
+                alice@example.com
+                alice@example.com,
+                alice@example.com,x,Alice
+                alice@example.com,"x
+                alice@example.com,x
+                Alice@example.com,y
+                """))
+        .extracting(row -> row instanceof Row.Unreadable unreadable ? unreadable.error() : "read")
+        .satisfiesExactly(
+            // An address without its domain: that is for whoever makes the account to say.
+            error -> assertThat(error).isEqualTo("read"),
+            error -> assertThat(error).contains("no comma"),
+            error -> assertThat(error).isEqualTo("no password"),
+            error -> assertThat(error).contains("more than two fields"),
+            error -> assertThat(error).contains("not closed"),
+            error -> assertThat(error).isEqualTo("read"),
+            error -> assertThat(error).isEqualTo("stands in line 6 already"));
+  }
+
+  private static List<Row> read(String file) {
+    AccountCsvParser table = new AccountCsvParser(true);
+    List<Row> rows = new ArrayList<>();
+    long number = 0;
+    for (String line : file.lines().toList()) {
+      number++;
+      rows.add(table.read(line, number));
+    }
+    rows.removeIf(Row.Ignored.class::isInstance);
+    return rows;
+  }
+}

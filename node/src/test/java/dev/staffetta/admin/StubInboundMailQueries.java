@@ -1,0 +1,73 @@
+package dev.staffetta.admin;
+
+import dev.staffetta.dmarc.DmarcPolicy;
+import dev.staffetta.dmarc.report.DmarcDisposition;
+import dev.staffetta.dmarc.report.DmarcReportRow;
+import dev.staffetta.dmarc.report.DmarcReportedMessage;
+import dev.staffetta.dmarc.report.PublishedPolicy;
+import dev.staffetta.incoming.learning.SpamVerdictExplainer;
+import dev.staffetta.incoming.reports.ReceivedDmarcReport;
+import dev.staffetta.model.AccountId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** One message that is junk, and one report on example.com. */
+public final class StubInboundMailQueries implements InboundMailQueries {
+  @Override
+  public CompletionStage<Optional<SpamVerdictExplainer.VerdictExplanation>> explain(
+      AccountId account, String messageId) {
+    return CompletableFuture.completedFuture(
+        messageId.equals("<1@pills.example>")
+            ? Optional.of(
+                new SpamVerdictExplainer.VerdictExplanation(
+                    "Junk",
+                    "cheap \u001b[31mpills",
+                    List.of("mx.example.com; spf=fail"),
+                    false,
+                    true,
+                    List.of("the word 'pills' (in 9 junk and 0 good mails)"),
+                    List.of()))
+            : Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<List<ReceivedDmarcReport>> reports(String domain) {
+    return CompletableFuture.completedFuture(
+        domain.equals("example.com") ? List.of(report()) : List.of());
+  }
+
+  private static ReceivedDmarcReport report() {
+    DmarcReportedMessage mail =
+        new DmarcReportedMessage(
+            "192.0.2.1",
+            DmarcDisposition.REJECT,
+            false,
+            true,
+            Optional.empty(),
+            "example.com",
+            "far.example",
+            List.of(),
+            Optional.empty());
+    return new ReceivedDmarcReport(
+        "far.example",
+        "Far Ltd",
+        "a@far.example",
+        "1@far.example",
+        Instant.parse("2026-12-19T00:00:00Z"),
+        Instant.parse("2026-12-19T23:59:59Z"),
+        new PublishedPolicy(
+            "example.com",
+            DmarcPolicy.REJECT,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            false,
+            false,
+            "0"),
+        List.of(new DmarcReportRow(mail, 17)),
+        0);
+  }
+}

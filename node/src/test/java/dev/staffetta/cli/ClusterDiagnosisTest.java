@@ -1,0 +1,129 @@
+package dev.staffetta.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.admin.ClusterStatus.MoveStatus;
+import dev.staffetta.admin.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ClusterDiagnosisTest {
+  private static final String TIME = "2026-12-19T21:30:05Z";
+
+  @Test
+  void aClusterWithAllItsReplicasIsWell() {
+    assertThat(
+            diagnosis(
+                    List.of(node("node1", "up"), node("node2", "draining"), node("node3", "up")),
+                    partition(0, "ready", "node1", "node2", "node3"))
+                .all())
+        .isEmpty();
+    assertThat(
+            diagnosis(
+                    List.of(node("node1", "up"), node("node2", "removed")),
+                    partition(0, "ready", "node1"))
+                .all())
+        .as("one node that is all there is")
+        .isEmpty();
+  }
+
+  @Test
+  void aCopyToANodeThatIsNoReplicaYetIsNotHealthy() {
+    ClusterStatus whole =
+        diagnosis(
+                List.of(node("node1", "up"), node("node2", "up"), node("node3", "up")),
+                partition(0, "ready", "node1", "node2", "node3"))
+            .status();
+    List<MoveStatus> moves = List.of(new MoveStatus(0, "node4", "copying to node4", 123, 811, 9));
+    ClusterStatus copying =
+        new ClusterStatus(
+            whole.nodes(),
+            whole.spread(),
+            whole.partitions(),
+            whole.listeners(),
+            moves,
+            whole.queue());
+    assertThat(new ClusterDiagnosis(copying).all())
+        .containsExactly("partition 0 on node4: copying");
+  }
+
+  @Test
+  void theOneThatIsLeftSaysWhoIsMissingAndWhatCanBeDone() {
+    ClusterDiagnosis diagnosis =
+        diagnosis(
+            List.of(node("node1", "starting"), node("node2", "down"), node("node3", "down")),
+            partition(0, "no leader", "node1", "node2", "node3"),
+            partition(1, "no leader", "node1", "node2", "node3"));
+    assertThat(diagnosis.outage()).hasSize(3);
+    assertThat(diagnosis.outage().get(0))
+        .startsWith("all partitions without a majority of replicas")
+        .endsWith(
+            "missing: node2 (last heard of at "
+                + TIME
+                + "), node3 (last heard of at "
+                + TIME
+                + ")");
+    assertThat(diagnosis.outage().get(2)).contains("staffetta recover", "is lost");
+    assertThat(diagnosis.all()).contains("node1 is starting").containsAll(diagnosis.outage());
+  }
+
+  @Test
+  void fewerReplicasThanNodesCouldHoldAreNotWell() {
+    assertThat(
+            diagnosis(
+                    List.of(node("node1", "up"), node("node2", "up"), node("node3", "up")),
+                    partition(0, "ready", "node1", "node2", "node3"),
+                    partition(1, "ready", "node1"),
+                    partition(2, "ready", "node1"))
+                .all())
+        .singleElement()
+        .asString()
+        .startsWith("partitions 1, 2: 1 of 3 replicas");
+  }
+
+  @Test
+  void aReplicaThatCannotRunIsNamed() {
+    PartitionStatus ill =
+        new PartitionStatus(
+            0,
+            "node1",
+            "ready",
+            1,
+            1,
+            0,
+            1,
+            List.of(
+                new ReplicaStatus("node1", "ready", 1, 0, 1),
+                new ReplicaStatus("node2", "a block is damaged", 1, 0, 1)));
+    assertThat(diagnosis(List.of(node("node1", "up"), node("node2", "up")), ill).all())
+        .containsExactly("partition 0 on node2: a block is damaged");
+  }
+
+  private static ClusterDiagnosis diagnosis(List<NodeStatus> nodes, PartitionStatus... partitions) {
+    return new ClusterDiagnosis(
+        new ClusterStatus(
+            nodes, List.of(), List.of(partitions), List.of(), List.of(), Optional.empty()));
+  }
+
+  private static NodeStatus node(String name, String state) {
+    return new NodeStatus(
+        name, state, "joined", "up", true, "1", 7, 5, 1, 1, 1, 1, 1, 1, Optional.of(TIME));
+  }
+
+  private static PartitionStatus partition(int number, String state, String... nodes) {
+    return new PartitionStatus(
+        number,
+        state.equals("ready") ? nodes[0] : "none",
+        state,
+        1,
+        1,
+        0,
+        1,
+        Arrays.stream(nodes).map(node -> new ReplicaStatus(node, "ready", 1, 0, 1)).toList());
+  }
+}

@@ -1,0 +1,142 @@
+package dev.staffetta.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.staffetta.admin.StubQueueAdmin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Programs that were written for released builds go on working: what {@code released/programs.txt}
+ * has them call ends as it did, and every field that they may read is there.
+ */
+class ScriptCompatibilityTest {
+  private static final String ANSWERED = " => ";
+  private static final String COMMAND = "staffetta ";
+
+  @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
+  private final HttpClient http = HttpClient.newHttpClient();
+
+  @Test
+  void whatIsCalledAnswersAsItDid() throws Exception {
+    List<String> toBeAdded = new ArrayList<>();
+    List<String> broken = new ArrayList<>();
+    for (String line : lines()) {
+      int end = line.lastIndexOf(ANSWERED);
+      String call = end < 0 ? line : line.substring(0, end);
+      List<String> answer = call.startsWith(COMMAND) ? run(call) : request(call);
+      if (end < 0) {
+        toBeAdded.add(call + ANSWERED + String.join(" ", answer));
+      } else {
+        List<String> promised = List.of(line.substring(end + ANSWERED.length()).split(" "));
+        if (!promised.get(0).equals(answer.get(0)) || !answer.containsAll(promised)) {
+          broken.add(call + "\n  promised " + promised + "\n  but is   " + answer);
+        }
+      }
+    }
+    assertThat(broken).isEmpty();
+    assertThat(toBeAdded)
+        .as("lines that need their answer: " + String.join("\n", toBeAdded))
+        .isEmpty();
+  }
+
+  private static List<String> lines() throws IOException {
+    try (InputStream file =
+        ScriptCompatibilityTest.class.getResourceAsStream("/released/programs.txt")) {
+      return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.startsWith("#"))
+          .toList();
+    }
+  }
+
+  private List<String> run(String call) throws IOException {
+    String[] words =
+        Arrays.stream(call.substring(COMMAND.length()).split(" "))
+            .map(this::filledIn)
+            .toArray(String[]::new);
+    node.forgetOutput();
+    boolean takesPassword = words[words.length - 1].equals("--password-stdin");
+    int code =
+        takesPassword
+            ? node.runWithPassword("kept-by-programs", Arrays.copyOf(words, words.length - 1))
+            : node.run(words);
+    List<String> answer = new ArrayList<>(List.of(Integer.toString(code)));
+    if (call.contains("--json")) {
+      answer.addAll(fields(node.out()));
+    }
+    return answer;
+  }
+
+  private List<String> request(String call) throws IOException, InterruptedException {
+    String[] parts = call.split(" ", 3);
+    String token = Files.readString(node.data().resolve("admin-token")).strip();
+    HttpResponse<String> response =
+        http.send(
+            HttpRequest.newBuilder(URI.create(node.url() + filledIn(parts[1])))
+                .method(parts[0], BodyPublishers.ofString(parts.length > 2 ? parts[2] : ""))
+                .header("Authorization", "Bearer " + token)
+                .build(),
+            BodyHandlers.ofString());
+    List<String> answer = new ArrayList<>(List.of(Integer.toString(response.statusCode())));
+    if (response.headers().firstValue("Content-Type").orElse("").contains("json")) {
+      answer.addAll(fields(response.body()));
+    }
+    return answer;
+  }
+
+  private String filledIn(String word) {
+    return switch (word) {
+      case "{accounts.csv}" -> file("accounts.csv", "frida@example.com,kept-by-frida\n");
+      case "{domains.csv}" -> file("domains.csv", "gus@fifth.example,kept-by-gus\n");
+      default -> word.replace("{message}", StubQueueAdmin.FIRST);
+    };
+  }
+
+  private String file(String name, String text) {
+    try {
+      Path file = Files.writeString(node.data().resolve(name), text);
+      return file.toString();
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static SortedSet<String> fields(String json) throws JsonProcessingException {
+    SortedSet<String> fields = new TreeSet<>();
+    collect("", new ObjectMapper().readTree(json), fields);
+    return fields;
+  }
+
+  private static void collect(String path, JsonNode value, SortedSet<String> fields) {
+    if (value.isObject()) {
+      value
+          .properties()
+          .forEach(field -> collect(path + "." + field.getKey(), field.getValue(), fields));
+    } else if (value.isArray()) {
+      value.forEach(element -> collect(path + "[]", element, fields));
+    } else {
+      fields.add(path + ":" + value.getNodeType().name().toLowerCase(Locale.ROOT));
+    }
+  }
+}

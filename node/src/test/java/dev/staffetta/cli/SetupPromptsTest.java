@@ -1,0 +1,220 @@
+package dev.staffetta.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.setup.NodeSetupOptions;
+import dev.staffetta.setup.SettingsFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** What {@code staffetta setup} says to who answers wrongly, or has no place for a node. */
+class SetupPromptsTest {
+  private static final String HOST = "Name of this machine in DNS";
+  private static final String CLIENTS = "Name that mail programs connect to";
+  private static final String ADDRESS = "Address by which the world reaches this machine";
+  private static final String CONTACT = "Your address, for certificates by Let's Encrypt";
+  private static final String ACCOUNT = "First account";
+
+  @TempDir private Path directory;
+  private final StringWriter out = new StringWriter();
+  private Path data = Path.of("");
+  private final List<String> asked = new ArrayList<>();
+
+  @BeforeEach
+  void chooseAPlace() {
+    data = directory.resolve("new/mail/data");
+  }
+
+  /** Answers each question with its lines, and leaves when there are no more. */
+  private Optional<TerminalPrompter.Terminal> typing(Map<String, List<String>> lines) {
+    Map<String, Queue<String>> left = new HashMap<>();
+    lines.forEach((question, answers) -> left.put(question, new ArrayDeque<>(answers)));
+    return Optional.of(
+        question -> {
+          asked.add(question);
+          return left.entrySet().stream()
+              .filter(one -> question.startsWith(one.getKey()))
+              .findFirst()
+              .flatMap(one -> Optional.ofNullable(one.getValue().poll()));
+        });
+  }
+
+  private int setUp(Optional<TerminalPrompter.Terminal> terminal, String... words) {
+    CommandLine command =
+        Staffetta.commandLine(
+            new CommandLine.IFactory() {
+              @Override
+              public <K> K create(Class<K> part) throws Exception {
+                return part == SetupCommand.class
+                    ? part.cast(new SetupCommand(() -> terminal))
+                    : CommandLine.defaultFactory().create(part);
+              }
+            });
+    List<String> all = new ArrayList<>(List.of("setup"));
+    all.addAll(List.of("--config", directory.resolve("new/staffetta.conf").toString()));
+    all.addAll(List.of("--data", data.toString()));
+    all.addAll(List.of("--port-offset", Integer.toString(SetupCommandTest.freeOffset())));
+    all.addAll(List.of(words));
+    return run(command, all.toArray(String[]::new));
+  }
+
+  private int run(CommandLine command, String... words) {
+    command.setOut(new PrintWriter(out, true));
+    command.setErr(new PrintWriter(out, true));
+    return command.execute(words);
+  }
+
+  private List<Path> files() throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      return all.filter(file -> !file.equals(directory)).toList();
+    }
+  }
+
+  @Test
+  void wrongAnswersAreAskedForAgainAndWhoLeavesLeavesNothingBehind() throws Exception {
+    Map<String, List<String>> lines =
+        Map.of(
+            HOST,
+                List.of(
+                    "mail", "http://mail.example.com/", "mail 1.example.com", "MX1.Example.com."),
+            CLIENTS, List.of("192.0.2.1", "-.example.com", "   "),
+            ADDRESS, List.of("mail.example.com", "192.0.2", "192.0.2.256", "2001:DB8::1"),
+            ACCOUNT, List.of("alice smith", "alice@", "alice@elsewhere.example", "@example.com"));
+    assertThat(setUp(typing(lines), "Example.COM.")).as(out.toString()).isEqualTo(1);
+    assertThat(out.toString())
+        .contains(
+            "'mail' is not a machine's whole name such as node1.example.com",
+            "'http://mail.example.com/' is not a machine's",
+            "'mail 1.example.com' is not a machine's",
+            "'192.0.2.1' is not a machine's",
+            "'-.example.com' is not a machine's",
+            "'alice smith' cannot be the name before the @",
+            "'alice@' is not an address",
+            "'alice@elsewhere.example' is not an address of example.com",
+            "'@example.com' is not an address",
+            "staffetta: nobody answers 'First account'; type the same again");
+    if (asked.stream().anyMatch(question -> question.startsWith(ADDRESS))) {
+      assertThat(out.toString())
+          .contains("not 'mail.example.com'", "not '192.0.2'", "not '192.0.2.256'");
+    }
+    assertThat(asked).filteredOn((CLIENTS + " [mail.example.com]: ")::equals).hasSize(3);
+    assertThat(files()).isEmpty();
+  }
+
+  /** At its own ports alone is a node asked for certificates of others. */
+  @Test
+  void whoWantsNoCertificatesOfOthersSaysSoInAnyCase() throws Exception {
+    Map<String, List<String>> lines =
+        Map.of(
+            HOST, List.of(""),
+            CLIENTS, List.of(""),
+            ADDRESS, List.of("Unknown"),
+            CONTACT, List.of("yes", "admin@example", "None"));
+    TerminalPrompter questions = new TerminalPrompter(typing(lines), new PrintWriter(out, true));
+    NodeSetupOptions choices = new MachineOptions().founder("example.com", questions);
+    assertThat(choices.authority()).isEmpty();
+    assertThat(choices.addresses()).isEmpty();
+    assertThat(out.toString())
+        .contains("'yes' is no address such as admin@example.com", "'admin@example' is no address");
+  }
+
+  @Test
+  void whereNobodyAnswersTheProposalsCountAndAreTold() throws Exception {
+    TerminalPrompter questions = new TerminalPrompter(Optional.empty(), new PrintWriter(out, true));
+    NodeSetupOptions choices = new MachineOptions().founder("example.com", questions);
+    assertThat(choices.clientHost()).isEqualTo("mail.example.com");
+    assertThat(out.toString()).contains(CLIENTS + ": mail.example.com\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "exa mple.com | 'exa mple.com' is not a domain such as example.com",
+        "https://example.com | is not a domain such as example.com",
+        "192.0.2.1 | is not a domain such as example.com",
+        "example | is not a domain such as example.com",
+        "'' | is not a domain such as example.com",
+        "example.com, --host, mail | is not a machine's whole name",
+        "example.com, --address, mail.example.com | --address must be an address such as",
+        "example.com, --certificates, me | is no address such as admin@example.com",
+        "example.com, --account, a@b.example | is not an address of example.com",
+        "--join, 192.0.2.1:443 | is no whole invitation",
+        "--join, 192.0.2.1:443/cut | is no whole invitation",
+      })
+  void whatIsRefusedLeavesNothingBehind(String words, String sentence) throws Exception {
+    assertThat(setUp(Optional.empty(), words.split(", "))).as(out.toString()).isEqualTo(1);
+    assertThat(out.toString()).contains(sentence);
+    assertThat(out.toString().lines().filter(line -> line.startsWith("staffetta: "))).hasSize(1);
+    assertThat(files()).isEmpty();
+  }
+
+  /** The first node would wait for the others of the trial for ever. */
+  @Test
+  void whatWasOnlyTriedIsNoFirstNode() throws Exception {
+    Files.createDirectories(data.resolve("node1"));
+    Files.createDirectories(data.resolve("node2"));
+    assertThat(setUp(Optional.empty(), "example.com")).as(out.toString()).isEqualTo(1);
+    assertThat(out.toString()).contains("a cluster that 'staffetta cluster' runs; choose another");
+    Files.delete(data.resolve("node2"));
+    Files.createFile(data.resolve("joining"));
+    assertThat(setUp(Optional.empty(), "example.com")).as(out.toString()).isEqualTo(1);
+    assertThat(out.toString()).contains("joined another cluster, or was to; move it away");
+    assertThat(directory.resolve("new/staffetta.conf")).doesNotExist();
+  }
+
+  @Test
+  void whoStartsANodeWithoutItsSettingsIsToldSo() throws Exception {
+    SettingsFile file = new SettingsFile(data.resolveSibling("staffetta.conf"));
+    file.write(
+        new NodeSetupOptions(
+            "node1",
+            data,
+            "node1.example.com",
+            "mail.example.com",
+            List.of(),
+            "127.0.0.1",
+            false,
+            0,
+            List.of(),
+            Optional.empty()));
+    assertThat(warning(data))
+        .contains("starts without its settings now; with them: staffetta serve --config")
+        .contains(file.path().toString());
+    assertThat(warning(directory.resolve("other"))).isEmpty();
+    Files.writeString(file.path(), "no settings {");
+    assertThat(warning(data)).isEmpty();
+  }
+
+  private static String warning(Path data) {
+    StringWriter err = new StringWriter();
+    ExistingSettings.warnIfIgnored(data, new PrintWriter(err));
+    return err.toString();
+  }
+
+  @Test
+  void aPlaceThatIsNoneIsToldAndStaysAsItWas() throws Exception {
+    Path file = Files.writeString(directory.resolve("file"), "mine");
+    data = file.resolve("data");
+    assertThat(setUp(Optional.empty(), "example.com")).as(out.toString()).isEqualTo(1);
+    assertThat(out.toString()).contains(file + " is no directory; move it away, or choose another");
+    assertThat(files()).containsExactly(file);
+  }
+}

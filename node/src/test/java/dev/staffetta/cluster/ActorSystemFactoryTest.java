@@ -1,0 +1,41 @@
+package dev.staffetta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.config.Settings;
+import dev.staffetta.config.SettingsLoader;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.Test;
+
+class ActorSystemFactoryTest {
+  @Test
+  void aHostWithoutAnAddressIsTold() throws Exception {
+    Settings settings =
+        SettingsLoader.parse("staffetta.cluster.actors.host = no-such-host.invalid");
+    assertThatThrownBy(() -> ActorSystemFactory.start(settings, Optional.empty()))
+        .isInstanceOf(CannotJoinException.class)
+        .hasMessageContaining("no-such-host.invalid port 0")
+        .hasMessageContaining("this name has no address")
+        .hasMessageEndingWith("or change staffetta.cluster.actors");
+  }
+
+  /** Each tick wakes a thread up, on a node that does nothing too. */
+  @Test
+  void theClusterHasNoSchedulerBesideTheOneThatTicksSeldom() throws Exception {
+    ActorSystem<Void> system =
+        ActorSystemFactory.start(SettingsLoader.defaults(), Optional.empty());
+    try {
+      assertThat(Cluster.get(system).selfMember().address().system()).isEqualTo("staffetta");
+      assertThat(Adapter.toClassic(system).scheduler().maxFrequency()).isLessThanOrEqualTo(20);
+      assertThat(Thread.getAllStackTraces().keySet())
+          .extracting(Thread::getName)
+          .noneMatch(name -> name.contains("cluster-scheduler"));
+    } finally {
+      system.terminate();
+    }
+  }
+}

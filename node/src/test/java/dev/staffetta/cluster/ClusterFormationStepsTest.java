@@ -1,0 +1,163 @@
+package dev.staffetta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.cluster.JoinResponse.Accepted;
+import dev.staffetta.cluster.JoinResponse.Refused;
+import dev.staffetta.cluster.JoinResponse.RetryLater;
+import dev.staffetta.config.NodeAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a node that is in no cluster does next. */
+class ClusterFormationStepsTest {
+  private static final NodeAddress A = new NodeAddress("a.example.com", 10_071);
+  private static final NodeAddress B = new NodeAddress("b.example.com", 10_071);
+  private static final NodeAddress C = new NodeAddress("c.example.com", 10_071);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration EARLY = Duration.ofSeconds(1);
+  private static final Duration LATE = Duration.ofSeconds(6);
+  private static final JoinResponse EMPTY = new RetryLater("node", Optional.empty());
+  private static final JoinResponse WITH_DATA = new RetryLater("node", Optional.of("one"));
+  private static final Accepted WELCOME =
+      new Accepted("one", 8, B, Map.of("b", B), Optional.empty());
+
+  private static ClusterFormation.Step withoutData(
+      NodeAddress self, Duration waited, Map<NodeAddress, JoinResponse> answers) {
+    List<NodeAddress> seeds = List.of(A, B, C);
+    return new ClusterFormation(
+            self,
+            Optional.empty(),
+            seeds,
+            seeds.stream().filter(seed -> !seed.equals(self)).toList(),
+            ClusterFormation.Discovered.NONE,
+            answers,
+            false,
+            waited,
+            TIMEOUT)
+        .next();
+  }
+
+  private static ClusterFormation.Step withData(
+      boolean leads, Duration waited, Map<NodeAddress, JoinResponse> answers) {
+    return new ClusterFormation(
+            A,
+            Optional.of("one"),
+            List.of(A, B, C),
+            List.of(B, C),
+            ClusterFormation.Discovered.NONE,
+            answers,
+            leads,
+            waited,
+            TIMEOUT)
+        .next();
+  }
+
+  @Test
+  void whoIsWelcomeJoins() {
+    assertThat(withoutData(A, EARLY, Map.of(B, WELCOME, C, EMPTY)))
+        .isEqualTo(new ClusterFormation.Join(WELCOME));
+    assertThat(withData(true, EARLY, Map.of(B, WELCOME)))
+        .isEqualTo(new ClusterFormation.Join(WELCOME));
+  }
+
+  @Test
+  void aNodeThatKnowsNobodyFounds() {
+    ClusterFormation alone =
+        new ClusterFormation(
+            A,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            ClusterFormation.Discovered.NONE,
+            Map.of(),
+            false,
+            Duration.ZERO,
+            TIMEOUT);
+    assertThat(alone.next()).isInstanceOf(ClusterFormation.CreateCluster.class);
+  }
+
+  @Test
+  void theFirstSeedFoundsWhenAllOthersAreEmptyTooOrSilentForLong() {
+    assertThat(withoutData(A, EARLY, Map.of(B, EMPTY))).isInstanceOf(ClusterFormation.Wait.class);
+    assertThat(withoutData(A, EARLY, Map.of(B, EMPTY, C, EMPTY)))
+        .isInstanceOf(ClusterFormation.CreateCluster.class);
+    assertThat(withoutData(A, LATE, Map.of())).isInstanceOf(ClusterFormation.CreateCluster.class);
+  }
+
+  @Test
+  void theFirstSeedFoundsNothingBesideAClusterThatIsComingUp() {
+    assertThat(withoutData(A, LATE, Map.of(B, WITH_DATA)))
+        .isInstanceOf(ClusterFormation.Wait.class);
+  }
+
+  /** As with a certificate of another authority: it may be a living cluster. */
+  @Test
+  void theFirstSeedFoundsNothingWhileSomebodyIsThereWhoDoesNotAnswer() {
+    assertThat(withoutData(A, LATE, Map.of(B, new JoinResponse.Unresponsive("it hangs"))))
+        .isEqualTo(
+            new ClusterFormation.Wait(
+                "for those who take connections and do not answer this node: "
+                    + B
+                    + " (it hangs)"));
+  }
+
+  @Test
+  void anotherSeedNeverFounds() {
+    assertThat(withoutData(B, LATE, Map.of())).isInstanceOf(ClusterFormation.Wait.class);
+    assertThat(withoutData(B, LATE, Map.of(A, EMPTY, C, EMPTY)))
+        .isInstanceOf(ClusterFormation.Wait.class);
+  }
+
+  @Test
+  void aNodeWithDataBeginsOnlyWhenItLeads() {
+    assertThat(withData(false, LATE, Map.of())).isInstanceOf(ClusterFormation.Wait.class);
+    assertThat(withData(false, LATE, Map.of(B, WITH_DATA, C, WITH_DATA)))
+        .isInstanceOf(ClusterFormation.Wait.class);
+    assertThat(withData(true, EARLY, Map.of()))
+        .isInstanceOf(ClusterFormation.FormActorCluster.class);
+  }
+
+  @Test
+  void aRefusalEndsTheStartUnlessItMayPass() {
+    JoinResponse forGood = new Refused("of another cluster", false);
+    JoinResponse perhaps = new Refused("the name is taken", true);
+    assertThat(withData(true, EARLY, Map.of(B, forGood)))
+        .isEqualTo(new ClusterFormation.GiveUp("of another cluster"));
+    assertThat(withData(true, EARLY, Map.of(B, perhaps))).isInstanceOf(ClusterFormation.Wait.class);
+    assertThat(withData(true, Duration.ofSeconds(20), Map.of(B, perhaps)))
+        .isEqualTo(new ClusterFormation.GiveUp("the name is taken"));
+  }
+
+  @Test
+  void ofThoseDiscoveredTheLowestFoundsWhenEnoughAreThere() {
+    assertThat(discovered(A, 3, List.of(A, B, C), Map.of(B, EMPTY, C, EMPTY)))
+        .isInstanceOf(ClusterFormation.CreateCluster.class);
+    assertThat(discovered(A, 3, List.of(A, B), Map.of(B, EMPTY)))
+        .isInstanceOf(ClusterFormation.Wait.class);
+    assertThat(discovered(B, 3, List.of(A, B, C), Map.of(A, EMPTY, C, EMPTY)))
+        .isInstanceOf(ClusterFormation.Wait.class);
+    assertThat(discovered(A, 1, List.of(), Map.of())).isInstanceOf(ClusterFormation.Wait.class);
+  }
+
+  private static ClusterFormation.Step discovered(
+      NodeAddress self,
+      int required,
+      List<NodeAddress> found,
+      Map<NodeAddress, JoinResponse> answers) {
+    return new ClusterFormation(
+            self,
+            Optional.empty(),
+            List.of(),
+            found.stream().filter(address -> !address.equals(self)).toList(),
+            new ClusterFormation.Discovered(true, required, found),
+            answers,
+            false,
+            EARLY,
+            TIMEOUT)
+        .next();
+  }
+}

@@ -1,0 +1,137 @@
+package dev.staffetta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.staffetta.config.NodeAddress;
+import dev.staffetta.config.Settings;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.listen.PeerCertificateFiles;
+import dev.staffetta.wire.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** What a node learns of another that does not answer, from the actors of that one. */
+class ConnectionProbeTest {
+  @TempDir private Path directory;
+
+  private Optional<ActorSystem<Void>> asked = Optional.empty();
+
+  @AfterEach
+  void end() {
+    asked.ifPresent(ActorSystem::terminate);
+  }
+
+  @Test
+  void aNodeThatOnlyStartsSaysSo() throws Exception {
+    NodeAddress node = start(directory("one"));
+    assertThat(why(directory("one"), node)).isEqualTo("it only starts, or hangs");
+  }
+
+  @Test
+  void bothSidesNameTheCertificateOfAnotherAuthority() throws Exception {
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    Logger log = (Logger) LoggerFactory.getLogger(LoggingTrustManager.class);
+    log.addAppender(lines);
+    try {
+      NodeAddress node = start(directory("one"));
+      assertThat(why(directory("two") + "\nstaffetta.node.name = node2", node))
+          .startsWith("the certificate of CN=node1 was issued by")
+          .contains("another authority than this node's")
+          .endsWith("the same cluster-key");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(lines.list)
+                      .extracting(ILoggingEvent::getFormattedMessage)
+                      .anyMatch(line -> line.contains("the certificate of CN=node2 was issued")));
+    } finally {
+      log.detachAppender(lines);
+    }
+  }
+
+  @Test
+  void whoseCertificateHasEndedIsToldThatItIsRefused() throws Exception {
+    PeerCertificateFiles files = PeerCertificateFiles.in(directory.resolve("tls"));
+    NodeAddress node = start(tls(files));
+    files.renew("late", Duration.ofDays(-2));
+    assertThat(why(tls(files), node))
+        .startsWith("it refuses this node's certificate of CN=late issued by CN=ca, valid until ");
+  }
+
+  @Test
+  void whoHasAnEndedCertificateIsNamed() throws Exception {
+    PeerCertificateFiles files = PeerCertificateFiles.in(directory.resolve("tls"));
+    files.renew("late", Duration.ofDays(-2));
+    NodeAddress node = start(tls(files));
+    files.renew("good", Duration.ofDays(2));
+    assertThat(why(tls(files), node)).startsWith("the certificate of CN=late ended on ");
+  }
+
+  @Test
+  void aNodeWithoutTlsIsToldFromOneThatIsDown() throws Exception {
+    NodeAddress plain = start("staffetta.cluster.allow-plaintext = true");
+    assertThat(why(directory("one"), plain)).startsWith("it speaks without TLS");
+    assertThat(at(directory("one"), new NodeAddress("127.0.0.1", FreePorts.take())))
+        .isEqualTo(new JoinResponse.Unreachable("it is not up"));
+  }
+
+  /** As a proxy does before a node that is down. */
+  @Test
+  void whoClosesAtOnceIsNotThere() throws Exception {
+    try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread closing =
+          new Thread(
+              () -> {
+                try (Socket taken = proxy.accept()) {
+                  taken.shutdownOutput();
+                } catch (IOException e) {
+                  // The test has ended.
+                }
+              });
+      closing.start();
+      assertThat(at(directory("one"), new NodeAddress("127.0.0.1", proxy.getLocalPort())))
+          .isEqualTo(new JoinResponse.Unreachable("it is not up"));
+    }
+  }
+
+  private String directory(String name) {
+    return "staffetta.node.data-directory = \"" + directory.resolve(name) + "\"";
+  }
+
+  private static String tls(PeerCertificateFiles files) {
+    return "staffetta.cluster.tls { certificate = \"%s\", key = \"%s\", ca = \"%s\" }"
+        .formatted(files.certificate(), files.key(), files.ca());
+  }
+
+  private NodeAddress start(String settings) throws Exception {
+    Settings of = SettingsLoader.parse(settings);
+    ActorSystem<Void> system = ActorSystemFactory.start(of, PeerTls.of(of));
+    asked = Optional.of(system);
+    return ClusterMembers.self(system);
+  }
+
+  private static JoinResponse at(String settings, NodeAddress node) throws Exception {
+    return new ConnectionProbe(PeerTls.of(SettingsLoader.parse(settings))).probe(node);
+  }
+
+  private static String why(String settings, NodeAddress node) throws Exception {
+    return ((JoinResponse.Unresponsive) at(settings, node)).why();
+  }
+}

@@ -1,0 +1,123 @@
+package dev.staffetta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.cluster.JoinResponse.Accepted;
+import dev.staffetta.cluster.JoinResponse.Refused;
+import dev.staffetta.cluster.JoinResponse.RetryLater;
+import dev.staffetta.config.NodeAddress;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Who is let in. */
+class JoinPolicyTest {
+  private static final NodeAddress HERE = new NodeAddress("127.0.0.1", 10_071);
+  private static final NodeAddress THERE = new NodeAddress("127.0.0.1", 20_071);
+
+  private static JoinCandidate node(String name, Optional<String> cluster, NodeAddress address) {
+    return new JoinCandidate(4, 3, "1.0", cluster, name, 8, address);
+  }
+
+  private static JoinPolicy rules(boolean isUp, JoinPolicy.ExistingMember... members) {
+    return new JoinPolicy(
+        node("node1", Optional.of("one"), HERE), isUp, List.of(members), Optional.of("node1"));
+  }
+
+  @Test
+  void aNewNodeIsTold() {
+    JoinPolicy.ExistingMember self = new JoinPolicy.ExistingMember("node1", HERE, true);
+    JoinResponse answer = rules(true, self).decide(node("node2", Optional.empty(), THERE));
+    assertThat(answer).isInstanceOf(Accepted.class);
+    Accepted welcome = (Accepted) answer;
+    assertThat(welcome.join()).isEqualTo(HERE);
+    assertThat(welcome.cluster()).isEqualTo("one");
+    assertThat(welcome.members()).containsEntry("node1", HERE);
+    assertThat(welcome.leader()).contains("node1");
+  }
+
+  @Test
+  void whoIsNotInAClusterItselfLetsNobodyIn() {
+    assertThat(rules(false).decide(node("node2", Optional.empty(), THERE)))
+        .isEqualTo(new RetryLater("node1", Optional.of("one")));
+  }
+
+  @Test
+  void aNodeOfAnotherClusterIsRefused() {
+    assertThat(refusal(rules(false), node("node2", Optional.of("two"), THERE)))
+        .contains("is of cluster one, this node's data is of cluster two", "Delete no data")
+        .doesNotContain("empty");
+  }
+
+  @Test
+  void aNodeOfTheReleaseBeforeStaysOutOfARecoveredCluster() {
+    JoinCandidate left = node("node1", Optional.of("one@20261219T213005Z-0a1b2c3d"), HERE);
+    JoinPolicy rules = new JoinPolicy(left, true, List.of(), Optional.empty());
+    assertThat(refusal(rules, node("node2", Optional.empty(), THERE))).contains("upgrade it first");
+    assertThat(rules.decide(new JoinCandidate(5, 4, "1.1", Optional.empty(), "node2", 8, THERE)))
+        .isInstanceOf(Accepted.class);
+  }
+
+  /** One node went on alone: the others are told to begin anew, and it does not wait for them. */
+  @Test
+  void whatAClusterWasBeforeItsRecoveryIsOld() {
+    String recovered = "one@20261219T213005Z-0a1b";
+    JoinCandidate old = node("node2", Optional.of("one"), THERE);
+    JoinCandidate left = node("node3", Optional.of(recovered), THERE);
+    JoinPolicy ofLeft = new JoinPolicy(left, true, List.of(), Optional.empty());
+    assertThat(refusal(ofLeft, old))
+        .contains(
+            "node2 at 127.0.0.1:20071 has old data",
+            "recovered without it at 2026-12-19T21:30:05Z",
+            "Stop node2, move its data directory away, and start it again");
+    assertThat(rules(true).decide(left)).isEqualTo(new RetryLater("node1", Optional.of("one")));
+  }
+
+  @Test
+  void anotherNumberOfPartitionsIsRefused() {
+    JoinCandidate applicant = new JoinCandidate(4, 3, "1.0", Optional.empty(), "node2", 16, THERE);
+    assertThat(refusal(rules(true), applicant))
+        .contains("has 8 partitions, this node's store.partitions is 16; set it to 8");
+  }
+
+  /** This node says 4 and understands 3. */
+  @Test
+  void aReleaseFitsTheOneBeforeAndTheOneAfter() {
+    assertThat(rules(true).decide(speaks(3, 2))).isInstanceOf(Accepted.class);
+    assertThat(rules(true).decide(speaks(5, 4))).isInstanceOf(Accepted.class);
+    assertThat(refusal(rules(true), speaks(2, 1))).contains("runs Staffetta 1.0").contains("2.0");
+    assertThat(refusal(rules(true), speaks(6, 5))).contains("(protocol 4 and 6)");
+  }
+
+  private static JoinCandidate speaks(int protocol, int oldest) {
+    return new JoinCandidate(protocol, oldest, "2.0", Optional.empty(), "node2", 8, THERE);
+  }
+
+  @Test
+  void aNameThatIsAliveElsewhereIsRefusedForNow() {
+    NodeAddress other = new NodeAddress("127.0.0.1", 30_071);
+    JoinResponse alive =
+        rules(true, new JoinPolicy.ExistingMember("node2", other, true))
+            .decide(node("node2", Optional.empty(), THERE));
+    assertThat(alive).isInstanceOf(Refused.class);
+    assertThat(((Refused) alive).mayPass()).isTrue();
+    assertThat(
+            rules(true, new JoinPolicy.ExistingMember("node2", other, false))
+                .decide(node("node2", Optional.empty(), THERE)))
+        .isInstanceOf(RetryLater.class);
+  }
+
+  @Test
+  void aNodeThatWasRestartedIsWelcomeAtItsOwnAddress() {
+    assertThat(
+            rules(true, new JoinPolicy.ExistingMember("node2", THERE, true))
+                .decide(node("node2", Optional.of("one"), THERE)))
+        .isInstanceOf(Accepted.class);
+  }
+
+  private static String refusal(JoinPolicy rules, JoinCandidate applicant) {
+    JoinResponse answer = rules.decide(applicant);
+    assertThat(answer).isInstanceOf(Refused.class);
+    return ((Refused) answer).why();
+  }
+}

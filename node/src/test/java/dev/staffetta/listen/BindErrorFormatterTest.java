@@ -1,0 +1,36 @@
+package dev.staffetta.listen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.BindException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+class BindErrorFormatterTest {
+  @Test
+  void aPortThatIsTakenIsToBeFreed() {
+    assertThat(BindErrorFormatter.explain(new BindException("Address already in use")))
+        .isEqualTo("Address already in use; free the port");
+  }
+
+  @Test
+  void whoMayNotOpenAPortHearsWhoMay() {
+    assertThat(BindErrorFormatter.explain(new BindException("Permission denied")))
+        .isEqualTo("ports below 1024 are for root, or who has CAP_NET_BIND_SERVICE; start it so");
+  }
+
+  @Test
+  void aNameWithoutAnAddressIsToldSo() {
+    assertThat(
+            BindErrorFormatter.explain(new CompletionException(new UnresolvedAddressException())))
+        .isEqualTo("this name has no address; give it one in DNS or in the hosts file");
+  }
+
+  @Test
+  void whatHasNoMessageIsNamed() {
+    assertThat(BindErrorFormatter.explain(new ClosedChannelException()))
+        .startsWith("java.nio.channels.ClosedChannelException");
+  }
+}

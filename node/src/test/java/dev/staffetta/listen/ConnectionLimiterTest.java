@@ -1,0 +1,105 @@
+package dev.staffetta.listen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.config.ListenerService;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class ConnectionLimiterTest {
+  private static InetAddress address(String text) {
+    try {
+      return InetAddress.getByName(text);
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(e);
+    }
+  }
+
+  private static int admitted(
+      ConnectionLimiter connections,
+      ListenerService service,
+      int max,
+      String client,
+      int attempts) {
+    int admitted = 0;
+    for (int i = 0; i < attempts; i++) {
+      if (connections.admit(service, max, address(client)).isPresent()) {
+        admitted++;
+      }
+    }
+    return admitted;
+  }
+
+  @Test
+  void limitsOneAddressButNotTheNext() {
+    ConnectionLimiter connections = new ConnectionLimiter(100, 3);
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "192.0.2.1", 5)).isEqualTo(3);
+    assertThat(admitted(connections, ListenerService.IMAP, 100, "192.0.2.1", 5)).isZero();
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "192.0.2.2", 5)).isEqualTo(3);
+  }
+
+  @Test
+  void countsANetworkOfIpv6AsOne() {
+    ConnectionLimiter connections = new ConnectionLimiter(100, 3);
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "2001:db8::1", 2)).isEqualTo(2);
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "2001:db8::ffff:2", 2))
+        .isEqualTo(1);
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "2001:db8:0:1::1", 2)).isEqualTo(2);
+  }
+
+  @Test
+  void manyNetworksOfOneSiteAreLimitedToo() {
+    ConnectionLimiter connections = new ConnectionLimiter(100, 3);
+    int admitted = 0;
+    for (int network = 0; network < 10; network++) {
+      admitted +=
+          admitted(connections, ListenerService.SMTP, 100, "2001:db8:1:" + network + "::1", 3);
+    }
+    assertThat(admitted).isEqualTo(12);
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "2001:db8:2::1", 3)).isEqualTo(3);
+  }
+
+  @Test
+  void doesNotCountLoopbackPerAddress() {
+    ConnectionLimiter connections = new ConnectionLimiter(100, 3);
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "127.0.0.1", 20)).isEqualTo(20);
+    assertThat(admitted(connections, ListenerService.SMTP, 100, "::1", 100)).isEqualTo(80);
+  }
+
+  @Test
+  void limitsAServiceAndAllTogether() {
+    ConnectionLimiter connections = new ConnectionLimiter(10, 100);
+    assertThat(admitted(connections, ListenerService.SMTP, 6, "127.0.0.1", 8)).isEqualTo(6);
+    assertThat(admitted(connections, ListenerService.IMAP, 6, "127.0.0.1", 8)).isEqualTo(4);
+    assertThat(connections.count(ListenerService.SMTP)).isEqualTo(6);
+    assertThat(connections.total()).isEqualTo(10);
+  }
+
+  @Test
+  void givesAPlaceToTheNext() {
+    ConnectionLimiter connections = new ConnectionLimiter(100, 2);
+    List<ConnectionLimiter.Slot> places = new ArrayList<>();
+    for (int round = 0; round < 5; round++) {
+      for (int i = 0; i < 2; i++) {
+        places.add(connections.admit(ListenerService.POP3, 2, address("192.0.2.1")).orElseThrow());
+      }
+      Optional<ConnectionLimiter.Slot> third =
+          connections.admit(ListenerService.POP3, 2, address("192.0.2.1"));
+      assertThat(third).isEmpty();
+      places.forEach(ConnectionLimiter.Slot::release);
+      places.clear();
+    }
+    assertThat(connections.total()).isZero();
+  }
+
+  @Test
+  void admitsNoneWhenItStops() {
+    ConnectionLimiter connections = new ConnectionLimiter(100, 100);
+    assertThat(connections.shutdown().toCompletableFuture()).isDone();
+    assertThat(connections.admit(ListenerService.POP3, 2, address("127.0.0.1"))).isEmpty();
+  }
+}

@@ -1,0 +1,71 @@
+package dev.staffetta.load;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+
+/** The mail that a server accepted in all its turns, and what that cost it. */
+final class AcceptedMailStats {
+  /** The metric of what a node has written to its logs. */
+  static final String LOG_BYTES = "staffetta_store_written_bytes_total";
+
+  private static final int CONNECTIONS = 8;
+
+  private long mails;
+  private double seconds;
+  private long cpuMillis;
+  private double logBytes;
+
+  /** One more turn, to all the accounts; how many mails it had. */
+  long send(ServerProcessStats server, TargetServer to, List<byte[]> messages, Duration time)
+      throws Exception {
+    long before = server.cpuMillis();
+    SmtpLoad.Measured measured =
+        SmtpLoad.run(to, CONNECTIONS, to.accounts().size(), messages, time);
+    mails += measured.latencies().count();
+    seconds += measured.elapsed().toNanos() / 1e9;
+    cpuMillis += server.cpuMillis() - before;
+    return measured.latencies().count();
+  }
+
+  void logged(double bytes) {
+    logBytes += bytes;
+  }
+
+  private double rate() {
+    return mails / seconds;
+  }
+
+  private double cpu() {
+    return (double) cpuMillis / Math.max(1, mails);
+  }
+
+  private long log() {
+    return (long) logBytes / Math.max(1, mails);
+  }
+
+  /** Prints this, which is with something, beside the same without it. */
+  void reportBeside(AcceptedMailStats without, String what, BiConsumer<String, String> print) {
+    print.accept("accepted, 4 KB, without " + what, without.toString());
+    print.accept("accepted, 4 KB, with " + what, toString());
+    print.accept(
+        "with " + what,
+        String.format(
+            Locale.ROOT,
+            "%.2f times as many, %.2f ms of processor more each",
+            rate() / without.rate(),
+            cpu() - without.cpu()));
+  }
+
+  void reportLogBeside(AcceptedMailStats without, String what, BiConsumer<String, String> print) {
+    print.accept(
+        "log with " + what,
+        log() + " bytes each, " + (log() - without.log()) + " more than without");
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "%.0f/s   processor %.2f ms each", rate(), cpu());
+  }
+}

@@ -1,0 +1,105 @@
+package dev.staffetta.load;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A server that puts itself into the background. It ends with this process, however that ends: a
+ * shell in a session of its own starts it, reads from this process until there is nothing more, and
+ * stops it.
+ */
+final class DaemonProcess implements AutoCloseable {
+  private static final Duration START_LIMIT = Duration.ofSeconds(30);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+
+  private final Process shell;
+  private final Path output;
+  private final Path pidFile;
+
+  /**
+   * Starts it.
+   *
+   * @param start a shell's command, in which {@code "$1"} is the configuration
+   * @param stop the same
+   * @param output a file for what both say
+   * @param pidFile where the server writes the number of its first process
+   */
+  DaemonProcess(String start, String stop, Path configuration, Path output, Path pidFile)
+      throws IOException {
+    this.output = output;
+    this.pidFile = pidFile;
+    this.shell =
+        new ProcessBuilder(
+                "setsid",
+                "sh",
+                "-c",
+                start + " </dev/null && { cat >/dev/null; " + stop + "; }",
+                "sh",
+                configuration.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+  }
+
+  /** Waits until it says something to who connects. */
+  void awaitGreeting(int port) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + START_LIMIT.toNanos();
+    while (!greets(port)) {
+      if (shell.waitFor(50, TimeUnit.MILLISECONDS)) {
+        throw new IOException("it did not start: " + Files.readString(output));
+      }
+      if (System.nanoTime() > deadline) {
+        throw new IOException(
+            "no greeting within " + START_LIMIT + ": " + Files.readString(output));
+      }
+    }
+  }
+
+  private static boolean greets(int port) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 500);
+      socket.setSoTimeout(2_000);
+      return socket.getInputStream().read() >= 0;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  private ProcessHandle first() throws IOException {
+    String pid = Files.readString(pidFile).trim();
+    return ProcessHandle.of(Long.parseLong(pid))
+        .orElseThrow(() -> new IOException("process " + pid + " of " + pidFile + " is gone"));
+  }
+
+  private static ServerProcessStats processes(Stream<ProcessHandle> handles) {
+    return new ServerProcessStats(handles.map(ProcessHandle::pid).toList());
+  }
+
+  /** Of those that live, and of those that have ended, which their parent has the time of. */
+  long cpuMillis() throws IOException {
+    ProcessHandle first = first();
+    return processes(Stream.of(first)).cpuMillisWithEnded()
+        + processes(first.descendants()).cpuMillis();
+  }
+
+  /** Memory of all its processes; what several share is counted once. */
+  long memoryBytes() throws IOException {
+    ProcessHandle first = first();
+    return processes(Stream.concat(Stream.of(first), first.descendants())).proportionalBytes();
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    shell.getOutputStream().close();
+    if (!shell.waitFor(STOP_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+      throw new IOException("it does not stop: " + Files.readString(output));
+    }
+  }
+}

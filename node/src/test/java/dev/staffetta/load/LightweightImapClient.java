@@ -1,0 +1,149 @@
+package dev.staffetta.load;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+
+/**
+ * An IMAP client that costs next to nothing beside the server: of an answer it looks for the end
+ * only. One command at a time, by one thread.
+ */
+final class LightweightImapClient implements AutoCloseable {
+  private static final byte[] OK = " OK ".getBytes(StandardCharsets.US_ASCII);
+
+  private final Socket socket = new Socket();
+  private final InputStream in;
+
+  /** What has come, from {@code next} to {@code end}; grows with the longest line. */
+  private byte[] buffer = new byte[256 * 1024];
+
+  private int next;
+  private int end;
+  private int lastTag;
+
+  /** Connects; the greeting is read. */
+  LightweightImapClient(int port, Duration replyTimeout) throws IOException {
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(Math.toIntExact(replyTimeout.toMillis()));
+    socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    in = socket.getInputStream();
+    next = endOfLine();
+  }
+
+  /**
+   * Sends a command and reads its answer to the end.
+   *
+   * @return how many bytes the answer has
+   * @throws IOException when it is not OK
+   */
+  long ok(String command) throws IOException {
+    lastTag++;
+    byte[] tag = ("q" + lastTag).getBytes(StandardCharsets.US_ASCII);
+    socket
+        .getOutputStream()
+        .write(
+            (new String(tag, StandardCharsets.US_ASCII) + " " + command + "\r\n")
+                .getBytes(StandardCharsets.UTF_8));
+    long bytes = 0;
+    while (true) {
+      int lineEnd = endOfLine();
+      if (startsWith(next, tag)) {
+        if (!startsWith(next + tag.length, OK)) {
+          throw new IOException(
+              command + ": " + new String(buffer, next, lineEnd - next, StandardCharsets.UTF_8));
+        }
+        bytes += lineEnd - next;
+        next = lineEnd;
+        return bytes;
+      }
+      bytes += skipResponse(lineEnd);
+    }
+  }
+
+  /** Passes over a response whose first line ends there, with all its literals. */
+  private long skipResponse(int firstLineEnd) throws IOException {
+    long bytes = 0;
+    int lineEnd = firstLineEnd;
+    while (true) {
+      long literal = literalBefore(lineEnd);
+      bytes += lineEnd - next;
+      next = lineEnd;
+      if (literal < 0) {
+        return bytes;
+      }
+      bytes += literal;
+      skip(literal);
+      lineEnd = endOfLine();
+    }
+  }
+
+  /** The size that a line announces at its end as <code>{size}</code>; -1 for none. */
+  private long literalBefore(int lineEnd) {
+    int i = lineEnd - 3;
+    if (i < next || buffer[i] != '}') {
+      return -1;
+    }
+    long size = 0;
+    long unit = 1;
+    for (i--; i > next && buffer[i] >= '0' && buffer[i] <= '9'; i--) {
+      size += unit * (buffer[i] - '0');
+      unit *= 10;
+    }
+    return buffer[i] == '{' && unit > 1 ? size : -1;
+  }
+
+  private void skip(long count) throws IOException {
+    long left = count;
+    while (left > end - next) {
+      left -= end - next;
+      next = end;
+      fill();
+    }
+    next += (int) left;
+  }
+
+  /** The index behind the next LF; what is between {@code next} and there is in the buffer. */
+  private int endOfLine() throws IOException {
+    int looked = 0;
+    while (true) {
+      for (int i = next + looked; i < end; i++) {
+        if (buffer[i] == '\n') {
+          return i + 1;
+        }
+      }
+      looked = end - next;
+      fill();
+    }
+  }
+
+  private void fill() throws IOException {
+    if (end == buffer.length) {
+      byte[] to = next > buffer.length / 2 ? buffer : Arrays.copyOf(buffer, 2 * buffer.length);
+      System.arraycopy(buffer, next, to, 0, end - next);
+      buffer = to;
+      end -= next;
+      next = 0;
+    }
+    int count = in.read(buffer, end, buffer.length - end);
+    if (count < 0) {
+      throw new EOFException("closed by the server");
+    }
+    end += count;
+  }
+
+  private boolean startsWith(int from, byte[] start) {
+    return from + start.length <= end
+        && Arrays.equals(buffer, from, from + start.length, start, 0, start.length);
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

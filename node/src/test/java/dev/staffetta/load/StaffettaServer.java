@@ -1,0 +1,47 @@
+package dev.staffetta.load;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The packaged product with its usual settings, one node or several. */
+interface StaffettaServer extends ComparedServer {
+
+  String PASSWORD = "secret-of-the-load";
+
+  /**
+   * Starts it in an empty directory.
+   *
+   * @param nodes of a local cluster; 0: one server on free ports
+   */
+  static StaffettaServer start(Path directory, int nodes, List<String> accounts, String javaOptions)
+      throws IOException, InterruptedException {
+    return nodes == 0
+        ? new StaffettaSingleNode(directory, accounts, PASSWORD, javaOptions)
+        : new StaffettaCluster(directory, nodes, accounts, PASSWORD, javaOptions);
+  }
+
+  ServerProcessStats processes() throws IOException;
+
+  /** Runs a command of administration, which must succeed. */
+  void administer(String... arguments) throws IOException, InterruptedException;
+
+  /** The sum over its nodes of a metric without labels. */
+  double metric(String name) throws IOException;
+
+  @Override
+  default String name() {
+    return "Staffetta";
+  }
+
+  /** It says that it took a message when that is in its mailboxes. */
+  @Override
+  default boolean isQueueEmpty() {
+    return true;
+  }
+
+  @Override
+  default long cpuMillis() throws IOException {
+    return processes().cpuMillis();
+  }
+}

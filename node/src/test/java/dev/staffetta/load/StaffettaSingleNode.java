@@ -1,0 +1,64 @@
+package dev.staffetta.load;
+
+import dev.staffetta.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The packaged product, one node, with its usual settings. */
+final class StaffettaSingleNode implements StaffettaServer {
+  private final ServerProcess process;
+  private final TargetServer target;
+
+  /** Starts it in an empty directory. */
+  StaffettaSingleNode(Path directory, List<String> accounts, String password, String javaOptions)
+      throws IOException, InterruptedException {
+    process = new ServerProcess(directory, javaOptions);
+    target =
+        new TargetServer(
+            List.of(process.ports().smtp()),
+            List.of(process.ports().imap()),
+            accounts,
+            password,
+            false);
+    Path file = target.accountsFile(directory);
+    try {
+      process.start();
+      process.administer("", "domain", "add", "example.com");
+      process.administer("", "account", "import", file.toString());
+    } catch (IOException | InterruptedException e) {
+      process.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public TargetServer target() {
+    return target;
+  }
+
+  @Override
+  public int pop3Port() {
+    return process.ports().pop3();
+  }
+
+  @Override
+  public ServerProcessStats processes() {
+    return new ServerProcessStats(List.of(process.pid()));
+  }
+
+  @Override
+  public void administer(String... arguments) throws IOException, InterruptedException {
+    process.administer("", arguments);
+  }
+
+  @Override
+  public double metric(String name) throws IOException {
+    return process.metric(name);
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    process.close();
+  }
+}

@@ -1,0 +1,45 @@
+package dev.staffetta.nemesis;
+
+import dev.staffetta.process.ServerProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * The release before this version, from which a cluster is upgraded: made from its commit, which
+ * {@code node/src/test/released/before} names.
+ */
+final class PreviousRelease {
+  private static final String COMMIT = "node/src/test/released/before";
+
+  private PreviousRelease() {}
+
+  /** Packages it, unless that was done before; the checkout where it is. */
+  static Path build(Consumer<String> out) throws IOException, InterruptedException {
+    Path repository = ServerProcess.repository();
+    String commit = Files.readString(repository.resolve(COMMIT)).strip();
+    Path checkout = repository.resolve("node/target/released").resolve(commit);
+    if (!Files.exists(checkout)) {
+      run(repository, "git", "worktree", "prune");
+      run(repository, "git", "worktree", "add", "--detach", checkout.toString(), commit);
+    }
+    out.accept("the release before is " + commit + "; it is built where it has not been yet");
+    // The launcher builds what is missing.
+    run(checkout, "node/bin/staffetta", "--version");
+    return checkout;
+  }
+
+  private static void run(Path where, String... command) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder(command).directory(where.toFile()).redirectErrorStream(true);
+    builder.environment().remove("STAFFETTA_BUILD");
+    Process process = builder.start();
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(String.join(" ", command) + " failed:\n" + output);
+    }
+  }
+}

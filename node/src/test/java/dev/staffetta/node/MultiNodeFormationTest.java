@@ -1,0 +1,161 @@
+package dev.staffetta.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.sharding.NodeNames;
+import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.wire.FreePorts;
+import dev.staffetta.wire.LogCapture;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How several nodes become one cluster, and one again after trouble. */
+@Tag("cluster")
+class MultiNodeFormationTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final String FEW_PARTITIONS = "staffetta.store.partitions = 2\n";
+
+  @TempDir private Path data;
+
+  @Test
+  void threeNodesBecomeOneClusterAgainAndAgain() throws Exception {
+    try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
+      awaitAll(cluster);
+      String id = cluster.node(1).node().store().cluster();
+      cluster.close();
+      cluster.start(1, 2, 3);
+      awaitAll(cluster);
+      assertThat(cluster.nodes())
+          .extracting(node -> node.node().store().cluster())
+          .containsOnly(id);
+    }
+  }
+
+  @Test
+  void everyNodeTellsTheSameTruth() throws Exception {
+    try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
+      awaitAll(cluster);
+      TestNode.await(cluster.node(2).directory().addDomain("example.com"));
+      TestNode.await(
+          cluster.node(3).directory().addAccount(new AccountId("bob@example.com"), "secret"));
+      for (TestNode node : cluster.nodes()) {
+        assertThat(TestNode.await(node.directory().accounts("example.com")))
+            .containsExactly(new AccountId("bob@example.com"));
+      }
+    }
+  }
+
+  @Test
+  void aNodeThatWasGivenUpJoinsAgain() throws Exception {
+    String ownPort = "staffetta.listeners.smtp.port = " + FreePorts.take();
+    try (TestCluster cluster =
+            TestCluster.start(data, 3, n -> FEW_PARTITIONS + (n == 3 ? ownPort : ""));
+        LogCapture log = new LogCapture()) {
+      awaitAll(cluster);
+      int port = cluster.node(3).port(ListenerService.SMTP);
+      ActorSystem<Void> before = cluster.node(3).node().system();
+      Cluster.get(cluster.node(1).node().system())
+          .manager()
+          .tell(new Down(Cluster.get(before).selfMember().address()));
+      await().atMost(TIMEOUT).until(() -> cluster.node(3).node().system() != before);
+      awaitAll(cluster);
+      assertThat(cluster.node(3).port(ListenerService.SMTP)).isEqualTo(port);
+      assertThat(log.warnings())
+          .noneMatch(line -> line.contains("did not stop cleanly"))
+          .noneMatch(line -> line.contains("cannot be opened"));
+    }
+  }
+
+  @Test
+  void twoOfThreeFormAClusterWithoutTheFirstSeed() throws Exception {
+    try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
+      awaitAll(cluster);
+      awaitReplicasEverywhere(cluster);
+      cluster.close();
+      cluster.start(2, 3);
+      for (TestNode node : cluster.nodes()) {
+        await().atMost(TIMEOUT).until(() -> members(node).equals(List.of("node2", "node3")));
+      }
+      cluster.start(1);
+      awaitAll(cluster);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "staffetta.store.cluster = another | node2 | is of cluster",
+        "staffetta.store.partitions = 3 | node2 | has 2 partitions, this node's store.partitions is"
+            + " 3",
+      })
+  void whoDoesNotBelongThereIsToldWhy(String setting, String name, String why) throws Exception {
+    try (TestCluster cluster = TestCluster.of(data, 2, FEW_PARTITIONS)) {
+      cluster.start(1);
+      Path elsewhere = Files.createDirectory(data.resolve("elsewhere"));
+      Files.copy(data.resolve("cluster-key"), elsewhere.resolve("cluster-key"));
+      assertThatThrownBy(
+              () ->
+                  Node.start(
+                      cluster.settings(
+                          2,
+                          elsewhere,
+                          FEW_PARTITIONS + setting + "\nstaffetta.node.name = " + name)))
+          .isInstanceOf(NodeStartException.class)
+          .hasMessageContaining(why);
+      assertThat(members(cluster.node(1))).containsExactly("node1");
+    }
+  }
+
+  private static void awaitAll(TestCluster cluster) {
+    for (TestNode node : cluster.nodes()) {
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> members(node).equals(List.of("node1", "node2", "node3")));
+    }
+  }
+
+  /** The nodes that are up, as one of them sees it. */
+  private static List<String> members(TestNode node) {
+    return StreamSupport.stream(
+            Cluster.get(node.node().system()).state().getMembers().spliterator(), false)
+        .filter(member -> member.status().equals(MemberStatus.up()))
+        .map(NodeNames::of)
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Until every node has every partition and knows that all have: from then on any two decide
+   * without the third. The cluster spreads them by itself.
+   */
+  private static void awaitReplicasEverywhere(TestCluster cluster) {
+    for (TestNode node : cluster.nodes()) {
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(node.node().store().status())
+                      .hasSize(2)
+                      .allMatch(PartitionStatus::hasReplica)
+                      .allMatch(partition -> partition.peers().size() == 3));
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package dev.staffetta.process;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+
+/** Reads what a node on this machine says at {@code /metrics}. */
+final class MetricsScraper {
+  private MetricsScraper() {}
+
+  /** The value of a metric without labels. */
+  static double value(int adminPort, String token, String name) throws IOException {
+    URLConnection metrics =
+        URI.create("http://127.0.0.1:" + adminPort + "/metrics").toURL().openConnection();
+    metrics.setRequestProperty("Authorization", "Bearer " + token);
+    try (InputStream in = metrics.getInputStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(name + " "))
+          .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+          .findFirst()
+          .orElseThrow(() -> new IOException("there is no metric " + name));
+    }
+  }
+}

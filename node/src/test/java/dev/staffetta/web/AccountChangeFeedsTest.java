@@ -1,0 +1,172 @@
+package dev.staffetta.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.jmap.DataTypeStates;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySieveScriptStore;
+import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+
+/** What clients hear of an account while its partition is slow, or nobody leads it. */
+final class AccountChangeFeedsTest {
+  private final CompletableFuture<Consumer<EmailIndex.AccountStates>> follower =
+      new CompletableFuture<>();
+
+  private final MemoryMailSystem memory = new MemoryMailSystem();
+  private final AccountId alice = memory.addAccount("alice@example.com", "secret");
+
+  /** What is asked of the note of what was sent, to be answered by the test. */
+  private final Queue<CompletableFuture<Optional<Object>>> reads = new ConcurrentLinkedQueue<>();
+
+  private final BlockingQueue<DataTypeStates> told = new LinkedBlockingQueue<>();
+
+  /** A port of which only some methods are asked. */
+  private static <T> T port(Class<T> type, Map<String, Function<Object[], ?>> answers) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, called, arguments) ->
+                called.isDefault()
+                    ? InvocationHandler.invokeDefault(proxy, called, arguments)
+                    : answers.get(called.getName()).apply(arguments)));
+  }
+
+  private Consumer<EmailIndex.AccountStates> listen() {
+    Function<Object[], CompletableFuture<Optional<Object>>> read =
+        arguments -> {
+          if (!arguments[1].equals("submissions")) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          CompletableFuture<Optional<Object>> asked = new CompletableFuture<>();
+          reads.add(asked);
+          return asked;
+        };
+    Function<Object[], Runnable> follow = arguments -> () -> {};
+    return listen(port(AccountNoteStore.class, Map.of("follow", follow, "read", read)));
+  }
+
+  @SuppressWarnings("unchecked")
+  private Consumer<EmailIndex.AccountStates> listen(AccountNoteStore notes) {
+    EmailIndex mails =
+        port(
+            EmailIndex.class,
+            Map.of(
+                "follow",
+                arguments -> {
+                  follower.complete((Consumer<EmailIndex.AccountStates>) arguments[1]);
+                  return (Runnable) () -> {};
+                }));
+    JmapPorts ports =
+        new JmapPorts(
+            null,
+            null,
+            memory.directory(),
+            null,
+            mails,
+            null,
+            null,
+            null,
+            null,
+            notes,
+            new MemorySieveScriptStore(),
+            new MemoryVacationSettingsStore(),
+            null);
+    new AccountChangeFeeds(ports).listen(alice, told::add);
+    return follower.join();
+  }
+
+  private String next() throws InterruptedException {
+    DataTypeStates states = told.poll(30, TimeUnit.SECONDS);
+    assertThat(states).isNotNull();
+    return states.byType().get("Email");
+  }
+
+  @Test
+  void aChangeIsToldAlthoughNotAllIsKnownAtFirst() throws Exception {
+    Consumer<EmailIndex.AccountStates> changes = listen();
+    changes.accept(new EmailIndex.AccountStates("1", "1", "1"));
+    reads.remove().completeExceptionally(new CompletionException("nobody leads", null));
+    while (reads.isEmpty()) {
+      Thread.onSpinWait();
+    }
+    reads.remove().complete(Optional.empty());
+    assertThat(next()).isEqualTo("1");
+  }
+
+  @Test
+  void nobodyHearsOfOlderStatesLast() throws Exception {
+    Consumer<EmailIndex.AccountStates> changes = listen();
+    changes.accept(new EmailIndex.AccountStates("1", "1", "1"));
+    changes.accept(new EmailIndex.AccountStates("2", "1", "1"));
+    changes.accept(new EmailIndex.AccountStates("3", "1", "1"));
+    assertThat(reads).hasSize(1);
+    reads.remove().complete(Optional.empty());
+    assertThat(next()).isEqualTo("1");
+    reads.remove().complete(Optional.empty());
+    assertThat(next()).isEqualTo("3");
+    assertThat(reads).isEmpty();
+  }
+
+  /** RFC 8620 7.1: whatever has a state is told of when it changes. */
+  @Test
+  void whatIsNoMailIsToldToo() {
+    AccountNoteStore notes = new MemoryAccountNoteStore();
+    Consumer<EmailIndex.AccountStates> changes = listen(notes);
+    changes.accept(new EmailIndex.AccountStates("1", "1", "1"));
+    DataTypeStates before = told.remove();
+    ByteString another = ByteString.fromString("{\"Ia0\":{\"id\":\"Ia0\",\"mayDelete\":true}}");
+    notes
+        .change(
+            alice,
+            "identities",
+            none -> new AccountNoteStore.Change<>(Optional.of(another), Optional.empty(), none))
+        .toCompletableFuture()
+        .join();
+    DataTypeStates after = told.remove();
+    assertThat(changed(before, after)).containsExactly("Identity");
+    changes.accept(new EmailIndex.AccountStates("2", "1", "1"));
+    before = after;
+    after = told.remove();
+    assertThat(changed(before, after)).containsExactlyInAnyOrder("Email", "Thread");
+    memory.directory().setQuota(alice, OptionalLong.of(1000)).toCompletableFuture().join();
+    changes.accept(new EmailIndex.AccountStates("2", "2", "1"));
+    assertThat(changed(after, told.remove())).containsExactlyInAnyOrder("Mailbox", "Quota");
+  }
+
+  private List<String> changed(DataTypeStates before, DataTypeStates after) {
+    List<String> names = new ArrayList<>();
+    after
+        .changeSince(before, type -> true, alice)
+        .orElseThrow()
+        .path("changed")
+        .elements()
+        .next()
+        .fieldNames()
+        .forEachRemaining(names::add);
+    return names;
+  }
+}

@@ -1,0 +1,111 @@
+package dev.staffetta.web.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Letters that would tell their sender who reads them: {@code letters/loads.html} has a way to load
+ * something on each line. A server of the test hears of every one that works.
+ */
+@EnabledIf("dev.staffetta.web.page.Browser#isThere")
+class HostileMessagesPageTest {
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
+
+  private RemoteContentServer elsewhere;
+
+  @BeforeEach
+  void listen() throws IOException {
+    elsewhere = RemoteContentServer.open();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    elsewhere.close();
+  }
+
+  /** Every way, each to a path of its own. */
+  private List<String> ways() throws IOException {
+    try (InputStream in = getClass().getResourceAsStream("/letters/loads.html")) {
+      List<String> lines =
+          new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().skip(1).toList();
+      String host = elsewhere.host();
+      return IntStream.range(0, lines.size())
+          .mapToObj(
+              number ->
+                  lines
+                      .get(number)
+                      .replace("{url}", "http://" + host + "/" + number)
+                      .replace("{rest}", "://" + host + "/" + number)
+                      .replace("{slashes}", "//" + host + "/" + number)
+                      .replace("{host}", host)
+                      .replace("{number}", Integer.toString(number)))
+          .toList();
+    }
+  }
+
+  /** All that was asked for has come when this has: browsers keep the order, or nearly. */
+  private void settle() {
+    PAGES
+        .browser()
+        .runLong(
+            "const done = arguments[0]; requestIdleCallback(() => setTimeout(done, 500), {timeout:"
+                + " 3000})");
+  }
+
+  @Test
+  void nothingIsLoadedBeforeTheClickAndPicturesAfterIt() throws Exception {
+    String reader = PAGES.account("private");
+    String html = ways().stream().collect(Collectors.joining("\n", "<html><body>Hello\n", ""));
+    PAGES.deliver(
+        reader, "Subject: Look\nMIME-Version: 1.0\nContent-Type: text/html; charset=utf-8", html);
+    PAGES.logIn(1, reader);
+    PAGES.browser().click(".row a", "Look");
+    PAGES.browser().inFrame(".letter", () -> PAGES.browser().see("body", "Hello"));
+    settle();
+    assertThat(elsewhere.visits()).isZero();
+    PAGES.browser().click(".ask button", "Show them");
+    PAGES.browser().waitUntil("the first picture", () -> elsewhere.asked().contains("/0"));
+  }
+
+  /**
+   * What the cleaning might leave, the frame's own policy holds back: each wall is enough. But no
+   * policy forbids a {@code preconnect}, which asks for nothing: that one the cleaning alone takes.
+   */
+  @Test
+  void theFrameAloneLoadsNothing() throws Exception {
+    PAGES.logIn(1, PAGES.account("walled"));
+    PAGES
+        .browser()
+        .runLong(
+            """
+            const [ways, done] = arguments;
+            const letter = performance.getEntriesByType('resource').map(each => each.name).find(name => name.endsWith('/letter.js'));
+            import(letter).then(async ({FRAME, SANDBOX}) => {
+              await Promise.all(ways.map(async way => {
+                const frame = document.createElement('iframe');
+                frame.sandbox = SANDBOX;
+                frame.src = FRAME;
+                const loaded = new Promise(resolve => frame.onload = resolve);
+                document.body.append(frame);
+                await loaded;
+                frame.contentDocument.documentElement.innerHTML = way;
+              }));
+              done();
+            });
+            """,
+            ways());
+    settle();
+    assertThat(elsewhere.asked()).isEmpty();
+  }
+}

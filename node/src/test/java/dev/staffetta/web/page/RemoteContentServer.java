@@ -1,0 +1,106 @@
+package dev.staffetta.web.page;
+
+import com.google.common.base.Splitter;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * A server as a letter's sender may have one, which hears of all that comes. Each connection has a
+ * thread of its own: a browser opens some over which it says nothing that HTTP knows, TLS above
+ * all, and none may keep the others waiting.
+ */
+final class RemoteContentServer implements AutoCloseable {
+  private static final String HEADER =
+      "HTTP/1.1 200 OK\r\nContent-Type: image/gif\r\nConnection: close\r\n\r\n";
+  private static final byte[] PICTURE =
+      Base64.getDecoder().decode("R0lGODlhAQABAAAAACwAAAAAAQABAAA=");
+
+  /** What a client of TLS says first: that a handshake comes (RFC 8446 5.1). */
+  private static final int HANDSHAKE = 22;
+
+  private final Queue<String> asked = new ConcurrentLinkedQueue<>();
+  private final Queue<Socket> connections = new ConcurrentLinkedQueue<>();
+  private final ServerSocket door;
+
+  private RemoteContentServer(ServerSocket door) {
+    this.door = door;
+  }
+
+  static RemoteContentServer open() throws IOException {
+    RemoteContentServer server =
+        new RemoteContentServer(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
+    begin(server::listen);
+    return server;
+  }
+
+  private static void begin(Runnable work) {
+    Thread thread = new Thread(work, "elsewhere");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void listen() {
+    try {
+      while (true) {
+        Socket connection = door.accept();
+        connections.add(connection);
+        begin(() -> answer(connection));
+      }
+    } catch (IOException e) {
+      // The test is over.
+    }
+  }
+
+  private void answer(Socket connection) {
+    try (connection;
+        BufferedReader in =
+            new BufferedReader(
+                new InputStreamReader(connection.getInputStream(), StandardCharsets.ISO_8859_1))) {
+      if (in.read() == HANDSHAKE) {
+        asked.add("something by TLS");
+        return;
+      }
+      List<String> header = in.lines().takeWhile(line -> !line.isEmpty()).toList();
+      if (!header.isEmpty()) {
+        asked.add(Splitter.on(' ').splitToList(header.get(0)).get(1));
+        connection.getOutputStream().write(HEADER.getBytes(StandardCharsets.US_ASCII));
+        connection.getOutputStream().write(PICTURE);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      // The browser has thought better of it, or the test is over.
+    }
+  }
+
+  /** As {@code 127.0.0.1:PORT}. */
+  String host() {
+    return "127.0.0.1:" + door.getLocalPort();
+  }
+
+  /** How often somebody came, if only to have a connection in case he needs one. */
+  int visits() {
+    return connections.size();
+  }
+
+  /** The paths that somebody wanted. */
+  Queue<String> asked() {
+    return asked;
+  }
+
+  @Override
+  public void close() throws IOException {
+    door.close();
+    for (Socket connection : connections) {
+      connection.close();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package dev.staffetta.web.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.apache.commons.codec.binary.Base32;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A second factor from the first click to the login of who has lost it. */
+@EnabledIf("dev.staffetta.web.page.Browser#isThere")
+class TwoFactorPageTest {
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
+
+  private static Browser browser() {
+    return PAGES.browser();
+  }
+
+  /** What the device shows now (RFC 6238). */
+  private static String code(String secret) throws GeneralSecurityException {
+    Mac mac = Mac.getInstance("HmacSHA1");
+    mac.init(new SecretKeySpec(new Base32().decode(secret), "HmacSHA1"));
+    long step = Instant.now().getEpochSecond() / 30;
+    ByteBuffer hash = ByteBuffer.wrap(mac.doFinal(ByteBuffer.allocate(8).putLong(step).array()));
+    int number = hash.getInt(hash.get(hash.limit() - 1) & 0xf) & Integer.MAX_VALUE;
+    return "%06d".formatted(number % 1_000_000);
+  }
+
+  @Test
+  void whoLosesHisPhoneGetsInByARecoveryCode() throws Exception {
+    String reader = PAGES.account("wary");
+    PAGES.logIn(1, reader);
+    browser().click(".user");
+    browser().click(".settings button", "Turn on");
+    browser().write("dialog input[type=password]", BrowserClusterFixture.PASSWORD);
+    browser().click("dialog .first");
+    browser().see("dialog .code path");
+    String secret = browser().see("dialog p code").getText();
+    browser().write("dialog input", "000000");
+    browser().click("dialog .first");
+    browser().see("dialog [role=alert]", "wrong");
+    browser().write("dialog input", code(secret));
+    browser().click("dialog .first");
+    browser().see("dialog h2", "Recovery codes");
+    List<String> recovery =
+        Splitter.on('\n').splitToList(browser().see("dialog .to-copy code").getText());
+    browser().click("dialog .first");
+    browser().see(".settings p", "On: a login needs your phone");
+
+    PAGES.arrive(1);
+    browser().write("input[name=address]", reader);
+    browser().write("input[name=password]", BrowserClusterFixture.PASSWORD);
+    browser().click("button.first");
+    browser().write("input[name=code]", "not this one");
+    browser().click("button.first");
+    browser().see("[role=alert]", "This code is wrong");
+    browser().click("button.link", "I do not have my phone");
+    browser().write("input[name=code]", recovery.get(0));
+    browser().click("button.first");
+    browser().see(".list h1", "Inbox");
+
+    browser().click(".user");
+    browser().see(".settings p", "On: a login needs your phone");
+    browser().click(".settings .card button", "Change");
+    browser().write("dialog input[autocomplete=current-password]", BrowserClusterFixture.PASSWORD);
+    browser().write("dialog input[autocomplete=new-password]", "another-horse-battery");
+    browser().write("dialog input[autocomplete=one-time-code]", recovery.get(1));
+    browser().click("dialog .first");
+    browser().see(".door [role=alert]", "Log in again");
+  }
+
+  /** The file is what another encoder makes of the same text. */
+  @Test
+  void camerasReadTheSecret() throws Exception {
+    PAGES.arrive(1);
+    try (InputStream file = getClass().getResourceAsStream("/qr-code.txt")) {
+      assertThat(
+              browser()
+                  .runLong(
+                      """
+                      const [text, done] = arguments;
+                      const main = document.querySelector('script[type=module]').src;
+                      import(new URL('../parts/qr.js', main)).then(({squaresOf}) => done(squaresOf(text)
+                        .map(row => row.map(isBlack => isBlack ? '#' : '.').join('') + '\\n').join('')), done);
+                      """,
+                      "otpauth://totp/example.com%3Aanna%40example.com"
+                          + "?secret=JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP&issuer=example.com"))
+          .isEqualTo(new String(file.readAllBytes(), StandardCharsets.UTF_8));
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.staffetta.web.page;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * The mail page when its node dies. Three nodes, one of them lost, and a browser are much for a
+ * small machine: this runs when it is asked for.
+ */
+@EnabledIf("dev.staffetta.web.page.Browser#isThere")
+@EnabledIfSystemProperty(named = "pages", matches = "all")
+class WebmailFailoverPageTest {
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(3);
+
+  private static Browser browser() {
+    return PAGES.browser();
+  }
+
+  @Test
+  void aPageGoesOnWithTheNextNodeAndLosesNoWord() {
+    String writer = PAGES.account("lasting");
+    PAGES.logIn(3, writer);
+    PAGES.write(writer, "Not lost", "Said just before the node died.");
+    String page = browser().url().replaceFirst("#.*", "");
+    PAGES.stop(3);
+    browser().waitUntil("another node's page", () -> !browser().url().startsWith(page));
+    browser().see(".compose header", "Not lost");
+    browser().inFrame(".editor", () -> browser().see("body", "Said just before the node died."));
+    browser().see(".compose [role=status]", "Saved");
+  }
+}

@@ -1,0 +1,251 @@
+package dev.staffetta.web.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** The mail page as its readers use it. */
+@EnabledIf("dev.staffetta.web.page.Browser#isThere")
+class WebmailPageTest {
+  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
+
+  private static final String FIRST_LIST =
+      "const [list] = performance.getEntriesByName('first list');";
+
+  private static final String ASKED_BEFORE =
+      """
+      return performance.getEntriesByType('resource')
+        .filter(each => each.startTime >= list.startTime && each.startTime < list.startTime + list.duration)
+        .map(each => new URL(each.name).pathname);
+      """;
+
+  private static Browser browser() {
+    return PAGES.browser();
+  }
+
+  @Test
+  void aLetterIsWrittenSentReadAndAnswered(@TempDir Path files) throws Exception {
+    String writer = PAGES.account("writer");
+    String reader = PAGES.account("reader");
+    PAGES.logIn(1, writer);
+    PAGES.patience(1);
+    PAGES.write(reader, "The wall", "The gate is open.");
+    Path drawing = Files.writeString(files.resolve("drawing <of> it.txt"), "a wall");
+    browser().choose("input[type=file]", drawing);
+    browser().see(".attached", "drawing <of> it.txt");
+    browser().see(".compose [role=status]", "Saved");
+    browser().click(".compose .first");
+    browser().click(".folders a", "Sent");
+    browser().see(".row", "The wall");
+
+    PAGES.logIn(1, reader);
+    browser().click(".row a", "The wall");
+    browser().see(".text", "The gate is open.");
+    browser().see(".pill", "Sent from here");
+    String link = browser().see(".attached a", "drawing <of> it.txt").getDomAttribute("href");
+    assertThat(
+            browser().runLong("fetch(arguments[0]).then(r => r.text()).then(arguments[1])", link))
+        .isEqualTo("a wall");
+    browser().press("r");
+    browser().see(".compose header", "Re: The wall");
+    assertThat(browser().see("input[name=to]").getDomProperty("value")).isEqualTo(writer);
+  }
+
+  @Test
+  void whatIsSentCanBeHadBackForAWhile() {
+    String writer = PAGES.account("hasty");
+    PAGES.logIn(1, writer);
+    PAGES.write(writer, "Too soon", "I did not mean it.");
+    browser().click(".compose .first");
+    browser().click(".notice button", "Undo");
+    browser().see(".compose header", "Too soon");
+    browser().inFrame(".editor", () -> browser().see("body", "I did not mean it."));
+    browser().click(".folders a", "Drafts");
+    browser().see(".row", "Too soon");
+    browser().click(".folders a", "Sent");
+    browser().see(".empty", "Nothing here.");
+  }
+
+  @Test
+  void newMailIsThereAtOnceAndWhatIsDeletedComesBack() throws Exception {
+    String reader = PAGES.account("waiting");
+    PAGES.logIn(1, reader);
+    browser().see(".empty", "All read, all done.");
+    PAGES.deliver(reader, "Subject: Just now", "Did you see it?");
+    browser().click(".row a", "Just now");
+    browser().see(".text", "Did you see it?");
+    browser().press("#");
+    browser().see(".empty");
+    browser().see(".notice", "Deleted");
+    browser().press("z");
+    browser().see(".row", "Just now");
+  }
+
+  /** Whatever else lies where the notice is, in a letter's window, in the list or below it. */
+  @Test
+  void aNoticeLiesOverNothingThatOneMayWantToPress() throws Exception {
+    String reader = PAGES.account("pressing");
+    PAGES.deliver(reader, 12);
+    PAGES.logIn(1, reader);
+    browser().click(".row [role=checkbox]");
+    browser().press("#");
+    browser().see(".notice", "Deleted");
+    try {
+      for (int[] size : new int[][] {{1400, 900}, {1000, 700}, {390, 700}}) {
+        browser().resize(size[0], size[1]);
+        assertThat(belowTheNotice()).as("in the list, " + size[0] + " wide").isEqualTo(List.of());
+        browser().press("c");
+        browser().see(".compose .first", "Send");
+        assertThat(belowTheNotice()).as("in a letter, " + size[0] + " wide").isEqualTo(List.of());
+        browser().click(".compose header button");
+        browser().waitUntil("no letter", () -> browser().all(".compose").isEmpty());
+      }
+    } finally {
+      browser().resizeBack();
+    }
+  }
+
+  private static Object belowTheNotice() {
+    return browser()
+        .run(
+            """
+            const notice = document.querySelector('.notice');
+            const {left, top, width, height} = notice.getBoundingClientRect();
+            const parts = [0.02, 0.25, 0.5, 0.75, 0.98];
+            const there = parts.flatMap(x => parts.flatMap(y =>
+              document.elementsFromPoint(left + x * width, top + y * height)));
+            return [...new Set(there)]
+              .filter(one => one.matches('a, button, input, select, summary, label, iframe') && !notice.contains(one))
+              .map(one => one.outerHTML);
+            """);
+  }
+
+  @Test
+  void whoIsWrongHearsItAndWhoIsRightIsIn() {
+    String reader = PAGES.account("forgetful");
+    PAGES.arrive(1);
+    browser().write("input[name=address]", reader);
+    browser().write("input[name=password]", "not-this-one");
+    browser().click("button.first");
+    browser().see("[role=alert]", "Address or password is wrong.");
+    browser().write("input[name=password]", BrowserClusterFixture.PASSWORD);
+    browser().click("button.first");
+    browser().see(".list h1", "Inbox");
+    browser()
+        .waitUntil(
+            "the first list", () -> browser().run(FIRST_LIST + "return !!list").equals(true));
+    assertThat(browser().run(FIRST_LIST + ASKED_BEFORE))
+        .as("folders and list go together, and nothing else is in their way")
+        .isEqualTo(List.of("/jmap/api", "/jmap/api"));
+  }
+
+  @Test
+  void whatWasMovedComesBackThoughThePageKnowsItsNewPlace() throws Exception {
+    String reader = PAGES.account("undecided");
+    PAGES.deliver(reader, "Subject: To and fro", "and back");
+    PAGES.logIn(1, reader);
+    browser().run("location.hash = '#/search/subject:fro'");
+    browser().see(".list h1", "Found");
+    browser().click(".row [role=checkbox]");
+    browser().press("e");
+    browser().see(".notice", "Archived");
+    browser().see(".row", "To and fro");
+    browser().press("z");
+    browser().click(".folders a", "Inbox");
+    browser().see(".list h1", "Inbox");
+    browser().see(".row", "To and fro");
+  }
+
+  /** Of three pages of the list, the last is wanted before the second has come. */
+  @Test
+  void aListThatIsDrawnFarAsksForOnePageAtATime() throws Exception {
+    String reader = PAGES.account("collector");
+    PAGES.deliver(reader, 120);
+    PAGES.logIn(1, reader);
+    browser().see(".title", "120");
+    browser()
+        .run(
+            """
+            const ask = window.fetch;
+            window.held = [];
+            window.fetch = (...request) => String(request[1]?.body).includes('"position"')
+              ? new Promise(resolve => held.push(() => resolve(ask(...request)))) : ask(...request);
+            document.querySelector('.rows').scrollTop = 60 * 78;
+            """);
+    browser().waitUntil("a second page", () -> browser().run("return held.length").equals(1L));
+    browser().run("document.querySelector('.rows').scrollTop = 120 * 78");
+    browser().see(".ghost[style*='" + 119 * 78 + "px']");
+    assertThat(browser().run("return held.length")).isEqualTo(1L);
+    browser().run("held.pop()()");
+    browser().waitUntil("the last page", () -> browser().run("return held.length").equals(1L));
+    browser().run("held.pop()()");
+    browser().see(".row", "Number 0");
+  }
+
+  @Test
+  void wordsFindMail() throws Exception {
+    String reader = PAGES.account("seeker");
+    PAGES.deliver(reader, "Subject: One", "of stones");
+    PAGES.deliver(reader, "From: Tomas <tomas@nord.example>\nSubject: Two", "of gates");
+    PAGES.logIn(1, reader);
+    browser().press("/");
+    browser().press("from:tomas gates", Keys.ENTER);
+    browser().see(".row", "Two");
+    browser().seeNo(".row", "One");
+    browser().write(".search input", "-from:tomas has:attachment");
+    browser().press(Keys.ENTER);
+    browser().see(".empty", "Nothing found.");
+  }
+
+  @Test
+  void anAddressThatNobodyEncodedIsTakenAsItStands() {
+    PAGES.logIn(1, PAGES.account("typing"));
+    browser().run("location.hash = '#/search/100%'");
+    browser().see(".empty", "Nothing found.");
+    assertThat(browser().see(".search input").getDomProperty("value")).isEqualTo("100%");
+  }
+
+  @Test
+  void whatAStrangerWritesStaysText() throws Exception {
+    String reader = PAGES.account("careful");
+    String evil = "<img src=x onerror=owned()>";
+    PAGES.deliver(
+        reader,
+        "From: \"" + evil + "\" <evil@posta.example>\nSubject: " + evil,
+        evil + "\n{{7*7}}");
+    PAGES.logIn(1, reader);
+    browser().click(".row a", evil);
+    browser().see("main h1", evil);
+    browser().see(".mail header", evil);
+    browser().see(".text", evil);
+    assertThat(browser().all("img")).isEmpty();
+    browser().waitUntil("the title", () -> browser().run("return document.title").equals("Inbox"));
+  }
+
+  @Test
+  void itIsLightAndEverybodyCanUseIt() throws Exception {
+    String reader = PAGES.account("slow");
+    PAGES.deliver(reader, "Subject: Light", "as a feather");
+    PAGES.logIn(1, reader);
+    browser().see(".row", "Light");
+    Number bytes =
+        (Number)
+            browser()
+                .run(
+                    "return performance.getEntries().reduce((sum, each) => sum +"
+                        + " (each.encodedBodySize || 0), 0)");
+    assertThat(bytes.longValue()).as("bytes until the list shows").isBetween(20_000L, 150_000L);
+    browser().click(".row a");
+    browser().see(".text", "as a feather");
+    browser().press("c");
+    browser().see(".compose");
+    assertThat(Axe.complaints(browser())).isEmpty();
+  }
+}

@@ -1,0 +1,84 @@
+package dev.staffetta.authentication;
+
+import dev.staffetta.config.DomainName;
+import dev.staffetta.dkim.DkimResult;
+import dev.staffetta.dmarc.DmarcResult;
+import dev.staffetta.dmarc.DmarcVerdict;
+import dev.staffetta.spf.SpfResult;
+import dev.staffetta.spf.SpfVerdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of one authentication method (RFC 8601 2.2, resinfo).
+ *
+ * @param method {@code dkim}
+ * @param result {@code pass}
+ * @param reason in words; left out where it can stand in no header
+ * @param properties what was checked
+ */
+public record AuthMethodResult(
+    String method, String result, Optional<String> reason, List<Property> properties) {
+  /**
+   * A fact about the message.
+   *
+   * @param name with its type: {@code header.d}
+   * @param value may be a stranger's; left out where it can stand in no header
+   */
+  public record Property(String name, String value) {}
+
+  public AuthMethodResult {
+    properties = List.copyOf(properties);
+  }
+
+  /** Of the client and whom it sends for. */
+  public static AuthMethodResult of(SpfVerdict verdict) {
+    return new AuthMethodResult(
+        "spf",
+        verdict.result().toString(),
+        Optional.of(verdict.reason()).filter(reason -> verdict.result() != SpfResult.PASS),
+        List.of(
+            new Property(verdict.identity().property(), DomainName.normalize(verdict.domain()))));
+  }
+
+  /** Of one signature. */
+  public static AuthMethodResult of(DkimResult result) {
+    List<Property> properties = new ArrayList<>();
+    result
+        .signer()
+        .ifPresent(
+            signer -> {
+              properties.add(new Property("header.d", signer.domain()));
+              properties.add(new Property("header.s", signer.selector()));
+              properties.add(new Property("header.a", signer.algorithm()));
+              properties.add(new Property("header.b", signer.start()));
+            });
+    return new AuthMethodResult(
+        "dkim",
+        result.verdict().text(),
+        Optional.of(result.reason()).filter(reason -> !result.isPass()),
+        properties);
+  }
+
+  /** Of each signature, or that there is none. */
+  public static List<AuthMethodResult> of(List<DkimResult> results) {
+    return results.isEmpty()
+        ? List.of(new AuthMethodResult("dkim", "none", Optional.empty(), List.of()))
+        : results.stream().map(AuthMethodResult::of).toList();
+  }
+
+  /** Of the author. */
+  public static AuthMethodResult of(DmarcResult result) {
+    List<Property> properties = new ArrayList<>();
+    result.authorDomain().ifPresent(from -> properties.add(new Property("header.from", from)));
+    if (result.verdict() == DmarcVerdict.FAIL) {
+      properties.add(new Property("policy.dmarc", result.policy().text()));
+    }
+    return new AuthMethodResult(
+        "dmarc",
+        result.verdict().text(),
+        Optional.of(result.reason()).filter(reason -> result.verdict() != DmarcVerdict.PASS),
+        properties);
+  }
+}

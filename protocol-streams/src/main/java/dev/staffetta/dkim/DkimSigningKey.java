@@ -1,0 +1,18 @@
+package dev.staffetta.dkim;
+
+import java.security.PrivateKey;
+
+/**
+ * A key with which a domain signs messages.
+ *
+ * @param domain of A-labels, lower-case
+ * @param selector the key's record is at {@code SELECTOR._domainkey.DOMAIN}
+ */
+public record DkimSigningKey(
+    String domain, String selector, DkimAlgorithm algorithm, PrivateKey privateKey) {
+  /** Without the key itself. */
+  @Override
+  public String toString() {
+    return "SigningKey[" + selector + "._domainkey." + domain + " " + algorithm.tag() + "]";
+  }
+}

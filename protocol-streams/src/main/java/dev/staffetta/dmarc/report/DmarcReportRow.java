@@ -1,0 +1,11 @@
+package dev.staffetta.dmarc.report;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
+/**
+ * A row of an aggregate report: a group of messages with the same reported properties.
+ *
+ * @param count how many
+ */
+@JsonTypeName("ReportRow")
+public record DmarcReportRow(DmarcReportedMessage mail, long count) {}

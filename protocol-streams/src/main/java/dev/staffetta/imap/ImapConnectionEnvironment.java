@@ -1,0 +1,175 @@
+package dev.staffetta.imap;
+
+import dev.staffetta.config.ImapSettings;
+import dev.staffetta.imap.search.MessageSearcher;
+import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.imap.search.SearchThreadResolver;
+import dev.staffetta.imap.session.ImapEffect;
+import dev.staffetta.imap.session.ImapEnvironment;
+import dev.staffetta.imap.session.ImapStepBuilder;
+import dev.staffetta.imap.session.SelectedMailboxEvent;
+import dev.staffetta.imap.sort.MessageSorter;
+import dev.staffetta.imap.sort.MessageThreader;
+import dev.staffetta.imap.sort.SortKey;
+import dev.staffetta.imap.sort.ThreadAlgorithm;
+import dev.staffetta.imap.sort.ThreadNode;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.wire.ConnectionLogin;
+import dev.staffetta.wire.SessionBackchannel;
+import dev.staffetta.wire.SessionInput;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.stream.Materializer;
+
+/**
+ * The environment in which one connection's effects are executed. Mutable; used on the connection's
+ * stream stage unless noted otherwise.
+ */
+final class ImapConnectionEnvironment implements ImapEnvironment {
+  private final ImapSettings settings;
+  private final ImapPorts ports;
+  private final Materializer materializer;
+  private final SearchThreadResolver named;
+  private final MessageSearcher search;
+  private final MessageSorter sort;
+  private final MessageThreader threads;
+  private final ReplyConsumptionTracker taken;
+  private final Map<Long, MailboxViewTracker> followers = new HashMap<>();
+  private final SessionBackchannel<SessionInput<ImapStepBuilder>> session;
+
+  /** The message that comes in, until it is on its way into a mailbox. */
+  private Optional<Spool.Writer> message = Optional.empty();
+
+  /** Read by whoever answers an opening. */
+  private volatile boolean isClosed;
+
+  ImapConnectionEnvironment(
+      ImapSettings settings,
+      ImapPorts ports,
+      Materializer materializer,
+      ReplyConsumptionTracker taken,
+      SessionBackchannel<SessionInput<ImapStepBuilder>> session) {
+    this.settings = settings;
+    this.ports = ports;
+    this.materializer = materializer;
+    this.named = new SearchThreadResolver(ports.mails());
+    this.search = new MessageSearcher(ports.contents(), materializer);
+    this.sort = new MessageSorter(search, ports.contents(), materializer);
+    this.threads = new MessageThreader(search, ports.contents(), materializer);
+    this.taken = taken;
+    this.session = session;
+  }
+
+  @Override
+  public CompletionStage<ConnectionLogin> logIn(String user, String password, InetAddress client) {
+    return ConnectionLogin.authenticate(ports.accounts(), user, password, client, session);
+  }
+
+  @Override
+  public Folders folders() {
+    return ports.folders();
+  }
+
+  @Override
+  public Quotas quotas() {
+    return ports.quotas();
+  }
+
+  @Override
+  public AccountNoteStore notes() {
+    return ports.notes();
+  }
+
+  @Override
+  public Mailboxes mailboxes() {
+    return ports.mailboxes();
+  }
+
+  @Override
+  public ContentStore contents() {
+    return ports.contents();
+  }
+
+  @Override
+  public CompletionStage<OpenMailbox> open(
+      MailboxId mailbox, Mailboxes.Access access, long subscription) {
+    MailboxViewTracker follower =
+        new MailboxViewTracker(subscription, mailbox, ports.mailboxes(), session::tell);
+    // Only one is followed at a time.
+    followers.clear();
+    followers.put(subscription, follower);
+    return ports
+        .mailboxes()
+        .open(mailbox, access, follower::onEvent)
+        .thenApply(
+            open -> {
+              follower.onOpened(open);
+              if (isClosed) {
+                open.close();
+              }
+              return open;
+            });
+  }
+
+  @Override
+  public Spool.Writer startMessage(boolean isBinary) {
+    Spool.Writer writer =
+        isBinary ? new BinaryMessageWriter(ports.spool(), materializer) : ports.spool().openMail();
+    message = Optional.of(writer);
+    return writer;
+  }
+
+  @Override
+  public void handOver(Spool.Writer writer) {
+    message = Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<UidSet> search(SearchRequest request) {
+    return named.resolve(request).thenCompose(search::search);
+  }
+
+  @Override
+  public CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> order) {
+    return named.resolve(request).thenCompose(known -> sort.sort(known, order));
+  }
+
+  @Override
+  public CompletionStage<List<ThreadNode>> thread(
+      SearchRequest request, ThreadAlgorithm algorithm) {
+    return named.resolve(request).thenCompose(known -> threads.thread(known, algorithm));
+  }
+
+  @Override
+  public CompletionStage<SelectedMailboxEvent.ViewUpdated> viewAt(long subscription, long modseq) {
+    return followers.get(subscription).awaitViewAt(modseq, settings.viewTimeout());
+  }
+
+  @Override
+  public CompletionStage<ImapEffect.FetchOutcome> awaitConsumed(long ticket) {
+    CompletionStage<ImapEffect.FetchOutcome> outcome = taken.outcomeOf(ticket);
+    taken.forget(ticket);
+    return outcome;
+  }
+
+  /** The connection is gone. */
+  void close() {
+    isClosed = true;
+    message.ifPresent(Spool.Writer::discard);
+    search.close();
+    sort.close();
+    threads.close();
+  }
+}

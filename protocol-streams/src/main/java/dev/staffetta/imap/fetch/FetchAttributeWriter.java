@@ -1,0 +1,137 @@
+package dev.staffetta.imap.fetch;
+
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.imap.RecentMessages;
+import dev.staffetta.imap.fetch.FetchItem.Attribute;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MessageRow;
+import dev.staffetta.model.SystemFlags;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Writes the FETCH items that come from the mailbox's message table. Created for one request, in
+ * which flags tend to repeat, so it caches the written form of each combination of flags.
+ * Thread-safe.
+ */
+final class FetchAttributeWriter {
+  private static final String[] MONTHS = {
+    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
+  };
+
+  /** Combinations remembered, and how long each may be: there may be one for each message. */
+  private static final int MAX_CACHED_FLAG_LISTS = 1000;
+
+  private static final int MAX_CACHED_FLAG_LIST_LENGTH = 1000;
+
+  private final RecentMessages recent;
+  private final Map<FlagSet, byte[]> flagLists = new ConcurrentHashMap<>();
+  private final Map<FlagSet, byte[]> recentFlagLists = new ConcurrentHashMap<>();
+
+  /** The list written last, since neighbours look alike; a thread may see another's or an older. */
+  private CachedFlagList last = new CachedFlagList(0, Keywords.NONE, false, new byte[] {'(', ')'});
+
+  /** How the flags of some messages are written. */
+  private static final class CachedFlagList {
+    private final long system;
+    private final Keywords keywords;
+    private final boolean isRecent;
+    private final byte[] written;
+
+    CachedFlagList(long system, Keywords keywords, boolean isRecent, byte[] written) {
+      this.system = system;
+      this.keywords = keywords;
+      this.isRecent = isRecent;
+      this.written = written;
+    }
+
+    boolean matches(MessageRow message, boolean recent) {
+      return system == message.flags() && isRecent == recent && keywords.equals(message.keywords());
+    }
+  }
+
+  FetchAttributeWriter(RecentMessages recent) {
+    this.recent = recent;
+  }
+
+  /** Writes the value of an item, which must be {@link FetchItem#isFromTable}. */
+  void write(ImapResponseWriter out, Attribute item, MessageRow message) {
+    switch (item) {
+      case FLAGS -> out.bytes(flagList(message));
+      case UID -> out.number(message.uid());
+      case RFC822_SIZE -> out.number(message.size());
+      case MODSEQ -> out.ascii("(").number(message.modseq()).ascii(")");
+      case EMAILID -> out.ascii("(").ascii(ImapObjectIds.of(message.content())).ascii(")");
+      case INTERNALDATE -> writeDateTime(out, message.internalDate());
+      default -> throw new IllegalArgumentException(item + " is not known from the table");
+    }
+  }
+
+  private byte[] flagList(MessageRow message) {
+    boolean isRecent = recent.contains(message.uid());
+    CachedFlagList known = last;
+    if (!known.matches(message, isRecent)) {
+      FlagSet flags = new FlagSet(message.flags(), message.keywords());
+      known =
+          new CachedFlagList(
+              flags.system(), flags.keywords(), isRecent, flagListOf(flags, isRecent));
+      last = known;
+    }
+    return known.written;
+  }
+
+  private byte[] flagListOf(FlagSet flags, boolean isRecent) {
+    Map<FlagSet, byte[]> remembered = isRecent ? recentFlagLists : flagLists;
+    byte[] known = remembered.get(flags);
+    if (known != null) {
+      return known;
+    }
+    byte[] written = written(flags, isRecent);
+    if (written.length <= MAX_CACHED_FLAG_LIST_LENGTH
+        && remembered.size() < MAX_CACHED_FLAG_LISTS) {
+      remembered.put(flags, written);
+    }
+    return written;
+  }
+
+  private static byte[] written(FlagSet flags, boolean isRecent) {
+    ImapResponseWriter out = new ImapResponseWriter(64).ascii("(");
+    String separator = "";
+    for (int bit = 0; bit < SystemFlags.SYSTEM_FLAGS; bit++) {
+      if ((flags.system() & 1L << bit) != 0) {
+        out.ascii(separator).ascii(SystemFlags.SYSTEM_NAMES.get(bit));
+        separator = " ";
+      }
+    }
+    if (isRecent) {
+      out.ascii(separator).ascii("\\Recent");
+      separator = " ";
+    }
+    for (String keyword : flags.keywords().names()) {
+      out.ascii(separator).ascii(keyword);
+      separator = " ";
+    }
+    return out.ascii(")").take();
+  }
+
+  /** A date-time (RFC 9051 9), in UTC: {@code "17-Jul-1996 09:44:25 +0000"}. */
+  private static void writeDateTime(ImapResponseWriter out, Instant instant) {
+    LocalDateTime time = LocalDateTime.ofInstant(instant, ZoneOffset.UTC);
+    out.ascii(time.getDayOfMonth() < 10 ? "\" " : "\"").number(time.getDayOfMonth());
+    out.ascii("-").ascii(MONTHS[time.getMonthValue() - 1]).ascii("-");
+    twoDigits(out, time.getYear() / 100);
+    twoDigits(out, time.getYear() % 100);
+    twoDigits(out.ascii(" "), time.getHour());
+    twoDigits(out.ascii(":"), time.getMinute());
+    twoDigits(out.ascii(":"), time.getSecond());
+    out.ascii(" +0000\"");
+  }
+
+  private static void twoDigits(ImapResponseWriter out, int value) {
+    out.ascii(value < 10 ? "0" : "").number(value);
+  }
+}

@@ -1,0 +1,63 @@
+package dev.staffetta.imap.fetch;
+
+import dev.staffetta.mime.BodyPart;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.PreviewExtractor;
+import dev.staffetta.model.Message;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/** Selects the preview of a message, its first words (RFC 8970 3). */
+record PreviewSelector() implements FetchContentSelector {
+  /** RFC 8970 3.3. */
+  private static final int MAX_CHARACTERS = 200;
+
+  @Override
+  public FetchDataFormat form() {
+    return FetchDataFormat.STRING;
+  }
+
+  @Override
+  public boolean needsSummary() {
+    return true;
+  }
+
+  /** Where it cannot there are no words. */
+  @Override
+  public boolean canBeDecoded(Optional<MessageSummary> summary) {
+    return true;
+  }
+
+  @Override
+  public Optional<SelectedContent> select(Message message, Optional<MessageSummary> summary) {
+    return PreviewExtractor.textOf(summary.orElseThrow().body())
+        .map(
+            part ->
+                new SelectedContent(
+                    FetchDataFormat.STRING,
+                    new SectionRange(part.bodyOffset(), PreviewExtractor.bytesNeeded(part)),
+                    Optional.of(() -> new PreviewTransform(part)),
+                    Optional.empty()));
+  }
+
+  /** Makes them of the part's bytes. */
+  private static final class PreviewTransform implements ByteTransform {
+    private final PreviewExtractor preview;
+
+    PreviewTransform(BodyPart part) {
+      preview = new PreviewExtractor(part);
+    }
+
+    @Override
+    public ByteString offer(ByteString chunk) {
+      preview.offer(chunk.toArrayUnsafe());
+      return ByteString.emptyByteString();
+    }
+
+    @Override
+    public ByteString finish() {
+      return ByteString.fromString(preview.finish(MAX_CHARACTERS), StandardCharsets.UTF_8);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package dev.staffetta.imap.fetch;
+
+import dev.staffetta.imap.fetch.FetchItem.Partial;
+import dev.staffetta.mime.BodyPart;
+import dev.staffetta.mime.MessageSummary;
+import java.util.Optional;
+
+/**
+ * The byte range that a section occupies in a message.
+ *
+ * @param offset in the message
+ * @param length in bytes
+ */
+record SectionRange(long offset, long length) {
+  /**
+   * Finds a text of the message itself (RFC 9051 6.4.5.1), which has no part numbers; for {@code
+   * HEADER.FIELDS} the whole header.
+   */
+  static Optional<SectionRange> of(MessageSection.Specifier text, MessageSummary summary) {
+    return text.isHeader()
+        ? Optional.of(new SectionRange(0, summary.headerSize()))
+        : textOf(summary.body(), text);
+  }
+
+  /**
+   * The same of a part. Of a message that is encoded within it, all of that: {@link
+   * EncodedMessageExtractor} makes the section of it.
+   */
+  static Optional<SectionRange> of(MessageSection.Specifier text, BodyPart part) {
+    return switch (text) {
+      case ALL -> Optional.of(body(part));
+      case MIME -> Optional.of(header(part));
+      case HEADER, HEADER_FIELDS, HEADER_FIELDS_NOT, TEXT ->
+          part.hasEncodedMessage()
+              ? Optional.of(body(part))
+              : part.message().flatMap(inner -> textOf(inner.body(), text));
+    };
+  }
+
+  private static Optional<SectionRange> textOf(BodyPart message, MessageSection.Specifier text) {
+    return switch (text) {
+      case TEXT -> Optional.of(body(message));
+      case HEADER, HEADER_FIELDS, HEADER_FIELDS_NOT -> Optional.of(header(message));
+      case ALL, MIME -> Optional.empty();
+    };
+  }
+
+  private static SectionRange header(BodyPart part) {
+    return new SectionRange(part.headerOffset(), part.headerSize());
+  }
+
+  private static SectionRange body(BodyPart part) {
+    return new SectionRange(part.bodyOffset(), part.bodySize());
+  }
+
+  /** What a partial leaves of it (RFC 9051 6.4.5, partial): nothing when that begins beyond it. */
+  SectionRange slice(Optional<Partial> partial) {
+    if (partial.isEmpty()) {
+      return this;
+    }
+    long skipped = Math.min(partial.get().offset(), length);
+    return new SectionRange(offset + skipped, Math.min(partial.get().length(), length - skipped));
+  }
+}

@@ -1,9 +1,0 @@
-package dev.staffetta.imap.grammar;
-
-/**
- * Limits a FETCH to what changed (RFC 7162 3.1.4.1, 3.2.6).
- *
- * @param modseq only messages with a higher one
- * @param vanished whether messages that are gone are to be told too
- */
-public record ChangedSince(long modseq, boolean vanished) {}

@@ -1,0 +1,113 @@
+package dev.staffetta.imap.grammar;
+
+import dev.staffetta.imap.SequenceSet;
+import dev.staffetta.imap.search.SearchKey;
+import java.util.Optional;
+
+/** Parses what CONDSTORE and QRESYNC add to SELECT, STORE and SEARCH (RFC 7162 7). */
+final class CondstoreParser {
+  private CondstoreParser() {}
+
+  /** The parameters of a SELECT, if it has any: {@code (CONDSTORE)}, {@code (QRESYNC (1 2))}. */
+  static SelectParameters selectParameters(ImapTokenizer reader) throws ImapSyntaxException {
+    if (!reader.take(' ')) {
+      return SelectParameters.NONE;
+    }
+    boolean condstore = false;
+    Optional<SelectParameters.QresyncState> known = Optional.empty();
+    reader.expect('(');
+    do {
+      String name = reader.keyword();
+      switch (name) {
+        case "CONDSTORE" -> condstore = true;
+        case "QRESYNC" -> {
+          if (known.isPresent()) {
+            throw new ImapSyntaxException("SELECT takes QRESYNC once");
+          }
+          known = Optional.of(known(reader));
+        }
+        default -> throw new ImapSyntaxException("SELECT has no parameter " + name);
+      }
+    } while (reader.take(' '));
+    reader.expect(')');
+    return new SelectParameters(condstore, known);
+  }
+
+  private static SelectParameters.QresyncState known(ImapTokenizer reader)
+      throws ImapSyntaxException {
+    reader.space();
+    reader.expect('(');
+    long uidValidity = reader.number32(1);
+    reader.space();
+    long modseq = positiveModseq(reader);
+    Optional<SequenceSet> uids = Optional.empty();
+    if (reader.take(' ') && !reader.isNext('(')) {
+      uids = Optional.of(knownSet(reader));
+      reader.take(' ');
+    }
+    if (reader.take('(')) {
+      // Which numbers have which UIDs only spares the server some of the answer.
+      long numbers = size(knownSet(reader));
+      reader.space();
+      if (numbers != size(knownSet(reader))) {
+        throw new ImapSyntaxException("QRESYNC takes as many UIDs as message numbers");
+      }
+      reader.expect(')');
+    }
+    reader.expect(')');
+    return new SelectParameters.QresyncState(uidValidity, modseq, uids);
+  }
+
+  private static SequenceSet knownSet(ImapTokenizer reader) throws ImapSyntaxException {
+    SequenceSet set = reader.sequenceSet();
+    if (set.ranges().get(set.ranges().size() - 1).last() == SequenceSet.STAR) {
+      throw new ImapSyntaxException("QRESYNC takes no * in what a client knows (RFC 7162 7)");
+    }
+    return set;
+  }
+
+  private static long size(SequenceSet set) {
+    return set.ranges().stream().mapToLong(range -> range.last() - range.first() + 1).sum();
+  }
+
+  private static long positiveModseq(ImapTokenizer reader) throws ImapSyntaxException {
+    long modseq = reader.number();
+    if (modseq == 0) {
+      throw new ImapSyntaxException("no message has the modseq 0");
+    }
+    return modseq;
+  }
+
+  /** What a STORE depends on, if anything: {@code (UNCHANGEDSINCE 12345) }, with its space. */
+  static Optional<Long> unchangedSince(ImapTokenizer reader) throws ImapSyntaxException {
+    if (!reader.take('(')) {
+      return Optional.empty();
+    }
+    String name = reader.keyword();
+    if (!name.equals("UNCHANGEDSINCE")) {
+      throw new ImapSyntaxException("STORE has no modifier " + name);
+    }
+    reader.space();
+    long modseq = reader.number();
+    reader.expect(')');
+    reader.space();
+    return Optional.of(modseq);
+  }
+
+  /**
+   * The search key MODSEQ after its space. A message has one modseq for all its flags, so it does
+   * not matter whose is asked for (RFC 7162 3.1.5).
+   */
+  static SearchKey modseq(ImapTokenizer reader) throws ImapSyntaxException {
+    if (reader.isNext('"')) {
+      reader.string();
+      reader.space();
+      String type = reader.keyword();
+      if (!type.equals("PRIV") && !type.equals("SHARED") && !type.equals("ALL")) {
+        throw new ImapSyntaxException("MODSEQ takes priv, shared or all, not " + type);
+      }
+      reader.space();
+    }
+    return new SearchKey.Modseq(reader.number());
+  }
+}

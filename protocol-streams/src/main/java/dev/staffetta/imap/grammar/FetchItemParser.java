@@ -1,0 +1,187 @@
+package dev.staffetta.imap.grammar;
+
+import dev.staffetta.imap.fetch.FetchItem;
+import dev.staffetta.imap.fetch.FetchItem.Attribute;
+import dev.staffetta.imap.fetch.MessageSection;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Parses the data items of a FETCH: {@code ALL}, {@code (FLAGS BODY.PEEK[1.2]<0.100>)} (RFC 3501
+ * 6.4.5, 9).
+ */
+final class FetchItemParser {
+  private static final List<FetchItem> FAST =
+      List.of(Attribute.FLAGS, Attribute.INTERNALDATE, Attribute.RFC822_SIZE);
+  private static final Map<String, List<FetchItem>> MACROS =
+      Map.of(
+          "FAST", FAST,
+          "ALL", with(FAST, Attribute.ENVELOPE),
+          "FULL", with(with(FAST, Attribute.ENVELOPE), Attribute.BODY));
+
+  private FetchItemParser() {}
+
+  /** The items, each once, in the order in which they were named. */
+  static List<FetchItem> items(ImapTokenizer reader) throws ImapSyntaxException {
+    if (!reader.take('(')) {
+      return itemOrMacro(reader);
+    }
+    // The grammar has no macros in parentheses; some clients put them there.
+    Set<FetchItem> items = new LinkedHashSet<>();
+    do {
+      items.addAll(itemOrMacro(reader));
+    } while (reader.take(' '));
+    reader.expect(')');
+    return List.copyOf(items);
+  }
+
+  private static List<FetchItem> itemOrMacro(ImapTokenizer reader) throws ImapSyntaxException {
+    int start = reader.position();
+    List<FetchItem> macro = MACROS.get(reader.keyword());
+    if (macro != null) {
+      return macro;
+    }
+    reader.resetTo(start);
+    return List.of(item(reader));
+  }
+
+  private static FetchItem item(ImapTokenizer reader) throws ImapSyntaxException {
+    String name = reader.keyword();
+    if (reader.isNext('[') && (name.equals("BODY") || name.equals("BODY.PEEK"))) {
+      return bodySection(reader, name.equals("BODY.PEEK"));
+    }
+    if (reader.isNext('[') && (name.equals("BINARY") || name.equals("BINARY.PEEK"))) {
+      return new FetchItem.Binary(part(reader), openPartial(reader), name.equals("BINARY.PEEK"));
+    }
+    if (reader.isNext('[') && name.equals("BINARY.SIZE")) {
+      return new FetchItem.BinarySize(part(reader));
+    }
+    for (Attribute attribute : Attribute.values()) {
+      if (attribute.toString().equals(name)) {
+        if (attribute == Attribute.PREVIEW) {
+          takeLazy(reader);
+        }
+        return attribute;
+      }
+    }
+    throw new ImapSyntaxException("FETCH has no item " + name);
+  }
+
+  /**
+   * The modifier LAZY, if it is there (RFC 8970 4.1): only a preview that takes no time. None takes
+   * more than the message's own bytes. What else stands in brackets limits the FETCH.
+   */
+  private static void takeLazy(ImapTokenizer reader) throws ImapSyntaxException {
+    int start = reader.position();
+    if (!reader.take(' ') || !reader.take('(') || !reader.keyword().equals("LAZY")) {
+      reader.resetTo(start);
+    } else {
+      reader.expect(')');
+    }
+  }
+
+  private static FetchItem bodySection(ImapTokenizer reader, boolean peek)
+      throws ImapSyntaxException {
+    reader.expect('[');
+    MessageSection section = section(reader);
+    reader.expect(']');
+    return new FetchItem.BodySection(section, partial(reader), peek);
+  }
+
+  /** As BINARY may have it: other servers take one without a length for all behind the offset. */
+  private static Optional<FetchItem.Partial> openPartial(ImapTokenizer reader)
+      throws ImapSyntaxException {
+    int start = reader.position();
+    if (reader.take('<')) {
+      long offset = reader.number();
+      if (reader.take('>')) {
+        return Optional.of(new FetchItem.Partial(offset, Long.MAX_VALUE - offset));
+      }
+      reader.resetTo(start);
+    }
+    return partial(reader);
+  }
+
+  private static Optional<FetchItem.Partial> partial(ImapTokenizer reader)
+      throws ImapSyntaxException {
+    if (!reader.take('<')) {
+      return Optional.empty();
+    }
+    long offset = reader.number();
+    reader.expect('.');
+    long length = reader.number();
+    if (length == 0) {
+      throw new ImapSyntaxException("a partial has at least one octet (RFC 9051 9, partial)");
+    }
+    reader.expect('>');
+    return Optional.of(new FetchItem.Partial(offset, length));
+  }
+
+  /** Part numbers alone, or none (RFC 9051 9, section-binary). */
+  private static List<Integer> part(ImapTokenizer reader) throws ImapSyntaxException {
+    List<Integer> part = new ArrayList<>();
+    reader.expect('[');
+    if (!reader.take(']')) {
+      do {
+        part.add(partNumber(reader));
+      } while (reader.take('.'));
+      reader.expect(']');
+    }
+    return part;
+  }
+
+  private static int partNumber(ImapTokenizer reader) throws ImapSyntaxException {
+    return (int) Math.min(reader.number32(1), Integer.MAX_VALUE);
+  }
+
+  private static MessageSection section(ImapTokenizer reader) throws ImapSyntaxException {
+    List<Integer> part = new ArrayList<>();
+    while (reader.isDigitNext()) {
+      part.add(partNumber(reader));
+      if (!reader.take('.')) {
+        return MessageSection.of(part, MessageSection.Specifier.ALL);
+      }
+    }
+    if (part.isEmpty() && reader.isNext(']')) {
+      return MessageSection.whole();
+    }
+    String name = reader.keyword();
+    return switch (name) {
+      case "HEADER" -> MessageSection.of(part, MessageSection.Specifier.HEADER);
+      case "TEXT" -> MessageSection.of(part, MessageSection.Specifier.TEXT);
+      case "HEADER.FIELDS" ->
+          new MessageSection(part, MessageSection.Specifier.HEADER_FIELDS, fields(reader));
+      case "HEADER.FIELDS.NOT" ->
+          new MessageSection(part, MessageSection.Specifier.HEADER_FIELDS_NOT, fields(reader));
+      case "MIME" -> {
+        if (part.isEmpty()) {
+          throw new ImapSyntaxException("MIME is a part's: BODY[1.MIME]");
+        }
+        yield MessageSection.of(part, MessageSection.Specifier.MIME);
+      }
+      default -> throw new ImapSyntaxException("a message has no section " + name);
+    };
+  }
+
+  private static List<String> fields(ImapTokenizer reader) throws ImapSyntaxException {
+    List<String> fields = new ArrayList<>();
+    reader.space();
+    reader.expect('(');
+    do {
+      fields.add(new String(reader.astring(), StandardCharsets.ISO_8859_1));
+    } while (reader.take(' '));
+    reader.expect(')');
+    return fields;
+  }
+
+  private static List<FetchItem> with(List<FetchItem> items, FetchItem one) {
+    List<FetchItem> result = new ArrayList<>(items);
+    result.add(one);
+    return List.copyOf(result);
+  }
+}

@@ -1,0 +1,401 @@
+package dev.staffetta.imap.grammar;
+
+import dev.staffetta.imap.SequenceSet;
+import dev.staffetta.imap.fetch.FetchItem;
+import dev.staffetta.imap.metadata.MetadataRequest;
+import dev.staffetta.imap.search.SearchKey;
+import dev.staffetta.imap.sort.SortKey;
+import dev.staffetta.imap.sort.ThreadAlgorithm;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.ports.Mailboxes;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A command from an IMAP client, grouped by the session state in which it is valid (RFC 3501 3).
+ * Mailbox names are Unicode, and INBOX is in upper case. APPEND is not included because its message
+ * is streamed; see {@link AppendCommandPrefix}.
+ */
+public sealed interface ImapCommand {
+  /** Calls the method of the visitor that is this command's. */
+  void accept(ImapCommandVisitor visitor);
+
+  /** Valid in every state. */
+  sealed interface AnyState extends ImapCommand {}
+
+  /** Valid before the client has logged in. */
+  sealed interface NotAuthenticated extends ImapCommand {}
+
+  /** Valid once the client has logged in, with or without a mailbox selected. */
+  sealed interface Authenticated extends ImapCommand {}
+
+  /** Valid with a mailbox selected. */
+  sealed interface Selected extends ImapCommand {}
+
+  /** CAPABILITY (RFC 3501 6.1.1). */
+  record Capability() implements AnyState {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.capability(this);
+    }
+  }
+
+  /** NOOP (RFC 3501 6.1.2). */
+  record Noop() implements AnyState {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.noop(this);
+    }
+  }
+
+  /** LOGOUT (RFC 3501 6.1.3). */
+  record Logout() implements AnyState {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.logout(this);
+    }
+  }
+
+  /** ID (RFC 2971 3.1); what the client says of itself is not kept. */
+  record Id() implements AnyState {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.id(this);
+    }
+  }
+
+  /** STARTTLS (RFC 3501 6.2.1). */
+  record StartTls() implements NotAuthenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.startTls(this);
+    }
+  }
+
+  /**
+   * AUTHENTICATE (RFC 3501 6.2.2).
+   *
+   * @param mechanism in upper case
+   * @param initialResponse as sent, in Base64 or {@code =} (RFC 4959 3)
+   */
+  record Authenticate(String mechanism, Optional<String> initialResponse)
+      implements NotAuthenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.authenticate(this);
+    }
+
+    /** Without the response, in which the password is. */
+    @Override
+    public String toString() {
+      return "Authenticate[" + mechanism + "]";
+    }
+  }
+
+  /** LOGIN (RFC 3501 6.2.3). */
+  record Login(String user, String password) implements NotAuthenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.login(this);
+    }
+
+    /** Without the password, which no log must show. */
+    @Override
+    public String toString() {
+      return "Login[" + user + "]";
+    }
+  }
+
+  /** ENABLE (RFC 5161 3.1); the capabilities are in upper case. */
+  record Enable(List<String> capabilities) implements Authenticated {
+    public Enable {
+      capabilities = List.copyOf(capabilities);
+    }
+
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.enable(this);
+    }
+  }
+
+  /** COMPRESS (RFC 4978 3); the mechanism is in upper case. */
+  record Compress(String mechanism) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.compress(this);
+    }
+  }
+
+  /** SELECT and EXAMINE (RFC 3501 6.3.1, 6.3.2). */
+  record Select(String mailbox, Mailboxes.Access access, SelectParameters parameters)
+      implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.select(this);
+    }
+  }
+
+  /**
+   * CREATE (RFC 3501 6.3.3).
+   *
+   * @param mailbox a delimiter at its end is the client's hint that it will make inferiors
+   * @param uses special-use attributes as sent, with the backslash (RFC 6154 3)
+   */
+  record Create(String mailbox, List<String> uses) implements Authenticated {
+    public Create {
+      uses = List.copyOf(uses);
+    }
+
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.create(this);
+    }
+  }
+
+  /** DELETE (RFC 3501 6.3.4). */
+  record Delete(String mailbox) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.delete(this);
+    }
+  }
+
+  /** RENAME (RFC 3501 6.3.5). */
+  record Rename(String from, String to) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.rename(this);
+    }
+  }
+
+  /** SUBSCRIBE (RFC 3501 6.3.6). */
+  record Subscribe(String mailbox) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.subscribe(this);
+    }
+  }
+
+  /** UNSUBSCRIBE (RFC 3501 6.3.7). */
+  record Unsubscribe(String mailbox) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.unsubscribe(this);
+    }
+  }
+
+  /** LIST (RFC 3501 6.3.8, RFC 5258 3). */
+  record ListMailboxes(ListRequest request) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.listMailboxes(this);
+    }
+  }
+
+  /** LSUB (RFC 3501 6.3.9). */
+  record ListSubscribed(String reference, String pattern) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.listSubscribed(this);
+    }
+  }
+
+  /** STATUS (RFC 3501 6.3.10). */
+  record Status(String mailbox, Set<StatusItem> items) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.status(this);
+    }
+  }
+
+  /** GETQUOTA (RFC 9208 4.1.1). */
+  record GetQuota(String root) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.getQuota(this);
+    }
+  }
+
+  /** GETQUOTAROOT (RFC 9208 4.1.2); the mailbox need not exist. */
+  record GetQuotaRoot(String mailbox) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.getQuotaRoot(this);
+    }
+  }
+
+  /** GETMETADATA and SETMETADATA (RFC 5464 4.2, 4.3). */
+  record Metadata(MetadataRequest request) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.metadata(this);
+    }
+  }
+
+  /** NAMESPACE (RFC 2342 5). */
+  record Namespace() implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.namespace(this);
+    }
+  }
+
+  /** IDLE (RFC 2177 3). */
+  record Idle() implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.idle(this);
+    }
+  }
+
+  /** CHECK (RFC 3501 6.4.1). */
+  record Check() implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.check(this);
+    }
+  }
+
+  /** CLOSE (RFC 3501 6.4.2). */
+  record Close() implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.close(this);
+    }
+  }
+
+  /** UNAUTHENTICATE (RFC 8437 3). */
+  record Unauthenticate() implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.unauthenticate(this);
+    }
+  }
+
+  /** UNSELECT (RFC 3691 2). */
+  record Unselect() implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.unselect(this);
+    }
+  }
+
+  /** EXPUNGE (RFC 3501 6.4.3). */
+  record Expunge() implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.expunge(this);
+    }
+  }
+
+  /** UID EXPUNGE (RFC 4315 2.1). */
+  record UidExpunge(SequenceSet uids) implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.uidExpunge(this);
+    }
+  }
+
+  /** SEARCH and UID SEARCH (RFC 3501 6.4.4), which may name a charset. */
+  record Search(boolean byUid, SearchReturnOptions options, boolean hasCharset, SearchKey key)
+      implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.search(this);
+    }
+  }
+
+  /** ESEARCH (RFC 7377 2.1). */
+  record SearchMailboxes(MultiMailboxSearch search) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.searchMailboxes(this);
+    }
+  }
+
+  /** SORT and UID SORT (RFC 5256 3, RFC 5267 3.1). */
+  record Sort(boolean byUid, SearchReturnOptions options, List<SortKey> order, SearchKey key)
+      implements Selected {
+    public Sort {
+      order = List.copyOf(order);
+    }
+
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.sort(this);
+    }
+  }
+
+  /** THREAD and UID THREAD (RFC 5256 3). */
+  record Threads(boolean byUid, ThreadAlgorithm algorithm, SearchKey key) implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.thread(this);
+    }
+  }
+
+  /**
+   * UIDBATCHES (RFC 10022 3). The first batch has the newest messages.
+   *
+   * @param size how many messages a batch has
+   */
+  record UidBatches(long size, long first, long last) implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.uidBatches(this);
+    }
+  }
+
+  /** A search, maybe to be saved, in a charset that is not known (RFC 3501 6.4.4, BADCHARSET). */
+  record UnknownCharset(boolean isSaved) implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.unknownCharset(this);
+    }
+  }
+
+  /** FETCH and UID FETCH (RFC 3501 6.4.5). */
+  record Fetch(boolean byUid, SequenceSet messages, List<FetchItem> items, FetchModifiers modifiers)
+      implements Selected {
+    public Fetch {
+      items = List.copyOf(items);
+    }
+
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.fetch(this);
+    }
+  }
+
+  /** STORE and UID STORE (RFC 3501 6.4.6), maybe of what is unchanged since (RFC 7162 3.1.3). */
+  record Store(
+      boolean byUid,
+      SequenceSet messages,
+      StoreMode mode,
+      boolean silent,
+      Set<String> flags,
+      Optional<Long> unchangedSince)
+      implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.store(this);
+    }
+  }
+
+  /** COPY and UID COPY (RFC 3501 6.4.7). */
+  record Copy(boolean byUid, SequenceSet messages, String mailbox) implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.copy(this);
+    }
+  }
+
+  /** MOVE and UID MOVE (RFC 6851 3.1). */
+  record Move(boolean byUid, SequenceSet messages, String mailbox) implements Selected {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.move(this);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.staffetta.imap.grammar;
+
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.SystemFlags;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Parses mailbox names and flags in a command. */
+final class ImapNameParser {
+  private ImapNameParser() {}
+
+  /** A mailbox's name in Unicode, INBOX in upper case (RFC 3501 5.1). */
+  static String mailbox(ImapTokenizer reader) throws ImapSyntaxException {
+    return FolderTree.canonical(decoded(reader, reader.astring()));
+  }
+
+  /** A mailbox's name or a pattern for names, in Unicode. */
+  static String pattern(ImapTokenizer reader) throws ImapSyntaxException {
+    return decoded(reader, reader.listMailbox());
+  }
+
+  private static String decoded(ImapTokenizer reader, byte[] wire) throws ImapSyntaxException {
+    return reader
+        .nameEncoding()
+        .decode(wire)
+        .orElseThrow(
+            () -> new ImapSyntaxException("a mailbox name is not in " + reader.nameEncoding()));
+  }
+
+  /** A flag-list in parentheses, which may be empty. */
+  static Set<String> flagList(ImapTokenizer reader) throws ImapSyntaxException {
+    Set<String> flags = new LinkedHashSet<>();
+    reader.expect('(');
+    if (!reader.take(')')) {
+      do {
+        flags.add(flag(reader));
+      } while (reader.take(' '));
+      reader.expect(')');
+    }
+    return Collections.unmodifiableSet(flags);
+  }
+
+  /**
+   * The flags of a new message, in parentheses, which some clients write twice, or leave out around
+   * system flags; a bare keyword may be the rest of a mailbox's name. Flags that no message can
+   * have here, as another server's {@code \Indexed}, are gone over: no mail is left behind for its
+   * flags.
+   */
+  static Set<String> appendFlags(ImapTokenizer reader) throws ImapSyntaxException {
+    Set<String> flags = new LinkedHashSet<>();
+    if (reader.take('(')) {
+      while (!reader.take(')')) {
+        if (!reader.take(' ') && !reader.take('(')) {
+          flagOfNew(reader).ifPresent(flags::add);
+        }
+      }
+      while (reader.take(')')) {
+        // The second pair ends.
+      }
+      reader.space();
+    } else if (!reader.takeWord("NIL ")) {
+      while (reader.isNext('\\')) {
+        flagOfNew(reader).ifPresent(flags::add);
+        reader.space();
+      }
+    }
+    return Collections.unmodifiableSet(flags);
+  }
+
+  private static Optional<String> flagOfNew(ImapTokenizer reader) throws ImapSyntaxException {
+    String word = reader.flagLike();
+    return systemFlag(word).or(() -> keyword(word));
+  }
+
+  private static Optional<String> keyword(String word) {
+    return ImapTokenizer.isAtom(word) && word.length() <= Keywords.MAX_LENGTH
+        ? Optional.of(word)
+        : Optional.empty();
+  }
+
+  private static Optional<String> systemFlag(String name) {
+    return SystemFlags.SYSTEM_NAMES.stream().filter(name::equalsIgnoreCase).findFirst();
+  }
+
+  /** Flags with spaces between, without parentheses (RFC 3501 9, store-att-flags). */
+  static Set<String> flags(ImapTokenizer reader) throws ImapSyntaxException {
+    Set<String> flags = new LinkedHashSet<>();
+    do {
+      flags.add(flag(reader));
+    } while (reader.take(' '));
+    return Collections.unmodifiableSet(flags);
+  }
+
+  /** A flag; a system flag in the case in which the RFC writes it. */
+  private static String flag(ImapTokenizer reader) throws ImapSyntaxException {
+    if (!reader.take('\\')) {
+      return reader.atom();
+    }
+    String name = "\\" + reader.atom();
+    if (name.toUpperCase(Locale.ROOT).equals("\\RECENT")) {
+      throw new ImapSyntaxException("\\Recent is the server's to set (RFC 3501 2.3.2)");
+    }
+    return systemFlag(name).orElse(name);
+  }
+}

@@ -1,0 +1,118 @@
+package dev.staffetta.imap.grammar;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Parses the arguments of LIST and STATUS (RFC 3501 9, RFC 5258 6, RFC 5819 4). */
+final class ListCommandParser {
+  /** Patterns in one LIST; each costs a walk over the names. */
+  private static final int MAX_PATTERNS = 100;
+
+  private ListCommandParser() {}
+
+  /** All after the word LIST. */
+  static ListRequest list(ImapTokenizer reader) throws ImapSyntaxException {
+    boolean extended = false;
+    Set<ListRequest.SelectionOption> selection = EnumSet.noneOf(ListRequest.SelectionOption.class);
+    reader.space();
+    if (reader.isNext('(')) {
+      extended = true;
+      selection = selection(reader);
+      reader.space();
+    }
+    String reference = ImapNameParser.pattern(reader);
+    reader.space();
+    List<String> patterns = new ArrayList<>();
+    if (reader.take('(')) {
+      extended = true;
+      do {
+        patterns.add(ImapNameParser.pattern(reader));
+      } while (reader.take(' '));
+      reader.expect(')');
+      if (patterns.size() > MAX_PATTERNS) {
+        throw new ImapSyntaxException("LIST takes at most " + MAX_PATTERNS + " patterns");
+      }
+    } else {
+      patterns.add(ImapNameParser.pattern(reader));
+    }
+    Set<ListRequest.ListReturnOption> returned = EnumSet.noneOf(ListRequest.ListReturnOption.class);
+    Set<StatusItem> status = EnumSet.noneOf(StatusItem.class);
+    if (reader.takeWord(" RETURN ")) {
+      extended = true;
+      returns(reader, returned, status);
+    }
+    return new ListRequest(extended, selection, reference, patterns, returned, status);
+  }
+
+  private static Set<ListRequest.SelectionOption> selection(ImapTokenizer reader)
+      throws ImapSyntaxException {
+    Set<ListRequest.SelectionOption> selection = EnumSet.noneOf(ListRequest.SelectionOption.class);
+    reader.expect('(');
+    if (!reader.take(')')) {
+      do {
+        String name = reader.keyword();
+        selection.add(
+            switch (name) {
+              case "SUBSCRIBED" -> ListRequest.SelectionOption.SUBSCRIBED;
+              case "REMOTE" -> ListRequest.SelectionOption.REMOTE;
+              case "RECURSIVEMATCH" -> ListRequest.SelectionOption.RECURSIVEMATCH;
+              case "SPECIAL-USE" -> ListRequest.SelectionOption.SPECIAL_USE;
+              default -> throw new ImapSyntaxException("LIST has no selection option " + name);
+            });
+      } while (reader.take(' '));
+      reader.expect(')');
+    }
+    if (selection.contains(ListRequest.SelectionOption.RECURSIVEMATCH)
+        && !selection.contains(ListRequest.SelectionOption.SUBSCRIBED)
+        && !selection.contains(ListRequest.SelectionOption.SPECIAL_USE)) {
+      // RFC 5258 3.1: it modifies another option.
+      throw new ImapSyntaxException("RECURSIVEMATCH needs another selection option, as SUBSCRIBED");
+    }
+    return selection;
+  }
+
+  private static void returns(
+      ImapTokenizer reader, Set<ListRequest.ListReturnOption> returned, Set<StatusItem> status)
+      throws ImapSyntaxException {
+    reader.expect('(');
+    if (reader.take(')')) {
+      return;
+    }
+    do {
+      String name = reader.keyword();
+      switch (name) {
+        case "SUBSCRIBED" -> returned.add(ListRequest.ListReturnOption.SUBSCRIBED);
+        case "CHILDREN" -> returned.add(ListRequest.ListReturnOption.CHILDREN);
+        case "SPECIAL-USE" -> returned.add(ListRequest.ListReturnOption.SPECIAL_USE);
+        case "STATUS" -> {
+          reader.space();
+          status.addAll(statusItems(reader));
+        }
+        default -> throw new ImapSyntaxException("LIST has no return option " + name);
+      }
+    } while (reader.take(' '));
+    reader.expect(')');
+  }
+
+  /** The items of a STATUS in parentheses. */
+  static Set<StatusItem> statusItems(ImapTokenizer reader) throws ImapSyntaxException {
+    Set<StatusItem> items = EnumSet.noneOf(StatusItem.class);
+    reader.expect('(');
+    do {
+      items.add(statusItem(reader.keyword()));
+    } while (reader.take(' '));
+    reader.expect(')');
+    return items;
+  }
+
+  private static StatusItem statusItem(String name) throws ImapSyntaxException {
+    for (StatusItem item : StatusItem.values()) {
+      if (item.toString().equals(name)) {
+        return item;
+      }
+    }
+    throw new ImapSyntaxException("STATUS has no item " + name);
+  }
+}

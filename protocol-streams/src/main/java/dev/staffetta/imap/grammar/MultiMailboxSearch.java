@@ -1,0 +1,102 @@
+package dev.staffetta.imap.grammar;
+
+import dev.staffetta.config.Unicode;
+import dev.staffetta.imap.search.SearchKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A search of several mailboxes (RFC 7377 2.1).
+ *
+ * @param places where; together they are each mailbox once
+ */
+public record MultiMailboxSearch(
+    List<MailboxSpecifier> places, SearchReturnOptions options, SearchKey key) {
+  /** In one search: each name is looked up. */
+  private static final int MAX_NAMES = 1000;
+
+  /** What a place is (RFC 5465 6, RFC 7377 2.2). */
+  public enum Kind {
+    SELECTED,
+    INBOXES,
+    PERSONAL,
+    SUBSCRIBED,
+    SUBTREE,
+    SUBTREE_ONE,
+    MAILBOXES;
+
+    private boolean hasNames() {
+      return this == SUBTREE || this == SUBTREE_ONE || this == MAILBOXES;
+    }
+  }
+
+  /**
+   * Some mailboxes.
+   *
+   * @param names none where the kind says it all
+   */
+  public record MailboxSpecifier(Kind kind, List<String> names) {
+    public MailboxSpecifier {
+      names = List.copyOf(names);
+    }
+  }
+
+  public MultiMailboxSearch {
+    places = List.copyOf(places);
+  }
+
+  /** Whether it is the selected mailbox alone. */
+  public boolean isSelectedOnly() {
+    return places.stream().allMatch(place -> place.kind() == Kind.SELECTED);
+  }
+
+  /** All after the word ESEARCH. */
+  static MultiMailboxSearch read(ImapTokenizer reader) throws ImapSyntaxException {
+    reader.space();
+    List<MailboxSpecifier> places = new ArrayList<>();
+    if (reader.takeWord("IN (")) {
+      do {
+        places.add(place(reader));
+      } while (reader.take(' '));
+      reader.expect(')');
+      reader.space();
+    } else {
+      places.add(new MailboxSpecifier(Kind.SELECTED, List.of()));
+    }
+    if (places.stream().mapToInt(place -> place.names().size()).sum() > MAX_NAMES) {
+      throw new ImapSyntaxException("a search names at most " + MAX_NAMES + " mailboxes");
+    }
+    SearchReturnOptions options = SearchReturnOptions.ALL;
+    if (reader.takeWord("RETURN ")) {
+      options = SearchCommandParser.options(reader);
+      reader.space();
+    }
+    if (reader.takeWord("CHARSET ") && !SearchCommandParser.takeKnownCharset(reader)) {
+      throw new ImapSyntaxException("searches are in US-ASCII or UTF-8");
+    }
+    return new MultiMailboxSearch(places, options, SearchCommandParser.keys(reader));
+  }
+
+  private static MailboxSpecifier place(ImapTokenizer reader) throws ImapSyntaxException {
+    String name = reader.keyword();
+    for (Kind kind : Kind.values()) {
+      if (kind.name().replace('_', '-').equals(Unicode.toUpperCase(name))) {
+        return new MailboxSpecifier(kind, kind.hasNames() ? names(reader) : List.of());
+      }
+    }
+    throw new ImapSyntaxException("ESEARCH knows no mailboxes by the name of " + name);
+  }
+
+  private static List<String> names(ImapTokenizer reader) throws ImapSyntaxException {
+    List<String> names = new ArrayList<>();
+    reader.space();
+    if (!reader.take('(')) {
+      return List.of(ImapNameParser.mailbox(reader));
+    }
+    do {
+      names.add(ImapNameParser.mailbox(reader));
+    } while (reader.take(' '));
+    reader.expect(')');
+    return names;
+  }
+}

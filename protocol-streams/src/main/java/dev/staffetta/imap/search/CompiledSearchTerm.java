@@ -1,0 +1,7 @@
+package dev.staffetta.imap.search;
+
+/** A search key compiled for use on many messages: sets are resolved and strings are folded. */
+interface CompiledSearchTerm {
+  /** Whether a message matches, by what is known of it. */
+  MatchOutcome evaluate(SearchCandidate candidate);
+}

@@ -1,0 +1,55 @@
+package dev.staffetta.imap.search;
+
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.ports.EmailIndex;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Looks up the threads that a SEARCH names (RFC 8474 6), before it begins. */
+public record SearchThreadResolver(EmailIndex mails) {
+  /** The request with the messages of its threads. */
+  public CompletionStage<SearchRequest> resolve(SearchRequest request) {
+    Map<String, Set<ContentId>> threads = new HashMap<>();
+    for (SearchKey key : SearchKey.leafKeys(request.key())) {
+      if (key instanceof SearchKey.ThreadId thread) {
+        threads.put(thread.id(), new HashSet<>());
+      }
+    }
+    return threads.isEmpty()
+        ? CompletableFuture.completedStage(request)
+        : lookUp(request, 1, threads).thenApply(done -> request.withThreads(threads));
+  }
+
+  private CompletionStage<Void> lookUp(
+      SearchRequest request, int first, Map<String, Set<ContentId>> threads) {
+    MessageTable table = request.table();
+    if (first > table.size()) {
+      return CompletableFuture.completedStage(null);
+    }
+    int end = Math.min(table.size(), first + EmailIndex.MAX_BATCH_SIZE - 1);
+    List<ContentId> some = new ArrayList<>(end - first + 1);
+    for (int number = first; number <= end; number++) {
+      some.add(table.get(number).content());
+    }
+    return mails
+        .threadsOf(request.account(), some)
+        .thenCompose(
+            found -> {
+              for (int i = 0; i < some.size(); i++) {
+                Set<ContentId> wanted = threads.get(ImapObjectIds.ofThread(found.get(i)));
+                if (wanted != null) {
+                  wanted.add(some.get(i));
+                }
+              }
+              return lookUp(request, end + 1, threads);
+            });
+  }
+}

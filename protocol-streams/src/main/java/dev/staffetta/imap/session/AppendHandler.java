@@ -1,0 +1,314 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.framing.ImapFrame;
+import dev.staffetta.imap.framing.ImapFramingMode;
+import dev.staffetta.imap.grammar.AppendCommandPrefix;
+import dev.staffetta.imap.reply.ImapReply;
+import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.wire.PendingEffect.Continuation;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * Handles APPEND (RFC 3501 6.3.11). The message arrives chunk by chunk, and each chunk is consumed
+ * before the next is read. Errors are reported before the client is asked for a synchronizing
+ * literal; a non-synchronizing literal is skipped.
+ *
+ * <p>With several messages (RFC 3502), each is stored as it ends and all are added to the mailbox
+ * with the last one: after any earlier failure the mailbox has none of them.
+ *
+ * @param append what it said of the message that comes in
+ * @param place where to
+ * @param before those that came before it
+ * @param message where it is gathered
+ * @param toCome octets of it that are still to come
+ */
+record AppendHandler(
+    AppendCommandPrefix append,
+    AppendTarget place,
+    MultiAppendBatch before,
+    Spool.Writer message,
+    long toCome)
+    implements ImapInputHandler {
+  /**
+   * Where a message goes.
+   *
+   * @param replaced what goes from the selected mailbox then
+   */
+  record AppendTarget(MailboxId mailbox, Optional<Message> replaced) {}
+
+  /** Internal dates are kept as seconds in 32 bits: what is outside counts as the nearest. */
+  private static final Instant FIRST_DATE = Instant.EPOCH;
+
+  private static final Instant LAST_DATE = Instant.ofEpochSecond(0xFFFF_FFFFL);
+
+  /** The message was announced. */
+  static void begin(ImapStepBuilder turn, AppendCommandPrefix append, ImapFrame.Literal literal) {
+    boolean isByUid =
+        append.replaced().filter(AppendCommandPrefix.ReplacedMessage::byUid).isPresent();
+    ImapCommandHandler.begin(turn, append.tag(), MailboxUpdates.ExpungePolicy.TOLD, isByUid);
+    if (!turn.state().isAuthenticated()) {
+      refuse(turn, literal, t -> t.bad("Log in first"));
+    } else if (!isRight(turn, append, literal)) {
+      return;
+    } else if (append.replaced().isPresent()) {
+      ReplaceHandler.find(
+          turn,
+          append.replaced().get(),
+          (t, old) -> find(t, append, Optional.of(old), literal),
+          (t, refusal) -> refuse(t, literal, refusal));
+    } else {
+      find(turn, append, Optional.empty(), literal);
+    }
+  }
+
+  /** Refuses a message that is too large, or empty, by which a client may cancel (RFC 3502). */
+  private static boolean isRight(
+      ImapStepBuilder turn, AppendCommandPrefix append, ImapFrame.Literal literal) {
+    if (append.form() == AppendCommandPrefix.LiteralKind.UTF8 && !turn.state().acceptsUtf8()) {
+      refuse(turn, literal, t -> t.no(ImapResponseCode.CANNOT, "Enable UTF8=ACCEPT first"));
+      return false;
+    }
+    long most = turn.settings().maxMessageInBytes();
+    if (literal.size() > most) {
+      refuse(
+          turn,
+          literal,
+          t -> t.no(ImapResponseCode.TOOBIG, "A message has at most " + most + " octets"));
+      return false;
+    }
+    if (literal.size() == 0) {
+      refuse(turn, literal, t -> t.no(ImapResponseCode.CANNOT, "A message is not empty"));
+      return false;
+    }
+    return true;
+  }
+
+  private static void refuse(
+      ImapStepBuilder turn, ImapFrame.Literal literal, Consumer<ImapStepBuilder> refusal) {
+    RejectedCommandSkipper.refuse(turn, Optional.of(literal), refusal);
+  }
+
+  private static void find(
+      ImapStepBuilder turn,
+      AppendCommandPrefix append,
+      Optional<Message> replaced,
+      ImapFrame.Literal literal) {
+    turn.ask(
+        new ImapEffect.ReadFolderTree(turn.account()),
+        (t, tree) -> {
+          Optional<MailboxId> mailbox = tree.mailbox(append.mailbox());
+          if (mailbox.isPresent()) {
+            AppendTarget place = new AppendTarget(mailbox.get(), replaced);
+            start(t, append, place, MultiAppendBatch.none(t.now()), literal);
+          } else {
+            refuse(t, literal, u -> u.no(ImapResponseCode.TRYCREATE, "No such mailbox"));
+          }
+        },
+        (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
+  }
+
+  private static void start(
+      ImapStepBuilder turn,
+      AppendCommandPrefix append,
+      AppendTarget place,
+      MultiAppendBatch before,
+      ImapFrame.Literal literal) {
+    long freed = place.replaced().map(Message::size).orElse(0L);
+    turn.ask(
+        new ImapEffect.CheckQuota(turn.account(), before.octets() + literal.size() - freed),
+        (t, hasRoom) -> {
+          if (hasRoom) {
+            t.ask(
+                new ImapEffect.StartMessage(append.isBinary()),
+                (u, message) ->
+                    take(
+                        u,
+                        new AppendHandler(append, place, before, message, literal.size()),
+                        literal),
+                (u, refusal) -> refuse(u, literal, v -> v.no(refusal)));
+          } else {
+            refuse(t, literal, QuotaHandler::rejectOverQuota);
+          }
+        },
+        (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
+  }
+
+  private static void take(
+      ImapStepBuilder turn, AppendHandler appending, ImapFrame.Literal literal) {
+    if (literal.synchronizing()) {
+      turn.send("+ Ready for " + literal.size() + " octets");
+    }
+    turn.emit(new ImapReply.SetFramingMode(new ImapFramingMode.Literal(literal.size())));
+    turn.setInputHandler(appending);
+  }
+
+  @Override
+  public void onFrame(ImapStepBuilder turn, ImapFrame frame) {
+    if (frame instanceof ImapFrame.Chunk chunk) {
+      chunk(turn, chunk);
+    } else if (frame instanceof ImapFrame.Line line && append.endsWith(line.text())) {
+      turn.setInputHandler(ImapInputHandler.COMMAND);
+      end(turn);
+    } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
+      another(turn, ahead);
+    } else {
+      Optional<ImapFrame.Literal> literal =
+          frame instanceof ImapFrame.OverlongLine overlong ? overlong.literal() : Optional.empty();
+      giveUp(turn);
+      RejectedCommandSkipper.refuse(
+          turn, literal, t -> t.bad("A message is followed by another, or by the end of the line"));
+    }
+  }
+
+  private void chunk(ImapStepBuilder turn, ImapFrame.Chunk chunk) {
+    long rest = toCome - chunk.bytes().size();
+    turn.setInputHandler(new AppendHandler(append, place, before, message, rest));
+    turn.ask(
+        new ImapEffect.WriteChunk(message, chunk.bytes()),
+        (t, done) -> {},
+        (t, refusal) -> {
+          giveUp(t);
+          RejectedCommandSkipper.skip(t, rest, u -> u.no(refusal));
+        });
+  }
+
+  private void giveUp(ImapStepBuilder turn) {
+    turn.start(new ImapEffect.Discard(message));
+  }
+
+  /** Another message was announced. */
+  private void another(ImapStepBuilder turn, ImapFrame.LineWithLiteral ahead) {
+    ImapFrame.Literal literal = ahead.literal();
+    AppendCommandPrefix.PrefixParseResult reading = append.next(ahead.text());
+    if (reading instanceof AppendCommandPrefix.MessageLiteral next) {
+      int text = ahead.text().size();
+      if (!before.hasRoomFor(text)) {
+        giveUp(turn);
+        refuse(turn, literal, AppendHandler::tooMany);
+      } else if (isRight(turn, next.append(), literal)) {
+        keep(
+            turn,
+            text,
+            (t, gathered) -> start(t, next.append(), place, gathered, literal),
+            (t, refusal) -> refuse(t, literal, u -> refused(u, refusal)));
+      } else {
+        giveUp(turn);
+      }
+    } else {
+      giveUp(turn);
+      String why =
+          reading instanceof AppendCommandPrefix.Malformed wrong
+              ? wrong.bad().why()
+              : "a message was expected";
+      refuse(turn, literal, t -> t.bad(why));
+    }
+  }
+
+  private static void tooMany(ImapStepBuilder turn) {
+    turn.no(
+        ImapResponseCode.LIMIT,
+        "At most " + MultiAppendBatch.MAX_MESSAGES + " messages can be appended at once");
+  }
+
+  /** The message is whole, but not alone. */
+  private void keep(
+      ImapStepBuilder turn,
+      int text,
+      Continuation<ImapStepBuilder, MultiAppendBatch> then,
+      Continuation<ImapStepBuilder, Refusal> refused) {
+    FlagSet flags = FlagSet.of(append.flags());
+    Instant date = date(turn);
+    turn.ask(
+        new ImapEffect.StoreContent(message, turn.account()),
+        (t, kept) -> {
+          Message row =
+              new Message(
+                  0, flags.system(), flags.keywords(), 0, kept.size(), date, kept.content());
+          then.resume(t, before.plus(row, text));
+        },
+        (t, refusal) -> {
+          giveUp(t);
+          refused.resume(t, refusal);
+        });
+  }
+
+  private void end(ImapStepBuilder turn) {
+    if (before.rows().isEmpty()) {
+      OptionalLong replaced =
+          place.replaced().isPresent() && ReplaceHandler.isSameMailbox(turn, place.mailbox())
+              ? OptionalLong.of(place.replaced().get().uid())
+              : OptionalLong.empty();
+      turn.ask(
+          new ImapEffect.Append(message, place.mailbox(), replaced, append.flags(), date(turn)),
+          (t, appended) -> appended(t, appended, 1),
+          (t, refusal) -> failed(t, refusal));
+    } else {
+      keep(turn, 0, this::placeAll, this::failed);
+    }
+  }
+
+  private void placeAll(ImapStepBuilder turn, MultiAppendBatch all) {
+    if (all.isExpired(turn.now())) {
+      turn.no(ImapResponseCode.LIMIT, "The messages of one APPEND have to come within 50 minutes");
+      return;
+    }
+    turn.ask(
+        new ImapEffect.AppendAll(place.mailbox(), all.rows()),
+        (t, appended) -> appended(t, appended, all.rows().size()),
+        this::failed);
+  }
+
+  private Instant date(ImapStepBuilder turn) {
+    Instant date = append.internalDate().orElse(turn.now());
+    if (date.isBefore(FIRST_DATE)) {
+      return FIRST_DATE;
+    }
+    return date.isAfter(LAST_DATE) ? LAST_DATE : date;
+  }
+
+  private void appended(ImapStepBuilder turn, Mailboxes.Appended appended, int count) {
+    String uids = appended.uid() + (count > 1 ? ":" + (appended.uid() + count - 1) : "");
+    ImapResponseCode code =
+        new ImapResponseCode("APPENDUID " + appended.uidValidity() + " " + uids);
+    if (place.replaced().isPresent()) {
+      ReplaceHandler.onAppended(turn, place.mailbox(), appended, code, place.replaced().get());
+      return;
+    }
+    String done =
+        appended.lacksKeywords()
+            ? "APPEND completed, without new keywords: the mailbox has no room for more"
+            : "APPEND completed";
+    boolean isSelected =
+        turn.state().selection().filter(s -> s.id().equals(place.mailbox())).isPresent();
+    if (isSelected) {
+      turn.afterViewAt(appended.modseq(), t -> t.ok(code, done));
+    } else {
+      turn.ok(code, done);
+    }
+  }
+
+  private void failed(ImapStepBuilder turn, Refusal refusal) {
+    giveUp(turn);
+    refused(turn, refusal);
+  }
+
+  private void refused(ImapStepBuilder turn, Refusal refusal) {
+    if (refusal.code() == Refusal.Code.NONEXISTENT) {
+      // Deleted since it was looked up.
+      turn.no(ImapResponseCode.TRYCREATE, "No such mailbox");
+    } else if (append.isBinary() && refusal.code() == Refusal.Code.CANNOT) {
+      turn.no(ImapResponseCode.UNKNOWN_CTE, refusal.getMessage());
+    } else {
+      turn.no(refusal);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.imap.sort.SortKey;
+import dev.staffetta.imap.sort.ThreadAlgorithm;
+import dev.staffetta.imap.sort.ThreadNode;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.wire.ConnectionLogin;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The environment in which an {@link ImapEffect} is executed: the ports and the session's
+ * connection.
+ */
+public interface ImapEnvironment {
+  /** Is this the password? Then the login is the session's. */
+  CompletionStage<ConnectionLogin> logIn(String user, String password, InetAddress client);
+
+  Folders folders();
+
+  Quotas quotas();
+
+  AccountNoteStore notes();
+
+  Mailboxes mailboxes();
+
+  ContentStore contents();
+
+  /** Opens a mailbox whose events become the session's inputs. */
+  CompletionStage<OpenMailbox> open(MailboxId mailbox, Mailboxes.Access access, long subscription);
+
+  /**
+   * Starts a message, which is discarded if the connection ends before it is placed.
+   *
+   * @param isBinary whether a NUL in it means something
+   */
+  Spool.Writer startMessage(boolean isBinary);
+
+  /** The message is whole; whoever places it frees it. */
+  void handOver(Spool.Writer message);
+
+  /** Searches; stops when the connection ends. */
+  CompletionStage<UidSet> search(SearchRequest request);
+
+  /** Searches and sorts: sequence numbers; stops when the connection ends. */
+  CompletionStage<List<Integer>> sort(SearchRequest request, List<SortKey> order);
+
+  /** Searches and makes conversations; stops when the connection ends. */
+  CompletionStage<List<ThreadNode>> thread(SearchRequest request, ThreadAlgorithm algorithm);
+
+  /** How a mailbox stands once the events of a subscription got to a modseq, or time is up. */
+  CompletionStage<SelectedMailboxEvent.ViewUpdated> viewAt(long subscription, long modseq);
+
+  /** What became of the reply with a ticket. */
+  CompletionStage<ImapEffect.FetchOutcome> awaitConsumed(long ticket);
+}

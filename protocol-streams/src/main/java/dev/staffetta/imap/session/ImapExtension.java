@@ -1,0 +1,40 @@
+package dev.staffetta.imap.session;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * An extension that a client must enable before the server uses it (RFC 5161 1), identified by its
+ * capability.
+ */
+enum ImapExtension {
+  /** FETCH responses that nobody asked for tell the modseq too (RFC 7162 3.1). */
+  CONDSTORE("CONDSTORE"),
+  /** VANISHED takes the place of EXPUNGE, and FETCH always names the UID (RFC 7162 3.2.3). */
+  QRESYNC("QRESYNC"),
+  /** Strings are in UTF-8, those of mailboxes' names too (RFC 6855 3). */
+  UTF8("UTF8=ACCEPT"),
+  /** All that differs from IMAP4rev1 (RFC 9051 E). */
+  IMAP4REV2("IMAP4rev2");
+
+  private final String capability;
+
+  ImapExtension(String capability) {
+    this.capability = capability;
+  }
+
+  /**
+   * Whether a client that enables these means it.
+   *
+   * @param capabilities in upper case
+   */
+  boolean isAmong(List<String> capabilities) {
+    return capabilities.contains(capability.toUpperCase(Locale.ROOT));
+  }
+
+  /** As CAPABILITY writes it. */
+  @Override
+  public String toString() {
+    return capability;
+  }
+}

@@ -1,0 +1,103 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.framing.ImapFrame;
+import dev.staffetta.imap.grammar.ImapCommand;
+import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sasl.PlainCredentials;
+import dev.staffetta.wire.ConnectionLogin;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Handles LOGIN and AUTHENTICATE PLAIN (RFC 3501 6.2.2, 6.2.3; RFC 4616; RFC 4959). */
+final class ImapLoginHandler {
+  private ImapLoginHandler() {}
+
+  /** AUTHENTICATE: with an initial response, or asks for the response. */
+  static void authenticate(ImapStepBuilder turn, ImapCommand.Authenticate command) {
+    if (!command.mechanism().equals("PLAIN")) {
+      turn.no(ImapResponseCode.CANNOT, "The mechanism is PLAIN");
+    } else if (!turn.state().allowsPassword()) {
+      refusePlainText(turn);
+    } else if (command.initialResponse().isPresent()) {
+      plain(turn, command.initialResponse().get());
+    } else {
+      turn.send("+ ");
+      turn.setInputHandler(new SaslResponseHandler());
+    }
+  }
+
+  /** Waits for the client's response to the empty challenge. */
+  record SaslResponseHandler() implements ImapInputHandler {
+    @Override
+    public void onFrame(ImapStepBuilder turn, ImapFrame frame) {
+      if (frame instanceof ImapFrame.Line line) {
+        turn.setInputHandler(ImapInputHandler.COMMAND);
+        String response = line.text().decodeString(StandardCharsets.ISO_8859_1);
+        if (response.equals("*")) {
+          turn.bad("AUTHENTICATE was cancelled");
+        } else {
+          plain(turn, response);
+        }
+      } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
+        RejectedCommandSkipper.refuse(
+            turn, Optional.of(ahead.literal()), t -> t.bad("A response is a line of Base64"));
+      } else if (frame instanceof ImapFrame.OverlongLine overlong) {
+        RejectedCommandSkipper.refuse(
+            turn, overlong.literal(), t -> t.bad("A response is a short line of Base64"));
+      }
+    }
+  }
+
+  private static void plain(ImapStepBuilder turn, String response) {
+    Optional<PlainCredentials> credentials = PlainCredentials.parse(response);
+    if (credentials.isEmpty()) {
+      turn.bad("PLAIN's response is [authzid] NUL user NUL password, in UTF-8 and Base64");
+    } else if (credentials.get().isImpersonation()) {
+      failed(turn, ImapResponseCode.AUTHORIZATIONFAILED, "Nobody may act for somebody else here");
+    } else {
+      login(turn, credentials.get().user(), credentials.get().password(), "AUTHENTICATE");
+    }
+  }
+
+  /** Logs in by a password. */
+  static void login(ImapStepBuilder turn, String user, String password, String command) {
+    if (!turn.state().allowsPassword()) {
+      refusePlainText(turn);
+      return;
+    }
+    turn.ask(
+        new ImapEffect.LogIn(user, password, turn.state().connection().remote().getAddress()),
+        (t, login) -> loggedIn(t, login, command),
+        ImapLoginHandler::refused);
+  }
+
+  private static void loggedIn(ImapStepBuilder turn, ConnectionLogin login, String command) {
+    turn.logIn(login);
+    // No CAPABILITY code here (RFC 3501 7.1 allows it): Commons Net takes a tagged line of more
+    // than some 80 octets for no reply at all. Clients ask anew for what changed by logging in.
+    turn.okWithoutUpdates(ImapResponseCode.NONE, command + " completed");
+  }
+
+  private static void refused(ImapStepBuilder turn, Refusal refusal) {
+    if (refusal.code() == Refusal.Code.UNAVAILABLE) {
+      turn.no(refusal);
+    } else {
+      // Whether the user or the password was wrong is nobody's business (RFC 5530 3).
+      failed(turn, ImapResponseCode.AUTHENTICATIONFAILED, "User or password is wrong");
+    }
+  }
+
+  private static void failed(ImapStepBuilder turn, ImapResponseCode code, String text) {
+    turn.no(code, text);
+    int failures = turn.state().failedLogins() + 1;
+    turn.state(turn.state().withFailedLogins(failures));
+    if (failures >= turn.settings().maxFailedLogins()) {
+      turn.bye(ImapResponseCode.NONE, "Too many failed logins");
+    }
+  }
+
+  private static void refusePlainText(ImapStepBuilder turn) {
+    turn.no(ImapResponseCode.PRIVACYREQUIRED, "Start TLS first, so that the password stays secret");
+  }
+}

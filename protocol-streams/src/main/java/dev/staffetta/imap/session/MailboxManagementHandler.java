@@ -1,0 +1,162 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.imap.grammar.ImapCommand;
+import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.Folders;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles CREATE, DELETE, RENAME and SUBSCRIBE (RFC 3501 6.3.3 to 6.3.6). */
+final class MailboxManagementHandler {
+  /** In UTF-16 code units; names stand in every LIST, and in keys of the store. */
+  private static final int MAX_NAME_LENGTH = 1000;
+
+  private MailboxManagementHandler() {}
+
+  static void create(ImapStepBuilder turn, ImapCommand.Create command) {
+    String delimiter = String.valueOf(Folders.DELIMITER);
+    // A delimiter at the end only says that inferiors will come (RFC 3501 6.3.3).
+    String name =
+        command.mailbox().endsWith(delimiter)
+            ? command.mailbox().substring(0, command.mailbox().length() - 1)
+            : command.mailbox();
+    Optional<String> wrong = wrongWith(name).or(() -> wrongWithLevels(name));
+    if (wrong.isPresent()) {
+      turn.no(ImapResponseCode.CANNOT, wrong.get());
+      return;
+    }
+    List<Optional<SpecialUse>> uses =
+        command.uses().stream().map(MailboxManagementHandler::specialUse).toList();
+    if (uses.size() > 1 || uses.contains(Optional.<SpecialUse>empty())) {
+      turn.no(
+          ImapResponseCode.USEATTR, "A mailbox is made for one of the uses of LIST, or for none");
+      return;
+    }
+    Optional<SpecialUse> use = uses.isEmpty() ? Optional.empty() : uses.get(0);
+    turn.ask(
+        new ImapEffect.CreateMailbox(turn.account(), name, use),
+        (t, mailbox) -> created(t, name, mailbox));
+  }
+
+  /** A new name is composed; a client that wrote it otherwise is told (RFC 9051 6.3.9.7). */
+  private static void created(ImapStepBuilder turn, String name, MailboxId mailbox) {
+    ImapResponseCode id = new ImapResponseCode("MAILBOXID (" + ImapObjectIds.of(mailbox) + ")");
+    if (!turn.state().isRev2() || FolderTree.toNfc(name).equals(name)) {
+      turn.ok(id, "CREATE completed");
+      return;
+    }
+    turn.ask(
+        new ImapEffect.ReadFolderTree(turn.account()),
+        (t, tree) -> {
+          t.send(ListHandler.line(t, tree, name));
+          t.ok(id, "CREATE completed");
+        },
+        (t, refusal) -> t.ok(id, "CREATE completed"));
+  }
+
+  /** The use that an attribute of LIST stands for. */
+  static Optional<SpecialUse> specialUse(String attribute) {
+    for (SpecialUse use : SpecialUse.values()) {
+      if (use.attribute().equalsIgnoreCase(attribute)) {
+        return Optional.of(use);
+      }
+    }
+    return Optional.empty();
+  }
+
+  static void delete(ImapStepBuilder turn, ImapCommand.Delete command) {
+    turn.ask(
+        new ImapEffect.ReadFolderTree(turn.account()),
+        (t, tree) ->
+            t.ask(
+                new ImapEffect.DeleteMailbox(t.account(), command.mailbox()),
+                (u, done) -> {
+                  boolean wasSelected =
+                      u.state().selection().isPresent()
+                          && tree.mailbox(command.mailbox())
+                              .filter(u.selection().id()::equals)
+                              .isPresent();
+                  if (wasSelected) {
+                    // Who deletes the selected mailbox knows: other sessions get a BYE.
+                    u.unselect();
+                  }
+                  u.ok("DELETE completed");
+                },
+                (u, refusal) -> {
+                  if (tree.hasChildren(command.mailbox())
+                      && tree.mailbox(command.mailbox()).isEmpty()) {
+                    u.no(ImapResponseCode.HASCHILDREN, refusal.getMessage());
+                  } else {
+                    u.no(refusal);
+                  }
+                }));
+  }
+
+  static void rename(ImapStepBuilder turn, ImapCommand.Rename command) {
+    Optional<String> wrong = wrongWith(command.to()).or(() -> wrongWithLevels(command.to()));
+    if (wrong.isPresent()) {
+      turn.no(ImapResponseCode.CANNOT, wrong.get());
+      return;
+    }
+    turn.ask(
+        new ImapEffect.RenameMailbox(turn.account(), command.from(), command.to()),
+        (t, done) -> renamed(t, command));
+  }
+
+  /** Under which name the mailbox is to be found now (RFC 9051 6.3.9.7); INBOX is still there. */
+  private static void renamed(ImapStepBuilder turn, ImapCommand.Rename command) {
+    if (!turn.state().isRev2() || command.from().equals("INBOX")) {
+      turn.ok("RENAME completed");
+      return;
+    }
+    turn.ask(
+        new ImapEffect.ReadFolderTree(turn.account()),
+        (t, tree) -> {
+          String name = tree.nameOf(command.to());
+          t.send(ListHandler.line(t, tree, name) + ListHandler.oldName(t, command.from()));
+          t.ok("RENAME completed");
+        },
+        (t, refusal) -> t.ok("RENAME completed"));
+  }
+
+  /** A name need not exist (RFC 3501 6.3.6), but it must be one that could. */
+  static void subscribe(ImapStepBuilder turn, ImapCommand.Subscribe command) {
+    Optional<String> wrong = wrongWith(command.mailbox());
+    if (wrong.isPresent()) {
+      turn.no(ImapResponseCode.CANNOT, wrong.get());
+      return;
+    }
+    turn.ask(
+        new ImapEffect.Subscribe(turn.account(), command.mailbox()),
+        (t, done) -> t.ok("SUBSCRIBE completed"));
+  }
+
+  /** Clients that keep mailboxes as directories refuse the whole account for one such name. */
+  private static Optional<String> wrongWithLevels(String name) {
+    List<String> levels = List.of(name.split(String.valueOf(Folders.DELIMITER), -1));
+    return levels.contains(".") || levels.contains("..")
+        ? Optional.of("No level of a mailbox's name is . or ..")
+        : Optional.empty();
+  }
+
+  /** Why no mailbox can have a name; empty: one can. */
+  private static Optional<String> wrongWith(String name) {
+    if (name.isEmpty()) {
+      return Optional.of("A mailbox's name is not empty");
+    }
+    if (name.length() > MAX_NAME_LENGTH) {
+      return Optional.of("A mailbox's name has at most " + MAX_NAME_LENGTH + " characters");
+    }
+    if (List.of(name.split(String.valueOf(Folders.DELIMITER), -1)).contains("")) {
+      return Optional.of("No level of a mailbox's name is empty");
+    }
+    if (name.indexOf('*') >= 0 || name.indexOf('%') >= 0) {
+      return Optional.of("A mailbox's name has no * or %, which LIST takes for wildcards");
+    }
+    return Optional.empty();
+  }
+}

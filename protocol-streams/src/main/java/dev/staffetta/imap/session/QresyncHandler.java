@@ -1,0 +1,87 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.SequenceSet;
+import dev.staffetta.imap.fetch.FetchItem.Attribute;
+import dev.staffetta.imap.fetch.FetchRenderer;
+import dev.staffetta.imap.grammar.SelectParameters;
+import dev.staffetta.imap.reply.ImapReply;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reports to a client that has cached a mailbox what has changed since (RFC 7162 3.2.5, 3.2.6).
+ *
+ * <p>A mailbox does not record when its messages were expunged, so all UIDs that are absent are
+ * reported: more than the client needs, but never less.
+ */
+final class QresyncHandler {
+  private static final List<Attribute> ITEMS =
+      List.of(Attribute.UID, Attribute.FLAGS, Attribute.MODSEQ);
+
+  private QresyncHandler() {}
+
+  /** The mailbox was selected by a client that knows it; another UIDVALIDITY voids that. */
+  static void begin(ImapStepBuilder turn, SelectParameters.QresyncState known) {
+    SelectedMailbox selection = turn.selection();
+    MailboxView view = selection.current();
+    if (known.uidValidity() != view.uidValidity() || known.modseq() >= view.highestModseq()) {
+      return;
+    }
+    SequenceSet uids = known.uids().orElse(SequenceSet.of(1, SequenceSet.STAR));
+    sendVanished(turn, uids);
+    MessageTable messages = view.messages();
+    UidSet changed = changedSince(messages, messages.existing(uids.uids(messages)), known.modseq());
+    turn.emit(
+        new ImapReply.Lines(
+            () ->
+                messages.stream(changed)
+                    .map(
+                        message ->
+                            FetchRenderer.response(
+                                messages.sequenceNumber(message.uid()),
+                                message,
+                                ITEMS,
+                                selection.recent()))
+                    .iterator()));
+  }
+
+  /** Tells which of these UIDs no message has any more. */
+  static void sendVanished(ImapStepBuilder turn, SequenceSet uids) {
+    SelectedMailbox selection = turn.selection();
+    UidSet vanished = vanished(selection.told(), selection.current().uidNext(), uids);
+    if (!vanished.isEmpty()) {
+      turn.send("* VANISHED (EARLIER) " + vanished);
+    }
+  }
+
+  /** Those of the UIDs whose messages have a higher modseq. */
+  static UidSet changedSince(MessageTable messages, UidSet uids, long modseq) {
+    return UidSet.ofAscending(
+        messages.stream(uids).filter(m -> m.modseq() > modseq).mapToLong(m -> m.uid()));
+  }
+
+  /** Those of the UIDs that were given and are in use no more. */
+  static UidSet vanished(MessageTable messages, long uidNext, SequenceSet uids) {
+    List<UidSet.Range> vanished = new ArrayList<>();
+    for (UidSet.Range range : uids.resolve(uidNext - 1).ranges()) {
+      long last = Math.min(range.last(), uidNext - 1);
+      long next = range.first();
+      for (int number = messages.countBelow(next) + 1;
+          number <= messages.size() && messages.uid(number) <= last;
+          number++) {
+        long uid = messages.uid(number);
+        if (next < uid) {
+          vanished.add(new UidSet.Range(next, uid - 1));
+        }
+        next = uid + 1;
+      }
+      if (next <= last) {
+        vanished.add(new UidSet.Range(next, last));
+      }
+    }
+    return new UidSet(vanished);
+  }
+}

@@ -1,0 +1,59 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.grammar.ImapCommand;
+import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.ports.Quotas.Quota;
+
+/**
+ * Handles GETQUOTA and GETQUOTAROOT (RFC 9208 4.1). An account with a quota has one quota root,
+ * which covers all its mailboxes; an account without a quota has none, since a root has at least
+ * one limit.
+ */
+final class QuotaHandler {
+  private static final String ROOT = "account";
+
+  /** What STORAGE is counted in (RFC 9208 5.1). */
+  private static final int UNIT_IN_OCTETS = 1024;
+
+  private QuotaHandler() {}
+
+  static void getQuota(ImapStepBuilder turn, ImapCommand.GetQuota command) {
+    turn.ask(
+        new ImapEffect.ReadQuota(turn.account()),
+        (t, quota) -> {
+          if (quota.isLimited() && command.root().equals(ROOT)) {
+            t.send(line(quota));
+            t.ok("GETQUOTA completed");
+          } else {
+            t.no(ImapResponseCode.NONEXISTENT, "No such quota root");
+          }
+        });
+  }
+
+  static void getQuotaRoot(ImapStepBuilder turn, ImapCommand.GetQuotaRoot command) {
+    turn.ask(
+        new ImapEffect.ReadQuota(turn.account()),
+        (t, quota) -> {
+          String mailbox = "* QUOTAROOT " + t.formatMailboxName(command.mailbox());
+          t.send(quota.isLimited() ? mailbox + " " + ROOT : mailbox);
+          if (quota.isLimited()) {
+            t.send(line(quota));
+          }
+          t.ok("GETQUOTAROOT completed");
+        });
+  }
+
+  /** What is begun of a unit counts on both sides, so that who is full is shown as full. */
+  private static String line(Quota quota) {
+    return "* QUOTA %s (STORAGE %d %d)".formatted(ROOT, units(quota.used()), units(quota.limit()));
+  }
+
+  private static long units(long octets) {
+    return octets / UNIT_IN_OCTETS + (octets % UNIT_IN_OCTETS == 0 ? 0 : 1);
+  }
+
+  /** The end of a command that there is no room for. */
+  static void rejectOverQuota(ImapStepBuilder turn) {
+    turn.no(ImapResponseCode.OVERQUOTA, "The account's quota is used up");
+  }
+}

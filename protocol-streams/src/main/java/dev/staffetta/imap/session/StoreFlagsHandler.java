@@ -1,0 +1,82 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.grammar.ImapCommand;
+import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.UidSet;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Handles STORE and UID STORE (RFC 3501 6.4.6). */
+final class StoreFlagsHandler {
+  private StoreFlagsHandler() {}
+
+  static void begin(ImapStepBuilder turn, ImapCommand.Store command) {
+    SelectedMailbox selection = turn.selection();
+    if (selection.isReadOnly()) {
+      turn.no(ImapResponseCode.READ_ONLY, "The mailbox was opened to be read only");
+      return;
+    }
+    if (!areShort(command.flags())) {
+      turn.no(ImapResponseCode.LIMIT, "A keyword has at most " + Keywords.MAX_LENGTH + " octets");
+      return;
+    }
+    if (command.unchangedSince().isPresent()) {
+      turn.enable(ImapExtension.CONDSTORE);
+    }
+    SequenceSetResolver.awaitForUpdate(
+        turn,
+        command.byUid(),
+        command.messages(),
+        t ->
+            SequenceSetResolver.uids(t, command.byUid(), command.messages())
+                .ifPresent(uids -> store(t, command, uids)));
+  }
+
+  private static void store(ImapStepBuilder turn, ImapCommand.Store command, UidSet uids) {
+    if (uids.isEmpty()) {
+      turn.ok("STORE completed");
+      return;
+    }
+    turn.ask(
+        new ImapEffect.Store(
+            turn.selection().id(), uids, command.mode(), command.flags(), command.unchangedSince()),
+        (t, stored) ->
+            t.afterViewAt(stored.modseq(), u -> stored(u, command, uids, stored.modified())));
+  }
+
+  /**
+   * The flags were changed.
+   *
+   * @param modified but not of these, which had changed since (RFC 7162 3.1.3)
+   */
+  private static void stored(
+      ImapStepBuilder turn, ImapCommand.Store command, UidSet uids, UidSet modified) {
+    UidSet existing = turn.selection().current().messages().existing(uids);
+    UidSet changed = UidSet.ofAscending(existing.stream().filter(u -> !modified.contains(u)));
+    if (command.silent()) {
+      turn.select(turn.selection().withAssumedFlags(changed, command.mode(), command.flags()));
+      if (turn.state().hasEnabled(ImapExtension.CONDSTORE)) {
+        boolean withUid = command.byUid() || turn.state().includesUidInUpdates();
+        turn.send(MailboxUpdates.modseqs(turn.selection(), changed, withUid));
+      }
+    } else {
+      turn.sendUpdates(changed);
+    }
+    if (!modified.isEmpty()) {
+      IntStream numbers = turn.selection().told().sequenceNumbers(modified);
+      UidSet named = command.byUid() ? modified : UidSet.ofAscending(numbers.asLongStream());
+      turn.ok(new ImapResponseCode("MODIFIED " + named), "STORE left alone what had changed");
+      return;
+    }
+    // RFC 5530 3: some were expunged meanwhile, of which the client was not told yet.
+    boolean areAllThere = existing.size() == uids.size();
+    turn.ok(
+        areAllThere ? ImapResponseCode.NONE : ImapResponseCode.EXPUNGEISSUED, "STORE completed");
+  }
+
+  /** Whether no flag's name is beyond the limit. */
+  private static boolean areShort(Set<String> flags) {
+    return flags.stream().allMatch(flag -> flag.length() <= Keywords.MAX_LENGTH);
+  }
+}

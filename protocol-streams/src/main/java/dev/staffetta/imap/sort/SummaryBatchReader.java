@@ -1,0 +1,72 @@
+package dev.staffetta.imap.sort;
+
+import dev.staffetta.imap.MessageBatcher;
+import dev.staffetta.imap.MessageBatcher.PartialBatch;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.ContentStore;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Graph;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Reads the summaries of many messages in batches. */
+final class SummaryBatchReader {
+  private final ContentStore contents;
+  private final SharedKillSwitch end = KillSwitches.shared("summaries");
+
+  SummaryBatchReader(ContentStore contents) {
+    this.contents = contents;
+  }
+
+  /** These messages in their order, read as the stream is pulled. */
+  Source<SortableMessage, NotUsed> stream(AccountId account, MessageTable table, UidSet uids) {
+    return MessageBatcher.read(
+            () ->
+                new MessageBatcher(
+                    table, table.sequenceNumbers(uids).iterator(), MessageBatcher::summaryCost),
+            1,
+            numbers -> read(account, table, numbers))
+        .mapConcat(some -> some)
+        .via(killSwitchFlow());
+  }
+
+  /**
+   * Ends a stream with the connection. To be behind all stages that wait for something: what is
+   * before them may have ended already.
+   */
+  <T> Graph<FlowShape<T, T>, SharedKillSwitch> killSwitchFlow() {
+    return end.flow();
+  }
+
+  private CompletionStage<PartialBatch<List<SortableMessage>>> read(
+      AccountId account, MessageTable table, List<Integer> numbers) {
+    List<Message> messages = numbers.stream().map(table::get).toList();
+    List<ContentId> ids = messages.stream().map(Message::content).toList();
+    return contents
+        .summariesOfExisting(account, ids)
+        .thenApply(
+            summaries ->
+                new PartialBatch<>(
+                    IntStream.range(0, summaries.size())
+                        .mapToObj(
+                            i ->
+                                new SortableMessage(
+                                    numbers.get(i), messages.get(i), summaries.get(i)))
+                        .toList(),
+                    numbers.subList(summaries.size(), numbers.size())));
+  }
+
+  /** Stops what is under way: its stages fail. */
+  void close() {
+    end.abort(new IllegalStateException("the connection ended while messages were sorted"));
+  }
+}

@@ -1,0 +1,33 @@
+package dev.staffetta.jmap;
+
+import dev.staffetta.jmap.blob.BlobCapability;
+import dev.staffetta.jmap.mail.MailCapability;
+import dev.staffetta.jmap.quota.QuotaMethods;
+import dev.staffetta.jmap.sieve.SieveCapability;
+import dev.staffetta.jmap.submission.SubmissionCapability;
+import dev.staffetta.jmap.vacation.VacationCapability;
+import java.util.List;
+
+/** All supported capabilities, in the order in which the session object lists them. */
+public final class JmapCapabilities {
+  public static final List<JmapCapability> ALL =
+      List.of(
+          CoreCapability.CORE,
+          MailCapability.MAIL,
+          SubmissionCapability.SUBMISSION,
+          VacationCapability.VACATION,
+          SieveCapability.SIEVE,
+          QuotaMethods.CAPABILITY,
+          BlobCapability.BLOB,
+          WebSocketCapability.WEB_SOCKET);
+
+  /** RFC 9749: it has no methods, and comes with a key or not at all. */
+  static final String PUSH_KEY = "urn:ietf:params:jmap:webpush-vapid";
+
+  private JmapCapabilities() {}
+
+  /** Whether a client may say that it uses this. */
+  static boolean isKnown(String uri) {
+    return uri.equals(PUSH_KEY) || ALL.stream().anyMatch(each -> each.uri().equals(uri));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.staffetta.jmap;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * A method call, or one of the responses to it (RFC 8620 3.2).
+ *
+ * @param name of the method; {@code error} for a response that is one
+ * @param callId chosen by the client, the same in the response
+ */
+public record JmapInvocation(String name, ObjectNode arguments, String callId) {
+  /**
+   * Reads {@code ["Core/echo", {}, "c1"]}; refused with {@link JmapRequestException} when it is
+   * none.
+   */
+  static JmapInvocation read(JsonNode json) {
+    if (json.isArray()
+        && json.size() == 3
+        && json.get(0).isTextual()
+        && json.get(1) instanceof ObjectNode arguments
+        && json.get(2).isTextual()) {
+      return new JmapInvocation(json.get(0).textValue(), arguments, json.get(2).textValue());
+    }
+    throw JmapRequestException.notRequest("a method call is [name, {arguments}, call id]");
+  }
+
+  ArrayNode json() {
+    return JmapJson.array().add(name).add(arguments).add(callId);
+  }
+}

@@ -1,0 +1,142 @@
+package dev.staffetta.jmap;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.CharsetEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.Map;
+
+/**
+ * Reads and writes JSON as JMAP requires: I-JSON (RFC 7493), so no duplicate names in an object.
+ * Untrusted input has limits other than its size, since a few bytes of JSON can take many in
+ * memory.
+ */
+public final class JmapJson {
+  /** How deep a request may be nested; filters of queries are the deepest. */
+  static final int MAX_DEPTH = 64;
+
+  /** Of values, names and brackets: each is an object in memory. */
+  static final int MAX_TOKENS = 300_000;
+
+  private static final int MAX_NAME_LENGTH = 1024;
+  private static final int MAX_NUMBER_LENGTH = 40;
+
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxNestingDepth(MAX_DEPTH)
+                          .maxTokenCount(MAX_TOKENS)
+                          .maxNameLength(MAX_NAME_LENGTH)
+                          .maxNumberLength(MAX_NUMBER_LENGTH)
+                          // The size of the whole request is the limit.
+                          .maxStringLength(Integer.MAX_VALUE)
+                          .build())
+                  // Else each stranger's names stay in a table for ever.
+                  .configure(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES, false)
+                  .build())
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  /** Of what is no list and no object: 0 for the same. */
+  private static final Comparator<JsonNode> BY_VALUE =
+      (one, other) ->
+          one.isNumber() && other.isNumber()
+              ? one.decimalValue().compareTo(other.decimalValue())
+              : one.equals(other) ? 0 : 1;
+
+  private JmapJson() {}
+
+  /** A new object. */
+  public static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  /** A new list. */
+  public static ArrayNode array() {
+    return JsonNodeFactory.instance.arrayNode();
+  }
+
+  /** A list of texts. */
+  public static ArrayNode strings(Iterable<String> texts) {
+    ArrayNode list = array();
+    texts.forEach(list::add);
+    return list;
+  }
+
+  /** Whether two values are the same, whichever types their numbers have in memory. */
+  public static boolean isSame(JsonNode one, JsonNode other) {
+    return one.equals(BY_VALUE, other);
+  }
+
+  /** Reads what a client sent; refused with {@link JmapRequestException} when it is none. */
+  public static JsonNode read(byte[] bytes) {
+    try {
+      // A decoder of one's own refuses what is no UTF-8; Jackson's would take it for other signs.
+      JsonNode json =
+          MAPPER.readTree(
+              new InputStreamReader(
+                  new ByteArrayInputStream(bytes), StandardCharsets.UTF_8.newDecoder()));
+      if (mayHaveSurrogates(bytes) && !isUnicode(json)) {
+        throw JmapRequestException.notJson("half of a character (RFC 7493 2.1)");
+      }
+      return json;
+    } catch (StreamConstraintsException e) {
+      throw JmapRequestException.limit("maxSizeRequest", e.getOriginalMessage());
+    } catch (JsonProcessingException e) {
+      throw JmapRequestException.notJson(e.getOriginalMessage());
+    } catch (IOException e) {
+      throw JmapRequestException.notJson("not UTF-8");
+    }
+  }
+
+  /** Whether some char is written as a surrogate's number; unescaped ones are no UTF-8. */
+  private static boolean mayHaveSurrogates(byte[] bytes) {
+    for (int i = 0; i < bytes.length - 2; i++) {
+      if (bytes[i] == '\\' && bytes[i + 1] == 'u' && (bytes[i + 2] | 0x20) == 'd') {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isUnicode(JsonNode json) {
+    CharsetEncoder encoder = StandardCharsets.UTF_8.newEncoder();
+    for (Map.Entry<String, JsonNode> member : json.properties()) {
+      if (!encoder.canEncode(member.getKey())) {
+        return false;
+      }
+    }
+    for (JsonNode each : json) {
+      if (!isUnicode(each)) {
+        return false;
+      }
+    }
+    return !json.isTextual() || encoder.canEncode(json.textValue());
+  }
+
+  /** Writes in one line. */
+  public static byte[] write(JsonNode json) {
+    try {
+      return MAPPER.writeValueAsBytes(json);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("a tree that cannot be written", e);
+    }
+  }
+}

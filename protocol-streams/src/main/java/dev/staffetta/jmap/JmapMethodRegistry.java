@@ -1,0 +1,40 @@
+package dev.staffetta.jmap;
+
+import dev.staffetta.jmap.blob.BlobMethods;
+import dev.staffetta.jmap.mail.MailMethods;
+import dev.staffetta.jmap.push.PushSubscriptionGet;
+import dev.staffetta.jmap.push.PushSubscriptionSet;
+import dev.staffetta.jmap.quota.QuotaMethods;
+import dev.staffetta.jmap.sieve.SieveMethods;
+import dev.staffetta.jmap.submission.SubmissionMethods;
+import dev.staffetta.jmap.vacation.VacationMethods;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** All supported methods. */
+public final class JmapMethodRegistry {
+  public static final List<JmapMethod> ALL =
+      Stream.of(
+              List.of(new CoreEcho(), new PushSubscriptionGet(), new PushSubscriptionSet()),
+              MailMethods.ALL,
+              SubmissionMethods.ALL,
+              VacationMethods.ALL,
+              SieveMethods.ALL,
+              QuotaMethods.ALL,
+              BlobMethods.ALL)
+          .flatMap(List::stream)
+          .toList();
+
+  private static final Map<String, JmapMethod> BY_NAME =
+      ALL.stream().collect(Collectors.toUnmodifiableMap(JmapMethod::name, Function.identity()));
+
+  private JmapMethodRegistry() {}
+
+  /** By their names. */
+  static Map<String, JmapMethod> byName() {
+    return BY_NAME;
+  }
+}

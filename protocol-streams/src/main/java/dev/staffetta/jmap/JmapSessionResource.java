@@ -1,0 +1,75 @@
+package dev.staffetta.jmap;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import dev.staffetta.config.JmapSettings;
+import dev.staffetta.model.AccountId;
+import java.util.Optional;
+
+/**
+ * The session object, which a client fetches first: the server's capabilities, accounts and URLs
+ * (RFC 8620 2).
+ */
+public final class JmapSessionResource {
+  private final ObjectNode json;
+
+  private JmapSessionResource(ObjectNode json) {
+    this.json = json;
+  }
+
+  /**
+   * That of an account, which has no other one's data.
+   *
+   * @param pushKey by which push services know the server (RFC 9749 3); empty: they do not
+   */
+  public static JmapSessionResource of(
+      AccountId account, JmapSettings settings, Optional<String> pushKey) {
+    String id = JmapIds.of(account);
+    ObjectNode json = JmapJson.object();
+    ObjectNode capabilities = json.putObject("capabilities");
+    ObjectNode own =
+        json.putObject("accounts")
+            .putObject(id)
+            .put("name", account.address())
+            .put("isPersonal", true)
+            .put("isReadOnly", false);
+    ObjectNode ofAccount = own.putObject("accountCapabilities");
+    ObjectNode primary = json.putObject("primaryAccounts");
+    for (JmapCapability capability : JmapCapabilities.ALL) {
+      capabilities.set(capability.uri(), capability.serverProperties(settings));
+      if (capability.isAccountCapability()) {
+        ofAccount.set(capability.uri(), capability.accountProperties(settings));
+        primary.put(capability.uri(), id);
+      }
+    }
+    pushKey.ifPresent(
+        key -> capabilities.putObject(JmapCapabilities.PUSH_KEY).put("applicationServerKey", key));
+    json.put("username", account.address());
+    return new JmapSessionResource(json);
+  }
+
+  /** Changes when any of it does, and is the same on nodes with the same settings. */
+  public String state() {
+    return Hashing.sha256().hashBytes(JmapJson.write(json)).toString().substring(0, 16);
+  }
+
+  /**
+   * The whole of it.
+   *
+   * @param origin of the server, as the client knows it: {@code https://mail.example.com}
+   */
+  public ObjectNode json(String origin) {
+    String paths = origin + "/jmap/";
+    ObjectNode whole = json.deepCopy();
+    ((ObjectNode) whole.get("capabilities").get(WebSocketCapability.WEB_SOCKET.uri()))
+        .put("url", paths.replaceFirst("^http", "ws") + "ws");
+    return whole
+        .put("apiUrl", paths + "api")
+        .put("downloadUrl", paths + "download/{accountId}/{blobId}/{name}?accept={type}")
+        .put("uploadUrl", paths + "upload/{accountId}")
+        .put(
+            "eventSourceUrl",
+            paths + "eventsource?types={types}&closeafter={closeafter}&ping={ping}")
+        .put("state", state());
+  }
+}

@@ -1,0 +1,102 @@
+package dev.staffetta.jmap;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The arguments of a method call. A missing argument, or one of the wrong type, is rejected with
+ * {@code invalidArguments} (RFC 8620 3.6.2); {@code null} counts as omitted.
+ */
+public record MethodArguments(ObjectNode json) {
+  /** The largest whole number in JMAP, and minus the smallest (RFC 8620 1.3). */
+  public static final long MAX_INT = (1L << 53) - 1;
+
+  /** The account it is for, which must be the caller's own. */
+  public void checkAccount(JmapCallContext context) {
+    if (!string("accountId").equals(context.accountId())) {
+      throw new JmapMethodException("accountNotFound", "there is no such account for you");
+    }
+  }
+
+  /** As it is; empty: left out, or {@code null}. */
+  public Optional<JsonNode> optional(String name) {
+    return Optional.ofNullable(json.get(name)).filter(value -> !value.isNull());
+  }
+
+  /** A text. */
+  public String string(String name) {
+    return optionalString(name).orElseThrow(() -> missing(name));
+  }
+
+  public Optional<String> optionalString(String name) {
+    return optional(name)
+        .map(value -> check(value, value.isTextual(), name, "a text"))
+        .map(JsonNode::textValue);
+  }
+
+  /** With what it is when left out. */
+  public boolean bool(String name, boolean otherwise) {
+    return optional(name)
+        .map(value -> check(value, value.isBoolean(), name, "true or false"))
+        .map(JsonNode::booleanValue)
+        .orElse(otherwise);
+  }
+
+  /** A whole number, perhaps below 0. */
+  public Optional<Long> optionalInt(String name) {
+    return optional(name)
+        .map(value -> check(value, isInt(value), name, "a whole number"))
+        .map(JsonNode::longValue);
+  }
+
+  /** A whole number, 0 at least. */
+  public Optional<Long> optionalUnsignedInt(String name) {
+    return optional(name)
+        .map(
+            value ->
+                check(value, isInt(value) && value.longValue() >= 0, name, "a whole number from 0"))
+        .map(JsonNode::longValue);
+  }
+
+  private static boolean isInt(JsonNode value) {
+    return value.isIntegralNumber()
+        && value.canConvertToLong()
+        && Math.abs(value.longValue()) <= MAX_INT;
+  }
+
+  /** An object. */
+  public Optional<ObjectNode> optionalObject(String name) {
+    return optional(name)
+        .map(value -> check(value, value.isObject(), name, "an object"))
+        .map(ObjectNode.class::cast);
+  }
+
+  /** A list of texts, such as names of properties. */
+  public Optional<List<String>> optionalStrings(String name) {
+    return optional(name)
+        .map(value -> check(value, value.isArray(), name, "a list of texts"))
+        .map(value -> strings(name, value));
+  }
+
+  private static List<String> strings(String name, JsonNode list) {
+    List<String> strings = new ArrayList<>(list.size());
+    for (JsonNode each : list) {
+      strings.add(check(each, each.isTextual(), name, "a list of texts").textValue());
+    }
+    return strings;
+  }
+
+  private static JsonNode check(JsonNode value, boolean isRight, String name, String right) {
+    if (!isRight) {
+      throw JmapMethodException.invalidArgument(name, "must be " + right);
+    }
+    return value;
+  }
+
+  private static JmapMethodException missing(String name) {
+    return JmapMethodException.invalidArgument(name, "is missing");
+  }
+}

@@ -1,0 +1,42 @@
+package dev.staffetta.jmap;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Parses query filters: a data type's conditions combined with AND, OR and NOT (RFC 8620 5.5). */
+public final class QueryFilterParser {
+  private QueryFilterParser() {}
+
+  /**
+   * The filter as one predicate.
+   *
+   * @param condition reads one condition, which has no operator; fails with {@code
+   *     unsupportedFilter} for what it does not know
+   */
+  public static <T> Predicate<T> read(
+      ObjectNode filter, Function<ObjectNode, Predicate<T>> condition) {
+    if (!filter.has("operator")) {
+      return condition.apply(filter);
+    }
+    if (!filter.path("conditions").isArray()) {
+      throw JmapMethodException.invalidArguments("conditions must be a list of filters");
+    }
+    List<Predicate<T>> parts = new ArrayList<>();
+    for (JsonNode part : filter.path("conditions")) {
+      if (!(part instanceof ObjectNode object)) {
+        throw JmapMethodException.invalidArguments("conditions must be a list of filters");
+      }
+      parts.add(read(object, condition));
+    }
+    return switch (filter.path("operator").asText()) {
+      case "AND" -> value -> parts.stream().allMatch(part -> part.test(value));
+      case "OR" -> value -> parts.stream().anyMatch(part -> part.test(value));
+      case "NOT" -> value -> parts.stream().noneMatch(part -> part.test(value));
+      default -> throw JmapMethodException.invalidArguments("an operator is AND, OR or NOT");
+    };
+  }
+}

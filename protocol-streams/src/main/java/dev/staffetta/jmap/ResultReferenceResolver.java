@@ -1,0 +1,142 @@
+package dev.staffetta.jmap;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Resolves arguments that refer to the response of an earlier call in the same request (RFC 8620
+ * 3.7).
+ */
+final class ResultReferenceResolver {
+  /** What one reference may give: as many values as a request may have. */
+  private static final int MAX_VALUES = JmapJson.MAX_TOKENS;
+
+  /** Steps taken and values copied for all references of one call. */
+  private static final int MAX_EFFORT = 4 * MAX_VALUES;
+
+  private static final int MAX_PATH_LENGTH = 4096;
+  private static final Pattern INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
+
+  private int effort;
+
+  private ResultReferenceResolver() {}
+
+  /** Whether arguments refer to anything. */
+  static boolean hasReferences(ObjectNode arguments) {
+    return arguments.properties().stream().anyMatch(each -> each.getKey().startsWith("#"));
+  }
+
+  /** The arguments with what they refer to in its place. */
+  static ObjectNode resolve(ObjectNode arguments, List<JmapInvocation> responses) {
+    ResultReferenceResolver references = new ResultReferenceResolver();
+    ObjectNode resolved = JmapJson.object();
+    for (Map.Entry<String, JsonNode> argument : arguments.properties()) {
+      String name = argument.getKey();
+      if (!name.startsWith("#")) {
+        resolved.set(name, argument.getValue());
+      } else if (arguments.has(name.substring(1))) {
+        throw JmapMethodException.invalidArguments(
+            name.substring(1) + " is there twice, and by reference");
+      } else {
+        resolved.set(name.substring(1), references.value(argument.getValue(), responses));
+      }
+    }
+    return resolved;
+  }
+
+  private JsonNode value(JsonNode reference, List<JmapInvocation> responses) {
+    String callId = text(reference, "resultOf");
+    String name = text(reference, "name");
+    String path = text(reference, "path");
+    JmapInvocation response =
+        responses.stream()
+            .filter(each -> each.callId().equals(callId))
+            .findFirst()
+            .filter(each -> each.name().equals(name))
+            .orElseThrow(() -> invalid("there is no response of " + name + " to " + callId));
+    if (!path.isEmpty() && !path.startsWith("/")) {
+      throw invalid("a path begins with /");
+    }
+    if (path.length() > MAX_PATH_LENGTH) {
+      throw invalid("a path has at most " + MAX_PATH_LENGTH + " characters");
+    }
+    String[] steps = path.isEmpty() ? new String[0] : path.substring(1).split("/", -1);
+    Arrays.setAll(steps, i -> unescaped(steps[i]));
+    return follow(response.arguments(), steps, 0)
+        .orElseThrow(() -> invalid("nothing is at " + path));
+  }
+
+  /** JSON Pointer (RFC 6901), with {@code *} for each element of a list. */
+  private Optional<JsonNode> follow(JsonNode from, String[] steps, int next) {
+    JsonNode at = from;
+    for (int i = next; i < steps.length; i++) {
+      spend(1);
+      if (at.isArray() && steps[i].equals("*")) {
+        return each((ArrayNode) at, steps, i + 1);
+      }
+      JsonNode below = at.isArray() ? element(at, steps[i]) : at.path(steps[i]);
+      if (below.isMissingNode()) {
+        return Optional.empty();
+      }
+      at = below;
+    }
+    return Optional.of(at);
+  }
+
+  private Optional<JsonNode> each(ArrayNode list, String[] steps, int next) {
+    List<JsonNode> found = new ArrayList<>();
+    for (JsonNode element : list) {
+      Optional<JsonNode> value = follow(element, steps, next);
+      if (value.isEmpty()) {
+        return Optional.empty();
+      }
+      spend(1 + (value.get().isArray() ? value.get().size() : 0));
+      // A list in the place of an element is not nested, its elements are taken (RFC 8620 3.7).
+      if (value.get().isArray()) {
+        value.get().forEach(found::add);
+      } else {
+        found.add(value.get());
+      }
+      if (found.size() > MAX_VALUES) {
+        throw invalid("more than " + MAX_VALUES + " values");
+      }
+    }
+    return Optional.of(JmapJson.array().addAll(found));
+  }
+
+  private void spend(int amount) {
+    effort += amount;
+    if (effort > MAX_EFFORT) {
+      throw new JmapMethodException(
+          "requestTooLarge", "the references of the call reach too many values");
+    }
+  }
+
+  private static JsonNode element(JsonNode list, String index) {
+    boolean isIndex = INDEX.matcher(index).matches();
+    return list.path(isIndex ? Integer.parseInt(index) : -1);
+  }
+
+  private static String unescaped(String step) {
+    return step.replace("~1", "/").replace("~0", "~");
+  }
+
+  private static String text(JsonNode reference, String name) {
+    JsonNode value = reference.path(name);
+    if (!value.isTextual()) {
+      throw invalid("a reference has resultOf, name and path");
+    }
+    return value.textValue();
+  }
+
+  private static JmapMethodException invalid(String description) {
+    return new JmapMethodException("invalidResultReference", description);
+  }
+}

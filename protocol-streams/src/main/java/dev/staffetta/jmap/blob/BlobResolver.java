@@ -1,0 +1,24 @@
+package dev.staffetta.jmap.blob;
+
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.mail.EmailBlob;
+import dev.staffetta.jmap.sieve.SieveScriptBlob;
+import dev.staffetta.model.AccountId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Opens any blob of an account, whatever its kind (RFC 8620 6.2). */
+public final class BlobResolver {
+  private BlobResolver() {}
+
+  /** Opens one; empty: there is none of this id. */
+  public static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
+      JmapPorts ports, AccountId account, String blobId) {
+    return SieveScriptBlob.isScriptBlobId(blobId)
+        ? SieveScriptBlob.open(ports.scripts(), account, blobId)
+        : EmailBlob.of(blobId)
+            .map(blob -> blob.open(ports.contents(), account))
+            .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
+  }
+}

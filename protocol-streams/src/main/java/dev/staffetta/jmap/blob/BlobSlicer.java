@@ -1,0 +1,57 @@
+package dev.staffetta.jmap.blob;
+
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.mail.EmailBlob;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Opens blobs and streams byte ranges of them. */
+final class BlobSlicer {
+  private BlobSlicer() {}
+
+  /** Empty: there is no such blob. */
+  static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
+      JmapCallContext context, String blobId) {
+    return BlobResolver.open(
+        context.ports(), context.account(), context.created().resolveOrKeep(blobId));
+  }
+
+  /**
+   * A stretch of a stream; fails with {@link IllegalArgumentException} at its end when it is not
+   * all there (RFC 9404 4.1).
+   *
+   * @param length empty: up to the end
+   */
+  static Source<ByteString, ?> slice(
+      Source<ByteString, ?> bytes, long offset, Optional<Long> length) {
+    long end = length.map(wanted -> offset + wanted).orElse(Long.MAX_VALUE);
+    return bytes
+        .map(Optional::of)
+        .concat(Source.single(Optional.empty()))
+        .statefulMap(
+            () -> 0L,
+            (before, chunk) -> {
+              if (chunk.isEmpty() && before < (length.isEmpty() ? offset : end)) {
+                throw new IllegalArgumentException("a blob has no more than " + before + " octets");
+              }
+              ByteString some = chunk.orElse(ByteString.emptyByteString());
+              long after = before + some.size();
+              int from = (int) Math.min(some.size(), Math.max(0, offset - before));
+              int to = (int) Math.min(some.size(), Math.max(0, end - before));
+              return Pair.create(
+                  after,
+                  new Slice(
+                      from < to ? some.slice(from, to) : ByteString.emptyByteString(),
+                      before >= end));
+            },
+            before -> Optional.empty())
+        .takeWhile(cut -> !cut.isBehind())
+        .map(Slice::bytes)
+        .filter(cut -> !cut.isEmpty());
+  }
+
+  private record Slice(ByteString bytes, boolean isBehind) {}
+}

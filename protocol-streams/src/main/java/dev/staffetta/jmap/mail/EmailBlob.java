@@ -1,0 +1,150 @@
+package dev.staffetta.jmap.mail;
+
+import dev.staffetta.mime.BodyPart;
+import dev.staffetta.mime.MessageParser;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.TransferDecoder;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.ContentStore;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A blob that is an email, or one of its parts with the transfer encoding removed (RFC 8620 6.2,
+ * RFC 8621 4.1.4). Such blobs are never stored separately: the id encodes their location.
+ *
+ * @param partId empty: the whole mail
+ */
+public record EmailBlob(ContentId mail, Optional<String> partId) {
+  /** Of a message that is encoded within another one, in bytes: it is whole in memory. */
+  private static final long MAX_ENCODED_MESSAGE_BYTES = 16L * 1024 * 1024;
+
+  /** RFC 8620 1.2. Also what keeps the pattern's recursion shallow. */
+  private static final int MAX_ID_LENGTH = 255;
+
+  private static final Pattern ID =
+      Pattern.compile("B([0-9a-f]{16})([0-9a-f]{16})((?:_[1-9][0-9]{0,4})*+)");
+
+  /**
+   * What a blob holds.
+   *
+   * @param size in bytes, if it is known without reading all of it
+   * @param type {@code message/rfc822}, or what the part says it is
+   */
+  public record OpenBlob(Optional<Long> size, String type, Source<ByteString, NotUsed> bytes) {}
+
+  /** Of a whole mail. */
+  static String idOf(ContentId mail) {
+    HexFormat hex = HexFormat.of();
+    return "B" + hex.toHexDigits(mail.high()) + hex.toHexDigits(mail.low());
+  }
+
+  /** Of a part. */
+  static String idOf(ContentId mail, String partId) {
+    return idOf(mail) + "_" + partId.replace('.', '_');
+  }
+
+  /** The blob of an id; empty: it is none of a mail. */
+  public static Optional<EmailBlob> of(String blobId) {
+    Matcher matcher = ID.matcher(blobId);
+    if (blobId.length() > MAX_ID_LENGTH || !matcher.matches()) {
+      return Optional.empty();
+    }
+    String part = matcher.group(3);
+    return Optional.of(
+        new EmailBlob(
+            new ContentId(
+                HexFormat.fromHexDigitsToLong(matcher.group(1)),
+                HexFormat.fromHexDigitsToLong(matcher.group(2))),
+            part.isEmpty() ? Optional.empty() : Optional.of(part.substring(1).replace('_', '.'))));
+  }
+
+  /** Opens it; empty: the account has no such mail or part. */
+  public CompletionStage<Optional<OpenBlob>> open(ContentStore contents, AccountId account) {
+    return contents
+        .summaryIfOwned(account, mail)
+        .thenApply(found -> found.flatMap(summary -> open(contents, account, summary)));
+  }
+
+  private Optional<OpenBlob> open(
+      ContentStore contents, AccountId account, MessageSummary summary) {
+    if (partId.isEmpty()) {
+      return Optional.of(
+          new OpenBlob(
+              Optional.of(summary.size()),
+              "message/rfc822",
+              contents.read(account, mail, 0, summary.size())));
+    }
+    return BodyPartIds.find(summary.body(), partId.get())
+        .map(
+            found -> {
+              BodyPart part = found.part();
+              OpenBlob opened =
+                  open(part, contents.read(account, mail, part.bodyOffset(), part.bodySize()));
+              return found.within().map(inner -> nestedPartId(opened, inner)).orElse(opened);
+            });
+  }
+
+  /** What a part holds of a message that is encoded: only decoding all of it tells where it is. */
+  private static OpenBlob nestedPartId(OpenBlob message, String id) {
+    return new OpenBlob(
+        Optional.empty(),
+        "application/octet-stream",
+        message
+            .bytes()
+            .limitWeighted(MAX_ENCODED_MESSAGE_BYTES, chunk -> (long) chunk.size())
+            .fold(ByteString.emptyByteString(), ByteString::concat)
+            .map(bytes -> part(bytes, id)));
+  }
+
+  private static ByteString part(ByteString message, String id) {
+    return BodyPartIds.find(MessageParser.parse(message).body(), id)
+        .map(
+            found -> {
+              BodyPart part = found.part();
+              int from = (int) part.bodyOffset();
+              ByteString body =
+                  DecodedSizeCalculator.decoded(
+                      part, message.slice(from, from + (int) part.bodySize()));
+              return found.within().map(inner -> part(body, inner)).orElse(body);
+            })
+        .orElse(ByteString.emptyByteString());
+  }
+
+  private static OpenBlob open(BodyPart part, Source<ByteString, NotUsed> body) {
+    boolean isAsItIs = TransferDecoder.isIdentity(part.encoding());
+    return new OpenBlob(
+        isAsItIs ? Optional.of(part.bodySize()) : Optional.empty(),
+        part.type().type() + "/" + part.type().subtype(),
+        isAsItIs ? body : decoded(part, body));
+  }
+
+  private static Source<ByteString, NotUsed> decoded(
+      BodyPart part, Source<ByteString, NotUsed> body) {
+    return body.map(Optional::of)
+        .concat(Source.single(Optional.empty()))
+        .statefulMap(
+            () -> TransferDecoder.of(part.encoding()),
+            (decoder, chunk) ->
+                org.apache.pekko.japi.Pair.create(
+                    decoder,
+                    ByteString.fromArrayUnsafe(
+                        chunk
+                            .map(bytes -> decoder.decode(bytes.toArrayUnsafe(), 0, bytes.size()))
+                            .orElseGet(decoder::finish))),
+            decoder -> Optional.empty())
+        .filter(bytes -> !bytes.isEmpty());
+  }
+
+  /** The id of a part of the message that this blob is. */
+  String nestedPartId(String inner) {
+    return idOf(mail, partId.map(outer -> outer + "." + inner).orElse(inner));
+  }
+}

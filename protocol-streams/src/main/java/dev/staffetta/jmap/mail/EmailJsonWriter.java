@@ -1,0 +1,196 @@
+package dev.staffetta.jmap.mail;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.authentication.SenderVerdict;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.mime.BodyPart;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.PreviewExtractor;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.MessageLocation;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Writes emails as JSON with the properties that a call asks for (RFC 8621 4.1). Used for one call.
+ */
+final class EmailJsonWriter {
+  /** RFC 8621 4.1.4. */
+  private static final int PREVIEW_CHARACTERS = 256;
+
+  private final EmailPropertySelection request;
+  private final ResponseSizeLimiter room;
+
+  EmailJsonWriter(EmailPropertySelection request, ResponseSizeLimiter room) {
+    this.request = request;
+    this.room = room;
+  }
+
+  /** What the call wants. */
+  EmailPropertySelection request() {
+    return request;
+  }
+
+  /** What the account's index knows of a mail. */
+  ObjectNode writeIndexProperties(Email mail) {
+    return writeIndexProperties(mail, request);
+  }
+
+  static ObjectNode writeIndexProperties(Email mail, EmailPropertySelection request) {
+    ObjectNode json = JmapJson.object().put("id", JmapMailIds.of(mail.id()));
+    if (request.wants("blobId")) {
+      json.put("blobId", EmailBlob.idOf(mail.id()));
+    }
+    if (request.wants("threadId")) {
+      json.put("threadId", JmapMailIds.ofThread(mail.thread()));
+    }
+    if (request.wants("mailboxIds")) {
+      ObjectNode mailboxes = json.putObject("mailboxIds");
+      mail.places().stream()
+          .map(MessageLocation::mailbox)
+          .forEach(mailbox -> mailboxes.put(JmapMailIds.ofFolder(mailbox), true));
+    }
+    if (request.wants("keywords")) {
+      ObjectNode keywords = json.putObject("keywords");
+      new TreeSet<>(mail.keywords()).forEach(keyword -> keywords.put(keyword, true));
+    }
+    if (request.wants("size")) {
+      json.put("size", mail.size());
+    }
+    if (request.wants("receivedAt")) {
+      json.put(
+          "receivedAt",
+          DateTimeFormatter.ISO_INSTANT.format(mail.receivedAt().truncatedTo(ChronoUnit.SECONDS)));
+    }
+    return json;
+  }
+
+  /** Adds what the message itself says. */
+  CompletionStage<ObjectNode> addMessageProperties(
+      ObjectNode json, MessageSummary summary, MessageByteSource message) {
+    BodyPart body = summary.body();
+    EmailBodyPartLists lists = EmailBodyPartLists.of(body);
+    BodyPartIds ids = BodyPartIds.of(body);
+    BodyPartJsonWriter parts = new BodyPartJsonWriter(request.bodyProperties(), message, ids, room);
+    if (request.wants("hasAttachment")) {
+      json.put("hasAttachment", lists.hasAttachment());
+    }
+    CompletionStage<ObjectNode> written = CompletableFuture.completedStage(json);
+    if (request.readsHeader()) {
+      written = written.thenCompose(so -> message.header(body).thenApply(h -> header(so, h)));
+    }
+    if (request.wants("preview")) {
+      written =
+          written.thenCompose(
+              so ->
+                  preview(body, message, PREVIEW_CHARACTERS).thenApply(t -> so.put("preview", t)));
+    }
+    if (request.wants("bodyStructure")) {
+      written =
+          written.thenCompose(so -> parts.write(body).thenApply(b -> so.set("bodyStructure", b)));
+    }
+    written = withList(written, "textBody", lists.textBody(), parts);
+    written = withList(written, "htmlBody", lists.htmlBody(), parts);
+    written = withList(written, "attachments", lists.attachments(), parts);
+    return request.wants("bodyValues")
+        ? written.thenCompose(so -> withValues(so, wantedTexts(body, lists), ids, message))
+        : written;
+  }
+
+  private ObjectNode header(ObjectNode json, RawHeaderFields header) {
+    if (request.wants("headers")) {
+      json.set("headers", room.charge(BodyPartJsonWriter.headers(header)));
+    }
+    request.fields().forEach((name, field) -> json.set(name, room.charge(field.valueIn(header))));
+    // Email/parse has set it to null: a blob's sender wrote all of its header.
+    if (request.wants(EmailPropertySelection.SENDER_VERDICT)
+        && !json.has(EmailPropertySelection.SENDER_VERDICT)) {
+      json.set(EmailPropertySelection.SENDER_VERDICT, room.charge(senderVerdict(header)));
+    }
+    return json;
+  }
+
+  private static ObjectNode senderVerdict(RawHeaderFields header) {
+    // The rest of a truncated header may hold another From field.
+    List<RawHeaderFields.Field> fields = header.isWhole() ? header.fields() : List.of();
+    SenderVerdict verdict =
+        SenderVerdict.of(
+            fields.stream()
+                .map(each -> new SenderVerdict.Field(each.name(), each.octets()))
+                .toList());
+    return JmapJson.object().put("status", verdict.status().text()).put("domain", verdict.domain());
+  }
+
+  private CompletionStage<ObjectNode> withList(
+      CompletionStage<ObjectNode> written,
+      String name,
+      List<BodyPart> list,
+      BodyPartJsonWriter parts) {
+    return request.wants(name)
+        ? written.thenCompose(so -> parts.writeAll(list).thenApply(json -> so.set(name, json)))
+        : written;
+  }
+
+  /** The first words of a message, as many characters at most. */
+  static CompletionStage<String> preview(BodyPart body, MessageByteSource message, int most) {
+    return PreviewExtractor.textOf(body)
+        .map(
+            part ->
+                message
+                    .read(part.bodyOffset(), PreviewExtractor.bytesNeeded(part))
+                    .thenApply(
+                        bytes -> {
+                          PreviewExtractor preview = new PreviewExtractor(part);
+                          preview.offer(bytes.toArrayUnsafe());
+                          return preview.finish(most);
+                        }))
+        .orElseGet(() -> CompletableFuture.completedStage(""));
+  }
+
+  private Set<BodyPart> wantedTexts(BodyPart body, EmailBodyPartLists lists) {
+    List<BodyPart> wanted = new ArrayList<>();
+    if (request.isTextWanted()) {
+      wanted.addAll(lists.textBody());
+    }
+    if (request.isHtmlWanted()) {
+      wanted.addAll(lists.htmlBody());
+    }
+    if (request.isAllWanted()) {
+      addAll(body, wanted);
+    }
+    wanted.removeIf(part -> !part.type().is("text"));
+    return new LinkedHashSet<>(wanted);
+  }
+
+  private static void addAll(BodyPart part, List<BodyPart> into) {
+    into.add(part);
+    part.parts().forEach(inner -> addAll(inner, into));
+  }
+
+  private CompletionStage<ObjectNode> withValues(
+      ObjectNode json, Set<BodyPart> texts, BodyPartIds ids, MessageByteSource message) {
+    ObjectNode values = json.putObject("bodyValues");
+    BodyValueReader reader = new BodyValueReader(message, request.mostBytes(), room);
+    CompletionStage<ObjectNode> written = CompletableFuture.completedStage(json);
+    for (BodyPart part : texts) {
+      written =
+          written.thenCompose(
+              so ->
+                  reader
+                      .read(part)
+                      .thenApply(
+                          value -> {
+                            values.set(ids.id(part).orElseThrow(), room.charge(value));
+                            return so;
+                          }));
+    }
+    return written;
+  }
+}

@@ -1,0 +1,192 @@
+package dev.staffetta.jmap.mail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.ports.EmailIndex.Email;
+import dev.staffetta.ports.EmailIndex.MessageLocation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A client's update to an email: its keywords and mailboxes, replaced as a whole or changed one by
+ * one (RFC 8621 4.6, RFC 8620 5.3). Emails with the same update are changed together.
+ *
+ * @param keywords all that it is to have; empty: as they are but for the next two
+ * @param mailboxes likewise
+ */
+record EmailPatch(
+    Optional<Set<String>> keywords,
+    Set<String> keywordsAdded,
+    Set<String> keywordsRemoved,
+    Optional<Set<Long>> mailboxes,
+    Set<Long> mailboxesAdded,
+    Set<Long> mailboxesRemoved) {
+  /** RFC 8621 4.1.1. */
+  private static final String NOT_IN_KEYWORDS = "(){]%*\"\\";
+
+  private static final Map<String, String> SYSTEM =
+      Map.of(
+          "$seen", "\\Seen",
+          "$answered", "\\Answered",
+          "$flagged", "\\Flagged",
+          "$draft", "\\Draft");
+
+  /** Reads a patch; throws {@link SetErrorException}. */
+  static EmailPatch of(ObjectNode patch, JmapCallContext context) {
+    Optional<Set<String>> keywords = Optional.empty();
+    Optional<Set<Long>> mailboxes = Optional.empty();
+    Map<String, Boolean> someKeywords = new HashMap<>();
+    Map<Long, Boolean> someMailboxes = new HashMap<>();
+    List<String> fixed = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> entry : patch.properties()) {
+      String name = entry.getKey();
+      JsonNode value = entry.getValue();
+      if (name.equals("keywords")) {
+        // RFC 8620 5.3: null stands for the default, which is none.
+        keywords = Optional.of(value.isNull() ? Set.of() : keywords(value));
+      } else if (name.equals("mailboxIds")) {
+        mailboxes = Optional.of(mailboxes(value, context));
+      } else if (name.startsWith("keywords/")) {
+        someKeywords.put(keyword(member(name)), isThere(name, value));
+      } else if (name.startsWith("mailboxIds/")) {
+        someMailboxes.put(mailbox(member(name), context), isThere(name, value));
+      } else {
+        fixed.add(name);
+      }
+    }
+    if (!fixed.isEmpty()) {
+      throw SetErrorException.invalid(
+          "of a mail only keywords and mailboxIds can be changed", fixed.toArray(String[]::new));
+    }
+    if ((keywords.isPresent() && !someKeywords.isEmpty())
+        || (mailboxes.isPresent() && !someMailboxes.isEmpty())) {
+      throw new SetErrorException("invalidPatch", "a property is set as a whole and in part");
+    }
+    return new EmailPatch(
+        keywords,
+        thatAre(someKeywords, true),
+        thatAre(someKeywords, false),
+        mailboxes,
+        thatAre(someMailboxes, true),
+        thatAre(someMailboxes, false));
+  }
+
+  private static <T> Set<T> thatAre(Map<T, Boolean> some, boolean wanted) {
+    Set<T> those = new HashSet<>();
+    some.forEach(
+        (one, isThere) -> {
+          if (isThere == wanted) {
+            those.add(one);
+          }
+        });
+    return those;
+  }
+
+  /** What a path names within its property (RFC 6901 3); below that there is nothing. */
+  private static String member(String path) {
+    String member = path.substring(path.indexOf('/') + 1);
+    if (member.indexOf('/') >= 0) {
+      throw new SetErrorException("invalidPatch", "there is nothing that " + path + " could be in");
+    }
+    return member.replace("~1", "/").replace("~0", "~");
+  }
+
+  private static boolean isThere(String name, JsonNode value) {
+    if (!value.isNull() && !(value.isBoolean() && value.booleanValue())) {
+      throw SetErrorException.invalid("it is true, or null for no more", name);
+    }
+    return !value.isNull();
+  }
+
+  /** Keywords of a whole property. */
+  static Set<String> keywords(JsonNode json) {
+    Set<String> keywords = new TreeSet<>();
+    for (Map.Entry<String, JsonNode> entry : entries(json, "keywords")) {
+      keywords.add(keyword(entry.getKey()));
+    }
+    return keywords;
+  }
+
+  /** Mailboxes of a whole property, at least one. */
+  static Set<Long> mailboxes(JsonNode json, JmapCallContext context) {
+    Set<Long> mailboxes = new TreeSet<>();
+    for (Map.Entry<String, JsonNode> entry : entries(json, "mailboxIds")) {
+      mailboxes.add(mailbox(entry.getKey(), context));
+    }
+    if (mailboxes.isEmpty()) {
+      throw SetErrorException.invalid("a mail is in one mailbox at least", "mailboxIds");
+    }
+    if (mailboxes.size() > MailCapability.MAX_MAILBOXES) {
+      throw new SetErrorException("tooManyMailboxes", "at most " + MailCapability.MAX_MAILBOXES);
+    }
+    return mailboxes;
+  }
+
+  private static Set<Map.Entry<String, JsonNode>> entries(JsonNode json, String name) {
+    if (!(json instanceof ObjectNode object)) {
+      throw SetErrorException.invalid("it must be an object", name);
+    }
+    for (JsonNode value : object) {
+      if (!value.isBoolean() || !value.booleanValue()) {
+        throw SetErrorException.invalid("all that is in it is true", name);
+      }
+    }
+    return object.properties();
+  }
+
+  private static String keyword(String name) {
+    boolean isKeyword =
+        !name.isEmpty()
+            && name.length() <= Keywords.MAX_LENGTH
+            && name.chars().allMatch(c -> c > ' ' && c < 0x7F && NOT_IN_KEYWORDS.indexOf(c) < 0);
+    if (!isKeyword) {
+      throw SetErrorException.invalid("no keyword can be called " + name, "keywords");
+    }
+    return name.toLowerCase(Locale.ROOT);
+  }
+
+  private static long mailbox(String id, JmapCallContext context) {
+    return context
+        .created()
+        .resolve(id)
+        .flatMap(JmapMailIds::parseMailboxId)
+        .filter(number -> number > 0)
+        .orElseThrow(() -> SetErrorException.invalid("there is no mailbox " + id, "mailboxIds"));
+  }
+
+  /** As IMAP has them. */
+  static Set<String> flags(Set<String> keywords) {
+    Set<String> flags = new HashSet<>();
+    keywords.forEach(keyword -> flags.add(SYSTEM.getOrDefault(keyword, keyword)));
+    return flags;
+  }
+
+  /** The mailboxes that a mail is to be in. */
+  Set<Long> mailboxesOf(Email mail) {
+    Set<Long> wanted = new TreeSet<>();
+    if (mailboxes.isPresent()) {
+      wanted.addAll(mailboxes.get());
+    } else {
+      mail.places().stream().map(MessageLocation::mailbox).forEach(wanted::add);
+      wanted.addAll(mailboxesAdded);
+      wanted.removeAll(mailboxesRemoved);
+    }
+    if (wanted.isEmpty()) {
+      throw SetErrorException.invalid("a mail is in one mailbox at least", "mailboxIds");
+    }
+    if (wanted.size() > MailCapability.MAX_MAILBOXES) {
+      throw new SetErrorException("tooManyMailboxes", "at most " + MailCapability.MAX_MAILBOXES);
+    }
+    return wanted;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.staffetta.jmap.mail;
+
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.SpooledMessage;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Saves messages as new emails. */
+record EmailSaver(JmapCallContext context) {
+  /** A new mail. */
+  record SavedEmail(ContentId id, long size) {}
+
+  /**
+   * Saves a message in mailboxes, the first of which is given it first.
+   *
+   * @param keywords as JMAP has them
+   */
+  CompletionStage<SavedEmail> save(
+      Source<ByteString, NotUsed> bytes,
+      Set<Long> mailboxes,
+      Set<String> keywords,
+      Instant receivedAt) {
+    Spool.Writer writer = context.ports().spool().openMail();
+    return bytes
+        .runWith(
+            Sink.foldAsync(Done.getInstance(), (done, chunk) -> append(writer, chunk)),
+            context.ports().materializer())
+        .thenCompose(done -> writer.finish())
+        .whenComplete(
+            (message, failure) -> {
+              if (failure != null) {
+                writer.discard();
+              }
+            })
+        .thenCompose(
+            message ->
+                place(message, mailboxes, keywords, receivedAt)
+                    .whenComplete((saved, failure) -> message.release()));
+  }
+
+  private CompletionStage<Done> append(Spool.Writer writer, ByteString chunk) {
+    if (writer.size() + chunk.size() > context.settings().maxUploadSizeInBytes()) {
+      throw new CompletionException(
+          new SetErrorException("tooLarge", "the message is larger than a message may be"));
+    }
+    return writer.append(chunk).thenApply(taken -> Done.getInstance());
+  }
+
+  private CompletionStage<SavedEmail> place(
+      SpooledMessage message, Set<Long> mailboxes, Set<String> keywords, Instant receivedAt) {
+    Iterator<Long> left = mailboxes.iterator();
+    MailboxId first = new MailboxId(context.account(), left.next());
+    CompletionStage<Long> placed =
+        new EmailUpdater(context)
+            .checkQuota(message.size() * mailboxes.size())
+            .thenCompose(
+                room ->
+                    context
+                        .ports()
+                        .mailboxes()
+                        .append(first, message, EmailPatch.flags(keywords), receivedAt))
+            .thenApply(appended -> appended.uid());
+    while (left.hasNext()) {
+      MailboxId next = new MailboxId(context.account(), left.next());
+      placed =
+          placed.thenCompose(
+              uid ->
+                  context
+                      .ports()
+                      .mailboxes()
+                      .copy(first, UidSet.of(uid), next, ContentId.random())
+                      .thenApply(copied -> uid));
+    }
+    return placed.thenApply(uid -> new SavedEmail(message.content(), message.size()));
+  }
+}

@@ -1,0 +1,168 @@
+package dev.staffetta.jmap.mail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.ImmutableSet;
+import dev.staffetta.config.Unicode;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.mime.AddressParser;
+import dev.staffetta.mime.DateFieldParser;
+import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.HeaderAddress;
+import java.text.Normalizer;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The form in which a client wants the value of a header field (RFC 8621 4.1.2). */
+enum HeaderParsedForm {
+  RAW("asRaw", ImmutableSet.of()),
+  TEXT("asText", ImmutableSet.of("subject", "comments", "keywords", "list-id")),
+  ADDRESSES("asAddresses", StandardFields.ADDRESSES),
+  GROUPED_ADDRESSES("asGroupedAddresses", StandardFields.ADDRESSES),
+  MESSAGE_IDS(
+      "asMessageIds",
+      ImmutableSet.of("message-id", "in-reply-to", "references", "resent-message-id")),
+  DATE("asDate", ImmutableSet.of("date", "resent-date")),
+  URLS(
+      "asURLs",
+      ImmutableSet.of(
+          "list-help",
+          "list-unsubscribe",
+          "list-subscribe",
+          "list-post",
+          "list-owner",
+          "list-archive"));
+
+  private static final int MAX_ADDRESSES = 2500;
+  private static final Pattern MESSAGE_ID = Pattern.compile("<([^<>]*)>");
+  private static final Pattern URL = Pattern.compile("<([^<>]*)>");
+
+  private final String suffix;
+  private final ImmutableSet<String> fields;
+
+  /** Names of fields that standards define. */
+  private static final class StandardFields {
+    private static final ImmutableSet<String> ADDRESSES =
+        ImmutableSet.of(
+            "from",
+            "sender",
+            "reply-to",
+            "to",
+            "cc",
+            "bcc",
+            "resent-from",
+            "resent-sender",
+            "resent-reply-to",
+            "resent-to",
+            "resent-cc",
+            "resent-bcc");
+
+    /** Text, and of another standard (RFC 2919), so that it may have any form. */
+    private static final String LIST_ID = "list-id";
+
+    /** Of RFC 5322 and RFC 2369, beside those that have a form. */
+    private static final ImmutableSet<String> OTHERS = ImmutableSet.of("return-path", "received");
+  }
+
+  HeaderParsedForm(String suffix, ImmutableSet<String> fields) {
+    this.suffix = suffix;
+    this.fields = fields;
+  }
+
+  /** The form of a property's suffix; empty: there is none such. */
+  static Optional<HeaderParsedForm> of(String suffix) {
+    return Arrays.stream(values()).filter(form -> form.suffix.equals(suffix)).findFirst();
+  }
+
+  /** Whether a field can have the form: each of the standards' fields has its own. */
+  boolean appliesTo(String field) {
+    String name = field.toLowerCase(Locale.ROOT);
+    boolean isDefined =
+        !name.equals(StandardFields.LIST_ID)
+            && (StandardFields.OTHERS.contains(name)
+                || Arrays.stream(values()).anyMatch(form -> form.fields.contains(name)));
+    return this == RAW || fields.contains(name) || !isDefined;
+  }
+
+  /** A field's value in this form. */
+  JsonNode of(RawHeaderFields.Field field) {
+    String octets = field.octets();
+    return switch (this) {
+      case RAW -> TextNode.valueOf(decoded(octets));
+      case TEXT -> TextNode.valueOf(text(octets));
+      case ADDRESSES -> addresses(AddressParser.parse(unfolded(octets), MAX_ADDRESSES));
+      case GROUPED_ADDRESSES -> groups(AddressParser.parse(unfolded(octets), MAX_ADDRESSES));
+      case MESSAGE_IDS -> inAngles(MESSAGE_ID, octets);
+      case DATE ->
+          DateFieldParser.zoned(unfolded(octets))
+              .<JsonNode>map(
+                  date -> TextNode.valueOf(DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(date)))
+              .orElse(NullNode.instance);
+      case URLS -> inAngles(URL, octets);
+    };
+  }
+
+  private static String decoded(String octets) {
+    return EmailTextConverter.decodeAsUtf8(octets).replace("\0", "");
+  }
+
+  private static String unfolded(String octets) {
+    return octets.replaceAll("\r?\n(?=[ \t])", "").strip();
+  }
+
+  /** Text that a reader may see. A line that was folded at a tab has it still (RFC 5322 2.2.3). */
+  static String text(String octets) {
+    String text = EncodedWords.decode(unfolded(octets));
+    return Unicode.normalize(text.replaceAll("[\\p{Cntrl}&&[^\t]]", ""), Normalizer.Form.NFC);
+  }
+
+  private static ArrayNode addresses(List<HeaderAddress> addresses) {
+    ArrayNode json = JmapJson.array();
+    addresses.stream().filter(a -> !a.isGroupMark()).forEach(a -> json.add(address(a)));
+    return json;
+  }
+
+  private static ObjectNode address(HeaderAddress address) {
+    String mailbox = address.mailbox().map(HeaderParsedForm::text).orElse("");
+    String host = address.host().map(HeaderParsedForm::text).orElse("");
+    ObjectNode json = JmapJson.object();
+    json.put("name", address.name().map(HeaderParsedForm::text).orElse(null));
+    return json.put("email", host.isEmpty() ? mailbox : mailbox + "@" + host);
+  }
+
+  private static ArrayNode groups(List<HeaderAddress> addresses) {
+    ArrayNode groups = JmapJson.array();
+    Optional<ArrayNode> members = Optional.empty();
+    for (HeaderAddress address : addresses) {
+      if (address.isGroupMark()) {
+        members = address.mailbox().map(name -> group(groups, Optional.of(text(name))));
+      } else {
+        ArrayNode into = members.orElseGet(() -> group(groups, Optional.empty()));
+        members = Optional.of(into);
+        into.add(address(address));
+      }
+    }
+    return groups;
+  }
+
+  private static ArrayNode group(ArrayNode groups, Optional<String> name) {
+    return groups.addObject().put("name", name.orElse(null)).putArray("addresses");
+  }
+
+  private static JsonNode inAngles(Pattern pattern, String octets) {
+    ArrayNode json = JmapJson.array();
+    Matcher matcher = pattern.matcher(unfolded(octets));
+    while (matcher.find()) {
+      json.add(decoded(matcher.group(1).strip()));
+    }
+    return json.isEmpty() ? NullNode.instance : json;
+  }
+}

@@ -1,0 +1,66 @@
+package dev.staffetta.jmap.mail;
+
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.model.ContentId;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The ids of emails, threads and mailboxes as clients see them, the same as in IMAP (RFC 8474). */
+public final class JmapMailIds {
+  private static final Pattern MAIL = Pattern.compile("M([0-9a-f]{16})([0-9a-f]{16})");
+  private static final Pattern THREAD = Pattern.compile("T([0-9a-f]{16})");
+  private static final Pattern MAILBOX = Pattern.compile("F([1-9][0-9]{0,9})");
+  private static final Pattern PARENT = Pattern.compile("P([0-9a-f]{16})");
+
+  private JmapMailIds() {}
+
+  /** Of a mail. */
+  public static String of(ContentId mail) {
+    return ImapObjectIds.of(mail);
+  }
+
+  /** The mail of an id; empty: no mail has such a one. */
+  public static Optional<ContentId> parseEmailId(String id) {
+    Matcher matcher = MAIL.matcher(id);
+    return matcher.matches()
+        ? Optional.of(new ContentId(number(matcher.group(1)), number(matcher.group(2))))
+        : Optional.empty();
+  }
+
+  private static long number(String hex) {
+    return HexFormat.fromHexDigitsToLong(hex);
+  }
+
+  /** Ids of many. */
+  static <T> List<String> all(Collection<T> some, Function<T, String> id) {
+    return some.stream().map(id).toList();
+  }
+
+  static String ofThread(long thread) {
+    return ImapObjectIds.ofThread(thread);
+  }
+
+  static Optional<Long> parseThreadId(String id) {
+    Matcher matcher = THREAD.matcher(id);
+    return matcher.matches() ? Optional.of(number(matcher.group(1))) : Optional.empty();
+  }
+
+  /** Of a folder, as {@link dev.staffetta.ports.EmailIndex.Folder#id} numbers it. */
+  static String ofFolder(long folder) {
+    return folder > 0 ? "F" + folder : "P" + HexFormat.of().toHexDigits(-folder);
+  }
+
+  static Optional<Long> parseMailboxId(String id) {
+    Matcher mailbox = MAILBOX.matcher(id);
+    if (mailbox.matches()) {
+      return Optional.of(Long.parseLong(mailbox.group(1)));
+    }
+    Matcher parent = PARENT.matcher(id);
+    return parent.matches() ? Optional.of(-number(parent.group(1))) : Optional.empty();
+  }
+}

@@ -1,0 +1,179 @@
+package dev.staffetta.jmap.mail;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.EmailIndex.Folder;
+import dev.staffetta.ports.EmailIndex.FolderList;
+import dev.staffetta.ports.Folders;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Writes folders as JMAP Mailbox objects (RFC 8621 2): each with its own name, below its parent. A
+ * name that holds only other folders and no mail becomes a mailbox to which nothing can be added.
+ */
+final class MailboxJsonWriter {
+  static final Set<String> PROPERTIES =
+      Set.of(
+          "id",
+          "name",
+          "parentId",
+          "role",
+          "sortOrder",
+          "totalEmails",
+          "unreadEmails",
+          "totalThreads",
+          "unreadThreads",
+          "myRights",
+          "isSubscribed");
+
+  static final List<String> COUNTS =
+      List.of("totalEmails", "unreadEmails", "totalThreads", "unreadThreads");
+
+  private static final String INBOX = "INBOX";
+
+  private final Map<String, Folder> byName = new HashMap<>();
+
+  /** Which is for what: the oldest, where a client of IMAP made several (RFC 8621 2, role). */
+  private final Map<SpecialUse, Folder> byUse = new EnumMap<>(SpecialUse.class);
+
+  MailboxJsonWriter(FolderList folders) {
+    for (Folder folder : folders.folders()) {
+      byName.put(folder.name(), folder);
+      folder.use().ifPresent(use -> byUse.merge(use, folder, (a, b) -> a.id() < b.id() ? a : b));
+    }
+  }
+
+  /** What the server sets of a mailbox that is new. */
+  static ObjectNode newMailbox() {
+    ObjectNode json = JmapJson.object();
+    COUNTS.forEach(count -> json.put(count, 0));
+    json.set("myRights", rights(true, false));
+    return json;
+  }
+
+  /** The last level of a name. */
+  static String leafName(Folder folder) {
+    return folder.name().equals(INBOX)
+        ? "Inbox"
+        : folder.name().substring(folder.name().lastIndexOf(Folders.DELIMITER) + 1);
+  }
+
+  Optional<Folder> parent(Folder folder) {
+    int end = folder.name().lastIndexOf(Folders.DELIMITER);
+    return end < 0
+        ? Optional.empty()
+        : Optional.ofNullable(byName.get(folder.name().substring(0, end)));
+  }
+
+  Optional<String> role(Folder folder) {
+    return folder.name().equals(INBOX)
+        ? Optional.of("inbox")
+        : specialUse(folder).map(MailboxJsonWriter::role);
+  }
+
+  static String role(SpecialUse use) {
+    return use.name().toLowerCase(Locale.ROOT);
+  }
+
+  private Optional<SpecialUse> specialUse(Folder folder) {
+    return folder.use().filter(use -> byUse.get(use).id() == folder.id());
+  }
+
+  /** The folder of a role. */
+  Optional<Folder> of(SpecialUse use) {
+    return Optional.ofNullable(byUse.get(use));
+  }
+
+  /** The folder of a whole name; the inbox has its own in any case (RFC 9051 5.1). */
+  Optional<Folder> named(String name) {
+    return Optional.ofNullable(byName.get(name.equalsIgnoreCase(INBOX) ? INBOX : name));
+  }
+
+  /** What a role is in the folder tree; empty: it is none that a folder can be given. */
+  static Optional<SpecialUse> specialUse(String role) {
+    for (SpecialUse use : SpecialUse.values()) {
+      if (role(use).equals(role)) {
+        return Optional.of(use);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Unless its owner says otherwise, where people look first comes first. */
+  int sortOrder(Folder folder) {
+    if (folder.sortOrder().isPresent()) {
+      return folder.sortOrder().getAsInt();
+    }
+    if (folder.name().equals(INBOX)) {
+      return 10;
+    }
+    return specialUse(folder)
+        .map(
+            use ->
+                switch (use) {
+                  case DRAFTS -> 20;
+                  case SENT -> 30;
+                  case ARCHIVE -> 40;
+                  case JUNK -> 50;
+                  case TRASH -> 60;
+                })
+        .orElse(100);
+  }
+
+  ObjectNode write(Folder folder, Set<String> wanted) {
+    ObjectNode json = JmapJson.object().put("id", JmapMailIds.ofFolder(folder.id()));
+    if (wanted.contains("name")) {
+      json.put("name", leafName(folder));
+    }
+    if (wanted.contains("parentId")) {
+      json.put("parentId", parent(folder).map(it -> JmapMailIds.ofFolder(it.id())).orElse(null));
+    }
+    if (wanted.contains("role")) {
+      json.put("role", role(folder).orElse(null));
+    }
+    if (wanted.contains("sortOrder")) {
+      json.put("sortOrder", sortOrder(folder));
+    }
+    put(json, wanted, "totalEmails", folder.counts().mails());
+    put(json, wanted, "unreadEmails", folder.counts().unreadMails());
+    put(json, wanted, "totalThreads", folder.counts().threads());
+    put(json, wanted, "unreadThreads", folder.counts().unreadThreads());
+    if (wanted.contains("myRights")) {
+      json.set("myRights", rights(folder));
+    }
+    if (wanted.contains("isSubscribed")) {
+      json.put("isSubscribed", folder.isSubscribed());
+    }
+    return json;
+  }
+
+  private static void put(ObjectNode json, Set<String> wanted, String name, int count) {
+    if (wanted.contains(name)) {
+      json.put(name, count);
+    }
+  }
+
+  private static ObjectNode rights(Folder folder) {
+    return rights(folder.id() > 0, folder.name().equals(INBOX));
+  }
+
+  private static ObjectNode rights(boolean hasMailbox, boolean isInbox) {
+    return JmapJson.object()
+        .put("mayReadItems", hasMailbox)
+        .put("mayAddItems", hasMailbox)
+        .put("mayRemoveItems", hasMailbox)
+        .put("maySetSeen", hasMailbox)
+        .put("maySetKeywords", hasMailbox)
+        .put("mayCreateChild", true)
+        .put("mayRename", !isInbox)
+        .put("mayDelete", !isInbox)
+        .put("maySubmit", hasMailbox);
+  }
+}

@@ -1,0 +1,163 @@
+package dev.staffetta.jmap.mail.index;
+
+import com.google.common.base.Suppliers;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
+import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
+import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.ports.EmailIndex.Counts;
+import dev.staffetta.ports.EmailIndex.MessageLocation;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A snapshot of all emails of an account. Immutable; message tables are shared with the mailboxes.
+ */
+final class AccountEmailSnapshot {
+  /** Before anything was looked at. */
+  static final AccountEmailSnapshot EMPTY =
+      new AccountEmailSnapshot(
+          new Versions(-1, Map.of()),
+          new FolderTree(new TreeMap<>(), Collections.emptySortedSet()),
+          new TreeMap<>(),
+          EmailRowTable.NONE);
+
+  private final Versions versions;
+  private final FolderTree tree;
+  private final SortedMap<Long, MailboxEntry> mailboxes;
+  private final EmailRowTable rows;
+  private final AccountPosition moment;
+  private final Supplier<Map<Long, Counts>> counts =
+      Suppliers.memoize(() -> new MailboxCountsCalculator(this).counts());
+
+  /** A mailbox and how it stands. */
+  record MailboxEntry(MailboxView view, MailboxPosition standing) {
+    static MailboxEntry of(MailboxView view) {
+      return new MailboxEntry(
+          view,
+          new MailboxPosition(
+              view.highestModseq(), view.uidNext(), countVisibleBelow(view, view.uidNext())));
+    }
+  }
+
+  /**
+   * @param mailboxes by their numbers
+   */
+  AccountEmailSnapshot(
+      Versions versions,
+      FolderTree tree,
+      SortedMap<Long, MailboxEntry> mailboxes,
+      EmailRowTable rows) {
+    this.versions = versions;
+    this.tree = tree;
+    this.mailboxes = mailboxes;
+    this.rows = rows;
+    SortedMap<Long, MailboxPosition> standings = new TreeMap<>();
+    mailboxes.forEach(
+        (number, known) -> {
+          if (known.view().uidNext() > 1) {
+            standings.put(number, known.standing());
+          }
+        });
+    MailboxEntry inbox = mailboxes.get(MailboxId.INBOX);
+    this.moment = new AccountPosition(inbox == null ? 0 : inbox.view().uidValidity(), standings);
+  }
+
+  Versions versions() {
+    return versions;
+  }
+
+  FolderTree tree() {
+    return tree;
+  }
+
+  SortedMap<Long, MailboxEntry> mailboxes() {
+    return mailboxes;
+  }
+
+  EmailRowTable rows() {
+    return rows;
+  }
+
+  AccountPosition moment() {
+    return moment;
+  }
+
+  /** As clients get it. */
+  String state() {
+    return EmailStateToken.of(moment).text();
+  }
+
+  /** How much the mailboxes have, by their numbers. */
+  Map<Long, Counts> counts() {
+    return counts.get();
+  }
+
+  /** A message, if it is there and can be seen. */
+  private Optional<Message> visible(long mailbox, long uid) {
+    MailboxEntry known = mailboxes.get(mailbox);
+    return known == null
+        ? Optional.empty()
+        : known
+            .view()
+            .messages()
+            .find(uid)
+            .filter(message -> (message.flags() & SystemFlags.DELETED) == 0);
+  }
+
+  boolean isVisible(long mailbox, long uid) {
+    return visible(mailbox, uid).isPresent();
+  }
+
+  /** What is seen of a mail; empty: nothing. */
+  Optional<VisibleEmail> visible(EmailRow row) {
+    if (row.size() == 1) {
+      return visible(row.mailbox(0), row.uid(0)).map(message -> VisibleEmail.of(row, message));
+    }
+    List<Message> copies = new ArrayList<>(row.size());
+    List<MessageLocation> places = new ArrayList<>(row.size());
+    for (int i = 0; i < row.size(); i++) {
+      Optional<Message> copy = visible(row.mailbox(i), row.uid(i));
+      if (copy.isPresent()) {
+        copies.add(copy.get());
+        places.add(new MessageLocation(row.mailbox(i), row.uid(i)));
+      }
+    }
+    return copies.isEmpty() ? Optional.empty() : Optional.of(VisibleEmail.of(row, copies, places));
+  }
+
+  Optional<VisibleEmail> visible(ContentId id) {
+    return rows.find(id).flatMap(this::visible);
+  }
+
+  /** All mails that are seen, oldest ids first. */
+  void forEachVisible(Consumer<VisibleEmail> action) {
+    rows.forEach(row -> visible(row).ifPresent(action));
+  }
+
+  /** How many messages with lower UIDs are without \Deleted. */
+  static long countVisibleBelow(MailboxView view, long uidNext) {
+    long seen = 0;
+    for (MessageSegment segment : view.messages().segments()) {
+      for (int i = 0; i < segment.size() && segment.uid(i) < uidNext; i++) {
+        if ((segment.flags(i) & SystemFlags.DELETED) == 0) {
+          seen++;
+        }
+      }
+    }
+    return seen;
+  }
+}

@@ -1,0 +1,94 @@
+package dev.staffetta.jmap.mail.index;
+
+import dev.staffetta.jmap.mail.index.AccountEmailSnapshot.MailboxEntry;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.ports.EmailIndex.MessageLocation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The messages that were added to and removed from mailboxes between two scans. Tables share
+ * unchanged segments, so the cost depends on the amount of change.
+ */
+record EmailLocationDiff(
+    SortedMap<Long, MailboxEntry> before, SortedMap<Long, MailboxEntry> after) {
+  /** Messages that are put into rows in one go. */
+  static final int BATCH_SIZE = 10_000;
+
+  /** A mail at a place. */
+  record LocatedEmail(ContentId mail, MessageLocation place) {}
+
+  Stream<LocatedEmail> added() {
+    return after.keySet().stream()
+        .flatMap(mailbox -> onlyIn(mailbox, table(after, mailbox), table(before, mailbox)));
+  }
+
+  Stream<LocatedEmail> removed() {
+    return before.keySet().stream()
+        .flatMap(mailbox -> onlyIn(mailbox, table(before, mailbox), table(after, mailbox)));
+  }
+
+  private static MessageTable table(SortedMap<Long, MailboxEntry> mailboxes, long mailbox) {
+    MailboxEntry known = mailboxes.get(mailbox);
+    return known == null ? MessageTable.EMPTY : known.view().messages();
+  }
+
+  private static Stream<LocatedEmail> onlyIn(long mailbox, MessageTable table, MessageTable other) {
+    if (table == other) {
+      return Stream.empty();
+    }
+    Set<MessageSegment> shared = Collections.newSetFromMap(new IdentityHashMap<>());
+    shared.addAll(other.segments());
+    return table.segments().stream()
+        .filter(segment -> !shared.contains(segment))
+        .flatMap(
+            segment ->
+                IntStream.range(0, segment.size())
+                    .filter(i -> other.sequenceNumber(segment.uid(i)) == 0)
+                    .mapToObj(
+                        i ->
+                            new LocatedEmail(
+                                segment.get(i).content(),
+                                new MessageLocation(mailbox, segment.uid(i)))));
+  }
+
+  /**
+   * Rows without some places.
+   *
+   * @param lost is given those mails that have no place left
+   */
+  static EmailRowTable without(
+      EmailRowTable rows, Collection<LocatedEmail> gone, Set<ContentId> lost) {
+    SortedMap<ContentId, List<MessageLocation>> left = new TreeMap<>();
+    for (LocatedEmail placed : gone) {
+      rows.find(placed.mail())
+          .ifPresent(
+              row ->
+                  left.computeIfAbsent(placed.mail(), mail -> new ArrayList<>(row.locations()))
+                      .remove(placed.place()));
+    }
+    SortedMap<ContentId, Optional<EmailRow>> changes = new TreeMap<>();
+    left.forEach(
+        (mail, places) -> {
+          if (places.isEmpty()) {
+            lost.add(mail);
+            changes.put(mail, Optional.empty());
+          } else {
+            long thread = rows.find(mail).orElseThrow().thread();
+            changes.put(mail, Optional.of(EmailRow.of(mail, thread, places)));
+          }
+        });
+    return rows.with(changes);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.staffetta.jmap.mail.index;
+
+import dev.staffetta.imap.search.CaseFolder;
+import dev.staffetta.imap.sort.BaseSubject;
+import dev.staffetta.jmap.mail.EmailBodyPartLists;
+import dev.staffetta.mime.DateFieldParser;
+import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.ports.TextIndex.SortFields;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/**
+ * The text by which an email is searched and sorted, in addition to what the mailboxes know about
+ * it. Texts are folded ({@link CaseFolder}) and truncated, since the addresses of a list's thousand
+ * recipients are of no use.
+ *
+ * @param sentAt in seconds since 1970
+ * @param isRead whether the rest says anything
+ */
+public record EmailSearchText(
+    String from,
+    String to,
+    String cc,
+    String bcc,
+    String subject,
+    Optional<Long> sentAt,
+    boolean hasAttachment,
+    boolean isRead) {
+  /** Nothing was read of the mail. */
+  static final EmailSearchText UNREAD =
+      new EmailSearchText("", "", "", "", "", Optional.empty(), false, false);
+
+  /** Nothing can be read of it any more. */
+  static final EmailSearchText LOST =
+      new EmailSearchText("", "", "", "", "", Optional.empty(), false, true);
+
+  private static final int MAX_TEXT_LENGTH = 2000;
+
+  /** Of an object with seven fields, its texts, and its place in a map. */
+  private static final int OVERHEAD = 250;
+
+  /** Of a mail that was read. */
+  public static EmailSearchText of(MessageSummary summary) {
+    MessageEnvelope envelope = summary.envelope();
+    return new EmailSearchText(
+        addresses(envelope.from()),
+        addresses(envelope.to()),
+        addresses(envelope.cc()),
+        addresses(envelope.bcc()),
+        folded(envelope.subject().map(EncodedWords::decode).orElse("")),
+        envelope.date().flatMap(DateFieldParser::instant).map(Instant::getEpochSecond),
+        EmailBodyPartLists.of(summary.body()).hasAttachment(),
+        true);
+  }
+
+  private static String folded(String text) {
+    return CaseFolder.fold(text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH)));
+  }
+
+  private static String addresses(List<HeaderAddress> addresses) {
+    return addresses.isEmpty()
+        ? ""
+        : folded(
+            addresses.stream()
+                .filter(address -> !address.isGroupMark())
+                .limit(MAX_TEXT_LENGTH / 10)
+                .map(EmailSearchText::shown)
+                .collect(Collectors.joining(", ")));
+  }
+
+  private static String shown(HeaderAddress address) {
+    return address.name().map(EncodedWords::decode).map(name -> name + " ").orElse("")
+        + "<"
+        + EncodedWords.decode(address.mailbox().orElse(""))
+        + "@"
+        + EncodedWords.decode(address.host().orElse(""))
+        + ">";
+  }
+
+  /** Whether the subject may be longer than what is here. */
+  public boolean isSubjectTruncated() {
+    // Folding can make one char of two, as of bold letters that are characters of their own.
+    return subject.length() >= MAX_TEXT_LENGTH / 2;
+  }
+
+  /** By what the mail is ordered. */
+  public SortFields heading() {
+    return new SortFields(first(from), first(to), BaseSubject.ofText(subject).text(), date());
+  }
+
+  private OptionalLong date() {
+    return sentAt.map(OptionalLong::of).orElseGet(OptionalLong::empty);
+  }
+
+  /** Whether a folded text is in any header field that readers look at. */
+  boolean containsInAnyField(String text) {
+    return subject.contains(text)
+        || from.contains(text)
+        || to.contains(text)
+        || cc.contains(text)
+        || bcc.contains(text);
+  }
+
+  /** The first address's name, or the address itself (RFC 8621 4.4.2). */
+  private static String first(String addresses) {
+    int address = addresses.indexOf('<');
+    if (address > 0) {
+      return addresses.substring(0, address).strip();
+    }
+    int end = addresses.indexOf('>');
+    return end < 0 ? addresses : addresses.substring(1, end);
+  }
+
+  /** About how much memory it takes, in bytes. */
+  int estimatedBytes() {
+    return OVERHEAD + from.length() + to.length() + cc.length() + bcc.length() + subject.length();
+  }
+}

@@ -1,0 +1,93 @@
+package dev.staffetta.jmap.mail.index;
+
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailSearchQuery.Order;
+import dev.staffetta.model.EmailSearchQuery.SortProperty;
+import dev.staffetta.ports.TextIndex.SortFields;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Sorts emails in the order that a query asks for (RFC 8621 4.4.2). */
+final class EmailSorter {
+  private static final Set<SortProperty> OF_HEADING =
+      EnumSet.of(SortProperty.FROM, SortProperty.TO, SortProperty.SUBJECT, SortProperty.SENT_AT);
+  private static final SortFields NO_HEADING = new SortFields("", "", "", OptionalLong.empty());
+
+  /** The newest first, and of those that came in the same second one order for ever. */
+  private static final Comparator<EmailCandidate> NEWEST_FIRST =
+      Comparator.comparingLong(EmailCandidate::receivedAt)
+          .thenComparing(found -> found.mail().row().id())
+          .reversed();
+
+  private EmailSorter() {}
+
+  /**
+   * A mail that was found, or may be.
+   *
+   * @param text if it was read
+   * @param heading if it was asked for
+   * @param receivedAt in seconds since 1970
+   */
+  record EmailCandidate(
+      VisibleEmail mail,
+      EmailSearchText text,
+      SortFields heading,
+      long receivedAt,
+      boolean isCertain) {
+    static EmailCandidate of(VisibleEmail mail, boolean isCertain) {
+      long receivedAt = mail.message().internalDate().getEpochSecond();
+      return new EmailCandidate(mail, EmailSearchText.UNREAD, NO_HEADING, receivedAt, isCertain);
+    }
+
+    EmailCandidate with(EmailSearchText read, boolean isCertainNow) {
+      return new EmailCandidate(mail, read, heading, receivedAt, isCertainNow);
+    }
+
+    EmailCandidate with(SortFields known) {
+      return new EmailCandidate(mail, text, known, receivedAt, isCertain);
+    }
+
+    ContentId id() {
+      return mail.row().id();
+    }
+  }
+
+  /** Whether an order looks at headings. */
+  static boolean needsHeadings(List<Order> orders) {
+    return orders.stream().anyMatch(order -> OF_HEADING.contains(order.by()));
+  }
+
+  static List<EmailCandidate> sorted(
+      List<EmailCandidate> mails, List<Order> orders, ThreadKeywordCache threads) {
+    List<EmailCandidate> sorted = new ArrayList<>(mails);
+    Comparator<EmailCandidate> comparator = NEWEST_FIRST;
+    for (int i = orders.size() - 1; i >= 0; i--) {
+      Comparator<EmailCandidate> first = comparator(orders.get(i), threads);
+      comparator =
+          (orders.get(i).isAscending() ? first : first.reversed()).thenComparing(comparator);
+    }
+    sorted.sort(comparator);
+    return sorted;
+  }
+
+  private static Comparator<EmailCandidate> comparator(Order order, ThreadKeywordCache threads) {
+    String keyword = order.keyword();
+    return switch (order.by()) {
+      case RECEIVED_AT -> Comparator.comparingLong(EmailCandidate::receivedAt);
+      case SIZE -> Comparator.comparingLong(found -> found.mail().message().size());
+      case SENT_AT -> Comparator.comparingLong(f -> f.heading().sentAt().orElseGet(f::receivedAt));
+      case FROM -> Comparator.comparing(f -> f.heading().from());
+      case TO -> Comparator.comparing(f -> f.heading().to());
+      case SUBJECT -> Comparator.comparing(f -> f.heading().subject());
+      case KEYWORD -> Comparator.comparing(f -> f.mail().hasKeyword(keyword));
+      case SOME_IN_THREAD_HAVE_KEYWORD ->
+          Comparator.comparing(f -> threads.isInSome(f.mail().row().thread(), keyword, true));
+      case ALL_IN_THREAD_HAVE_KEYWORD ->
+          Comparator.comparing(f -> !threads.isInSome(f.mail().row().thread(), keyword, false));
+    };
+  }
+}

@@ -1,0 +1,163 @@
+package dev.staffetta.jmap.mail.index;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.BaseEncoding;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.EmailIndex.Counts;
+import dev.staffetta.ports.EmailIndex.Folder;
+import dev.staffetta.ports.EmailIndex.FolderChanges;
+import dev.staffetta.ports.EmailIndex.FolderList;
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * An account's folders, and the state strings for them that clients hold. A state describes each
+ * folder in a few bytes, so changes can be computed from any state, however old.
+ *
+ * @param folders by name
+ */
+record MailboxStateCodec(List<Folder> folders) {
+  private static final byte KIND = 3;
+  private static final int MAX_STATE_LENGTH = 400_000;
+
+  /** What a folder was like: a hash of its name and the like, and its counts. */
+  private record FolderFingerprint(int properties, Counts counts) {}
+
+  static MailboxStateCodec of(AccountEmailSnapshot mails) {
+    List<Folder> folders = new ArrayList<>();
+    FolderTree tree = mails.tree();
+    tree.folders()
+        .forEach(
+            (name, folder) -> {
+              long id = folder.mailbox().map(MailboxId::number).orElseGet(() -> idOfName(name));
+              folders.add(
+                  new Folder(
+                      id,
+                      name,
+                      folder.use(),
+                      folder.sortOrder(),
+                      tree.subscriptions().contains(name),
+                      mails.counts().getOrDefault(id, Counts.NONE)));
+            });
+    return new MailboxStateCodec(folders);
+  }
+
+  /** Of a name that has no mailbox. */
+  private static long idOfName(String name) {
+    long hash = Hashing.sha256().hashString(name, StandardCharsets.UTF_8).asLong();
+    return -1 - (hash & Long.MAX_VALUE >>> 1);
+  }
+
+  FolderList list() {
+    return new FolderList(state(remembered()), folders);
+  }
+
+  private static String state(Map<Long, FolderFingerprint> remembered) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.write(KIND);
+    remembered.forEach(
+        (id, folder) -> {
+          VarintCodec.write(bytes, id < 0 ? -id * 2 + 1 : id * 2);
+          VarintCodec.write(bytes, Integer.toUnsignedLong(folder.properties()));
+          VarintCodec.write(bytes, folder.counts().mails());
+          VarintCodec.write(bytes, folder.counts().unreadMails());
+          VarintCodec.write(bytes, folder.counts().threads());
+          VarintCodec.write(bytes, folder.counts().unreadThreads());
+        });
+    return BaseEncoding.base64Url().omitPadding().encode(bytes.toByteArray());
+  }
+
+  private Map<Long, FolderFingerprint> remembered() {
+    Map<Long, FolderFingerprint> remembered = new TreeMap<>();
+    for (Folder folder : folders) {
+      String properties =
+          folder.name()
+              + "\0"
+              + folder.use()
+              + "\0"
+              + folder.isSubscribed()
+              + (folder.sortOrder().isPresent() ? "\0" + folder.sortOrder().getAsInt() : "");
+      remembered.put(
+          folder.id(),
+          new FolderFingerprint(
+              Hashing.sha256().hashString(properties, StandardCharsets.UTF_8).asInt(),
+              folder.counts()));
+    }
+    return remembered;
+  }
+
+  private static Map<Long, FolderFingerprint> read(String state) {
+    try {
+      if (state.length() > MAX_STATE_LENGTH) {
+        throw EmailStateToken.unknownStateRefusal();
+      }
+      ByteBuffer bytes = ByteBuffer.wrap(BaseEncoding.base64Url().omitPadding().decode(state));
+      if (bytes.get() != KIND) {
+        throw EmailStateToken.unknownStateRefusal();
+      }
+      Map<Long, FolderFingerprint> remembered = new TreeMap<>();
+      while (bytes.hasRemaining()) {
+        long id = VarintCodec.read(bytes);
+        remembered.put(
+            (id & 1) == 0 ? id >>> 1 : -(id >>> 1),
+            new FolderFingerprint((int) VarintCodec.read(bytes), counts(bytes)));
+      }
+      return remembered;
+    } catch (IllegalArgumentException | BufferUnderflowException e) {
+      throw EmailStateToken.unknownStateRefusal();
+    }
+  }
+
+  private static Counts counts(ByteBuffer bytes) {
+    return new Counts(
+        (int) VarintCodec.read(bytes),
+        (int) VarintCodec.read(bytes),
+        (int) VarintCodec.read(bytes),
+        (int) VarintCodec.read(bytes));
+  }
+
+  /**
+   * What is otherwise than it was.
+   *
+   * @param most folders in the answer; what is left comes after the state that it has
+   */
+  FolderChanges changesSince(String state, int most) {
+    Map<Long, FolderFingerprint> told = read(state);
+    Map<Long, FolderFingerprint> now = remembered();
+    SortedSet<Long> changed = new TreeSet<>(told.keySet());
+    changed.addAll(now.keySet());
+    changed.removeIf(id -> Objects.equals(told.get(id), now.get(id)));
+    List<Long> created = new ArrayList<>();
+    List<Long> updated = new ArrayList<>();
+    List<Long> destroyed = new ArrayList<>();
+    boolean isOnlyCounts = true;
+    for (long id : changed.stream().limit(most).toList()) {
+      FolderFingerprint is = now.get(id);
+      if (is == null) {
+        destroyed.add(id);
+        told.remove(id);
+        continue;
+      }
+      FolderFingerprint was = told.put(id, is);
+      (was == null ? created : updated).add(id);
+      isOnlyCounts &= was == null || was.properties() == is.properties();
+    }
+    return new FolderChanges(
+        state(told),
+        changed.size() > most,
+        created,
+        updated,
+        destroyed,
+        isOnlyCounts && !updated.isEmpty());
+  }
+}

@@ -1,0 +1,144 @@
+package dev.staffetta.jmap.push;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.AccountNoteStore;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The devices of an account that are to be told of changes, as they are noted: by their ids, with
+ * what the client said, and {@code code} (what it has to repeat) and {@code isAsked} besides.
+ *
+ * <p>A subscription is tied to the credential that created it (RFC 8620 7.2), whose id it keeps.
+ * The account deletes the whole note when its password changes. Those of a removed app password or
+ * an ended browser session are destroyed by {@link #withoutRevoked}, before anything is pushed.
+ */
+public record PushSubscriptions(ObjectNode byId) {
+  /** The name of the note. */
+  public static final String NOTE_NAME = AccountNoteStore.PUSH;
+
+  static final int MAX_SUBSCRIPTIONS = 20;
+
+  /** Missing in subscriptions of release 6960ab24, which belong to any credential. */
+  static final String CREDENTIAL = "credential";
+
+  /** Those that are noted. */
+  public static PushSubscriptions read(Optional<ByteString> note) {
+    return new PushSubscriptions(
+        note.map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray())).orElseGet(JmapJson::object));
+  }
+
+  /** Those of an account. */
+  public static CompletionStage<PushSubscriptions> of(AccountId account, AccountNoteStore notes) {
+    return notes.read(account, NOTE_NAME).thenApply(PushSubscriptions::read);
+  }
+
+  /** Destroys those of an account whose credential is no longer valid; returns the others. */
+  public static CompletionStage<PushSubscriptions> withoutRevoked(
+      AccountId account, JmapPorts ports) {
+    // Credentials are read second, so that they include that of every subscription read.
+    return of(account, ports.notes())
+        .thenCompose(
+            all ->
+                all.byId.findValue(CREDENTIAL) == null
+                    ? CompletableFuture.completedStage(all)
+                    : ports
+                        .accounts()
+                        .validCredentials(account)
+                        .thenCompose(valid -> all.destroyAllBut(valid, account, ports.notes())));
+  }
+
+  private CompletionStage<PushSubscriptions> destroyAllBut(
+      Set<String> valid, AccountId account, AccountNoteStore notes) {
+    List<String> revoked =
+        byId.properties().stream()
+            .filter(
+                each ->
+                    valid.stream().noneMatch(credential -> belongsTo(each.getValue(), credential)))
+            .map(Map.Entry::getKey)
+            .toList();
+    return revoked.isEmpty()
+        ? CompletableFuture.completedStage(this)
+        : change(account, notes, Optional.empty(), stored -> stored.byId.remove(revoked))
+            .thenApply(done -> new PushSubscriptions(byId.deepCopy().remove(revoked)));
+  }
+
+  /** Whether a client that logged in by this credential may see and change it. */
+  static boolean belongsTo(JsonNode subscription, String credential) {
+    return !subscription.has(CREDENTIAL)
+        || subscription.get(CREDENTIAL).asText().equals(credential);
+  }
+
+  /** Changes them; without any, nothing is noted. */
+  public static <R> CompletionStage<R> change(
+      AccountId account,
+      AccountNoteStore notes,
+      Optional<Instant> due,
+      Function<PushSubscriptions, R> change) {
+    return notes.change(
+        account,
+        NOTE_NAME,
+        note -> {
+          PushSubscriptions all = read(note);
+          R answer = change.apply(all);
+          return new AccountNoteStore.Change<>(
+              all.byId.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of(ByteString.fromArrayUnsafe(JmapJson.write(all.byId))),
+              due,
+              answer);
+        });
+  }
+
+  /** One of them; empty: there is no such one, or it is over. */
+  public Optional<ObjectNode> find(String id, Instant now) {
+    return Optional.ofNullable((ObjectNode) byId.get(id)).filter(each -> isValid(each, now));
+  }
+
+  /** Takes out what is over. */
+  public void removeExpired(Instant now) {
+    byId.properties().removeIf(each -> !isValid((ObjectNode) each.getValue(), now));
+  }
+
+  private static boolean isValid(ObjectNode subscription, Instant now) {
+    return Instant.parse(subscription.path("expires").asText()).isAfter(now);
+  }
+
+  /** Whether its client has shown that it gets what is sent there. */
+  public static boolean isVerified(ObjectNode subscription) {
+    return subscription.path("verificationCode").equals(subscription.path("code"));
+  }
+
+  /** Whether it wants to hear of a type. */
+  public static boolean wants(ObjectNode subscription, String type) {
+    JsonNode types = subscription.path("types");
+    if (!types.isArray()) {
+      return true;
+    }
+    for (JsonNode each : types) {
+      if (each.asText().equals(type)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** All, by their ids. */
+  public Map<String, JsonNode> all() {
+    Map<String, JsonNode> all = new LinkedHashMap<>();
+    byId.properties().forEach(each -> all.put(each.getKey(), each.getValue()));
+    return all;
+  }
+}

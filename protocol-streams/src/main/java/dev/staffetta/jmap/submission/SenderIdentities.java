@@ -1,0 +1,103 @@
+package dev.staffetta.jmap.submission;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.Aliases.Alias;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The identities that an account may send as (RFC 8621 6). Its own address and its aliases are
+ * present automatically; the client's changes to them, and further identities that it creates, are
+ * stored in an account note.
+ */
+record SenderIdentities(Map<String, ObjectNode> all) {
+  static final List<String> PROPERTIES =
+      List.of(
+          "id", "name", "email", "replyTo", "bcc", "textSignature", "htmlSignature", "mayDelete");
+
+  /** The name of the note: an object of identities by their ids. */
+  static final String NOTE_NAME = "identities";
+
+  /** All there are now, the account's own first. */
+  static CompletionStage<SenderIdentities> of(JmapCallContext context) {
+    return of(context.account(), context.ports());
+  }
+
+  static CompletionStage<SenderIdentities> of(AccountId account, JmapPorts ports) {
+    return ports
+        .directory()
+        .aliases(account.domain())
+        .thenCombine(
+            ports.notes().read(account, NOTE_NAME),
+            (aliases, note) -> of(addresses(account, aliases), read(note)));
+  }
+
+  private static List<String> addresses(AccountId account, List<Alias> aliases) {
+    List<String> addresses = new ArrayList<>();
+    addresses.add(account.address());
+    for (Alias alias : aliases) {
+      if (alias.targets().stream().anyMatch(target -> isOwn(target, account))) {
+        addresses.add(alias.address().toString());
+      }
+    }
+    return addresses;
+  }
+
+  private static boolean isOwn(MailAddress target, AccountId account) {
+    return target.domain().equals(account.domain())
+        && AccountId.fold(target.localPart()).equals(account.localPart());
+  }
+
+  private static SenderIdentities of(List<String> addresses, ObjectNode set) {
+    Map<String, ObjectNode> all = new LinkedHashMap<>();
+    for (String address : addresses) {
+      String id = idOf(address);
+      ObjectNode identity = newIdentity(id, address, false);
+      if (set.get(id) instanceof ObjectNode changed) {
+        identity.setAll(changed);
+      }
+      all.put(id, identity);
+    }
+    for (Map.Entry<String, JsonNode> each : set.properties()) {
+      if (each.getValue().path("mayDelete").asBoolean()) {
+        all.put(each.getKey(), (ObjectNode) each.getValue());
+      }
+    }
+    return new SenderIdentities(all);
+  }
+
+  private static String idOf(String address) {
+    return "I"
+        + Hashing.sha256().hashString(address, StandardCharsets.UTF_8).toString().substring(0, 16);
+  }
+
+  /** One of which nothing is set yet. */
+  static ObjectNode newIdentity(String id, String address, boolean mayDelete) {
+    ObjectNode identity = JmapJson.object().put("id", id).put("name", "").put("email", address);
+    identity.putNull("replyTo").putNull("bcc");
+    return identity.put("textSignature", "").put("htmlSignature", "").put("mayDelete", mayDelete);
+  }
+
+  static ObjectNode read(Optional<ByteString> note) {
+    return note.map(bytes -> (ObjectNode) JmapJson.read(bytes.toArray()))
+        .orElseGet(JmapJson::object);
+  }
+
+  /** Changes when any of them does. */
+  String state() {
+    return IdentityStateToken.of(all).text();
+  }
+}

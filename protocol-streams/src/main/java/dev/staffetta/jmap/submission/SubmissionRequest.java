@@ -1,0 +1,173 @@
+package dev.staffetta.jmap.submission;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.SetError;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.smtp.submission.DirectSubmission;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The sender, recipients and send time of an email, as given by the client or taken from its header
+ * (RFC 8621 7).
+ *
+ * @param recipients each once
+ */
+record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instant sendAt) {
+  /** What is wrong with what a client wants sent. */
+  static final class InvalidSubmissionException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient SetError error;
+
+    InvalidSubmissionException(SetError error) {
+      super(error.description(), null, false, false);
+      this.error = error;
+    }
+
+    SetError error() {
+      return error;
+    }
+  }
+
+  /**
+   * Reads it; fails with {@link InvalidSubmissionException}.
+   *
+   * @param identity whose address is the sender where the client names none
+   */
+  static SubmissionRequest read(
+      ObjectNode wanted, ObjectNode identity, MessageEnvelope mail, Instant now) {
+    JsonNode envelope = wanted.path("envelope");
+    if (envelope.isMissingNode() || envelope.isNull()) {
+      return new SubmissionRequest(address(identity.path("email").asText()), addressees(mail), now);
+    }
+    List<String> texts = new ArrayList<>();
+    for (JsonNode each : envelope.path("rcptTo")) {
+      parameters(each, Set.of());
+      texts.add(each.path("email").asText());
+    }
+    JsonNode from = envelope.path("mailFrom");
+    return new SubmissionRequest(
+        address(from.path("email").asText()), recipients(texts), sendAt(from, now));
+  }
+
+  /** Everybody whom the header names. */
+  private static Set<MailAddress> addressees(MessageEnvelope mail) {
+    return recipients(
+        Stream.of(mail.to(), mail.cc(), mail.bcc())
+            .flatMap(List::stream)
+            .filter(each -> each.host().isPresent())
+            .map(SubmissionRequest::text)
+            .toList());
+  }
+
+  private static String text(HeaderAddress address) {
+    return new MailAddress(address.mailbox().orElse(""), address.host().orElse("")).toString();
+  }
+
+  /** Each once; those that are no addresses are all named (RFC 8621 7.5). */
+  private static Set<MailAddress> recipients(List<String> texts) {
+    if (texts.isEmpty()) {
+      throw new InvalidSubmissionException(new SetError("noRecipients", "nobody is to get it"));
+    }
+    List<String> wrong =
+        texts.stream().filter(text -> DirectSubmission.address(text).isEmpty()).toList();
+    if (!wrong.isEmpty()) {
+      ObjectNode details = JmapJson.object();
+      details.set("invalidRecipients", JmapJson.strings(wrong));
+      throw new InvalidSubmissionException(
+          new SetError("invalidRecipients", "some have no address", details));
+    }
+    Set<MailAddress> recipients = new LinkedHashSet<>();
+    texts.forEach(text -> recipients.add(address(text)));
+    return recipients;
+  }
+
+  private static MailAddress address(String text) {
+    return DirectSubmission.address(text)
+        .orElseThrow(
+            () ->
+                new InvalidSubmissionException(
+                    SetError.invalidProperties(
+                        "'" + text + "' is no address", List.of("envelope"))));
+  }
+
+  /** RFC 4865 3: HOLDFOR seconds, or HOLDUNTIL a time. */
+  private static Instant sendAt(JsonNode from, Instant now) {
+    Map<String, String> parameters = parameters(from, Set.of("HOLDFOR", "HOLDUNTIL"));
+    Instant sendAt = now;
+    try {
+      if (parameters.containsKey("HOLDFOR")) {
+        sendAt = now.plusSeconds(Integer.parseUnsignedInt(parameters.get("HOLDFOR")));
+      } else if (parameters.containsKey("HOLDUNTIL")) {
+        sendAt = Instant.parse(parameters.get("HOLDUNTIL"));
+      }
+    } catch (NumberFormatException | DateTimeParseException e) {
+      throw new InvalidSubmissionException(invalid("HOLDFOR is seconds, HOLDUNTIL a time in UTC"));
+    }
+    if (Duration.between(now, sendAt).compareTo(SubmissionCapability.MAX_DELAYED_SEND) > 0) {
+      throw new InvalidSubmissionException(
+          invalid(
+              "at most "
+                  + SubmissionCapability.MAX_DELAYED_SEND.toSeconds()
+                  + " seconds from now"));
+    }
+    return sendAt.isBefore(now) ? now : sendAt;
+  }
+
+  private static Map<String, String> parameters(JsonNode address, Set<String> known) {
+    Map<String, String> parameters = new HashMap<>();
+    for (Map.Entry<String, JsonNode> each : address.path("parameters").properties()) {
+      if (!known.contains(each.getKey())) {
+        throw new InvalidSubmissionException(
+            invalid("there is no parameter " + each.getKey() + " here"));
+      }
+      parameters.put(each.getKey(), each.getValue().asText());
+    }
+    return parameters;
+  }
+
+  private static SetError invalid(String why) {
+    return SetError.invalidProperties(why, List.of("envelope"));
+  }
+
+  List<MailAddress> to() {
+    return new ArrayList<>(recipients);
+  }
+
+  /** The envelope as it is noted. */
+  ObjectNode envelope() {
+    ObjectNode envelope = JmapJson.object();
+    envelope.putObject("mailFrom").put("email", sender.toString()).putNull("parameters");
+    ArrayNode to = envelope.putArray("rcptTo");
+    recipients.forEach(each -> to.addObject().put("email", each.toString()).putNull("parameters"));
+    return envelope;
+  }
+
+  /** Finds the identity that is to be used. */
+  static ObjectNode identity(
+      ObjectNode wanted, SenderIdentities identities, JmapCallContext context) {
+    String id = context.created().resolveOrKeep(wanted.path("identityId").asText());
+    return Optional.ofNullable(identities.all().get(id))
+        .orElseThrow(
+            () ->
+                new InvalidSubmissionException(
+                    SetError.invalidProperties(
+                        "there is no such identity", List.of("identityId"))));
+  }
+}

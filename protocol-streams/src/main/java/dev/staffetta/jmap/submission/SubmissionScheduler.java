@@ -1,0 +1,310 @@
+package dev.staffetta.jmap.submission;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.mail.JmapMailIds;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.report.DeliveryStatusNotification;
+import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
+import dev.staffetta.report.DeliveryStatusNotification.ReturnedContent;
+import dev.staffetta.report.DsnComposer;
+import dev.staffetta.smtp.submission.DirectSubmission;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends emails, immediately or at their scheduled time. Pending submissions are stored with that
+ * time, and whichever node is then the leader of the account's partition sends them. Each has its
+ * own id, which prevents a second delivery to where it was already delivered before a crash.
+ */
+public final class SubmissionScheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(SubmissionScheduler.class);
+
+  /** Contents that nothing refers to are kept for an hour: so long before, they are renewed. */
+  private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(30);
+
+  private final JmapPorts ports;
+  private final Clock clock;
+
+  private SubmissionScheduler(JmapPorts ports, Clock clock) {
+    this.ports = ports;
+    this.clock = clock;
+  }
+
+  /** Has this node send what is due. */
+  public static void start(JmapPorts ports, Clock clock) {
+    SubmissionScheduler outbox = new SubmissionScheduler(ports, clock);
+    ports.notes().onDue(SubmissionLog.NOTE_NAME, outbox::look);
+  }
+
+  /** When a mail that is to be sent then must be looked at. */
+  static Instant nextCheckTime(Instant sendAt, Instant now) {
+    Instant renewal = now.plus(RENEWAL_INTERVAL);
+    return sendAt.isBefore(renewal) ? sendAt : renewal;
+  }
+
+  /** Sends a mail now. */
+  static CompletionStage<Void> send(JmapPorts ports, AccountId account, ObjectNode submission) {
+    ContentId mail = JmapMailIds.parseEmailId(submission.path("emailId").asText()).orElseThrow();
+    List<MailAddress> recipients = new ArrayList<>();
+    submission
+        .path("envelope")
+        .path("rcptTo")
+        .forEach(each -> recipients.add(address(each.path("email").asText())));
+    return ports
+        .contents()
+        .summaries(account, List.of(mail))
+        .thenCompose(
+            summaries -> {
+              long size = summaries.get(0).size();
+              return ports
+                  .submission()
+                  .submit(
+                      account,
+                      idOf(submission),
+                      address(submission.at("/envelope/mailFrom/email").asText()),
+                      recipients,
+                      size,
+                      ports.contents().read(account, mail, 0, size));
+            });
+  }
+
+  private static MailAddress address(String text) {
+    return DirectSubmission.address(text)
+        .orElseThrow(() -> new IllegalStateException("noted as an address: " + text));
+  }
+
+  /** {@code S} and the id of the sending. */
+  private static ContentId idOf(ObjectNode submission) {
+    String hex = submission.path("id").asText().substring(1);
+    return new ContentId(
+        HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
+  }
+
+  /** Something of an account is due. */
+  private CompletionStage<Void> look(AccountId account) {
+    return take(account)
+        .thenCompose(
+            due -> {
+              CompletionStage<Void> all = CompletableFuture.completedStage(null);
+              for (ObjectNode submission : due) {
+                all = all.thenCompose(before -> send(account, submission));
+              }
+              return all;
+            })
+        .thenCompose(sent -> renew(account));
+  }
+
+  /** From here on it cannot be taken back: what is due, and what a crash has left half sent. */
+  private CompletionStage<List<ObjectNode>> take(AccountId account) {
+    return ports
+        .notes()
+        .change(
+            account,
+            SubmissionLog.NOTE_NAME,
+            note -> {
+              SubmissionLog log = SubmissionLog.read(note);
+              List<ObjectNode> due = new ArrayList<>();
+              for (ObjectNode submission : log.all().values()) {
+                boolean isDue =
+                    SubmissionLog.isPending(submission)
+                        && !sendAt(submission).isAfter(clock.instant());
+                if (isDue) {
+                  ObjectNode taken = submission.deepCopy().put("undoStatus", "final");
+                  log.put(taken.put("isSending", true));
+                }
+                if (isDue || submission.path("isSending").asBoolean()) {
+                  due.add(submission);
+                }
+              }
+              return due.isEmpty()
+                  ? AccountNoteStore.Change.none(note, due)
+                  : new AccountNoteStore.Change<>(log.toNote(), Optional.empty(), due);
+            });
+  }
+
+  private static Instant sendAt(ObjectNode submission) {
+    return Instant.parse(submission.path("sendAt").asText());
+  }
+
+  private CompletionStage<Void> send(AccountId account, ObjectNode submission) {
+    return send(ports, account, submission)
+        .handle(
+            (sent, failure) -> {
+              if (failure == null) {
+                return done(account, submission, "250 2.0.0 accepted");
+              }
+              Optional<String> why = finalFault(failure);
+              if (why.isEmpty()) {
+                return CompletableFuture.<Void>failedStage(failure);
+              }
+              LOG.info("{} of {} cannot be sent: {}", submission.path("id"), account, why.get());
+              return tell(account, submission, why.get())
+                  .thenCompose(told -> done(account, submission, "550 5.0.0 " + why.get()));
+            })
+        .thenCompose(done -> done);
+  }
+
+  /** Why it will never be sent; empty: it may be later. */
+  private static Optional<String> finalFault(Throwable failure) {
+    for (Throwable t = failure; t != null; t = t.getCause()) {
+      if (t instanceof DirectSubmission.SubmissionRejectedException notTaken) {
+        return Optional.of(notTaken.getMessage());
+      }
+    }
+    Refusal refusal = Refusal.of(failure);
+    return refusal.code() == Refusal.Code.NONEXISTENT
+        ? Optional.of("the mail is there no more")
+        : Optional.empty();
+  }
+
+  private CompletionStage<Void> done(AccountId account, ObjectNode submission, String reply) {
+    return ports
+        .notes()
+        .change(
+            account,
+            SubmissionLog.NOTE_NAME,
+            note -> {
+              SubmissionLog log = SubmissionLog.read(note);
+              log.find(submission.path("id").asText())
+                  .ifPresent(
+                      there -> {
+                        ObjectNode sent = there.deepCopy();
+                        sent.remove("isSending");
+                        sent.set("deliveryStatus", deliveryStatus(sent, reply));
+                        log.put(sent);
+                      });
+              return new AccountNoteStore.Change<Void>(log.toNote(), Optional.empty(), null);
+            });
+  }
+
+  /** What has become of a mail for each recipient, as far as it is known here. */
+  static ObjectNode deliveryStatus(ObjectNode submission, String reply) {
+    ObjectNode status = JmapJson.object();
+    submission
+        .path("envelope")
+        .path("rcptTo")
+        .forEach(
+            each ->
+                status
+                    .putObject(each.path("email").asText())
+                    .put("smtpReply", reply)
+                    .put("delivered", reply.startsWith("2") ? "queued" : "no")
+                    .put("displayed", "unknown"));
+    return status;
+  }
+
+  /** The client that wrote it may be gone: its writer gets a report, as from other servers. */
+  private CompletionStage<Void> tell(AccountId account, ObjectNode submission, String why) {
+    MailAddress writer = new MailAddress(account.localPart(), account.domain());
+    List<RecipientReport> recipients = new ArrayList<>();
+    submission
+        .path("envelope")
+        .path("rcptTo")
+        .forEach(
+            each ->
+                recipients.add(
+                    new RecipientReport(
+                        address(each.path("email").asText()),
+                        Optional.empty(),
+                        DeliveryStatusNotification.Action.FAILED,
+                        "5.0.0",
+                        Optional.empty(),
+                        Optional.of(why),
+                        Optional.empty(),
+                        Optional.empty())));
+    DeliveryStatusNotification report =
+        new DeliveryStatusNotification(
+            ports.submission().hostName(),
+            writer,
+            submission.path("id").asText(),
+            clock.instant(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            recipients,
+            ReturnedContent.NOTHING);
+    Spool.Writer spool = ports.spool().open();
+    return spool
+        .append(DsnComposer.compose(report))
+        .thenCompose(taken -> spool.finish())
+        .thenCompose(
+            message ->
+                ports
+                    .deliveries()
+                    .deliver(new Envelope(Optional.empty(), List.of(writer)), message)
+                    .whenComplete((done, failure) -> message.release()))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                spool.discard();
+              }
+            });
+  }
+
+  /** Whatever waits on needs its mail, which may be deleted meanwhile. */
+  private CompletionStage<Void> renew(AccountId account) {
+    return ports
+        .notes()
+        .read(account, SubmissionLog.NOTE_NAME)
+        .thenCompose(
+            note -> {
+              CompletionStage<Optional<Instant>> next =
+                  CompletableFuture.completedStage(Optional.empty());
+              for (ObjectNode submission : SubmissionLog.read(note).all().values()) {
+                if (SubmissionLog.isPending(submission)) {
+                  Instant due = nextCheckTime(sendAt(submission), clock.instant());
+                  next =
+                      next.thenCombine(
+                          renewContent(ports, account, submission),
+                          (earliest, held) ->
+                              Optional.of(
+                                  earliest.filter(before -> before.isBefore(due)).orElse(due)));
+                }
+              }
+              return next;
+            })
+        .thenCompose(
+            next ->
+                next.isEmpty()
+                    ? CompletableFuture.completedStage(null)
+                    : ports
+                        .notes()
+                        .change(
+                            account,
+                            SubmissionLog.NOTE_NAME,
+                            note -> new AccountNoteStore.Change<Void>(note, next, null)));
+  }
+
+  /** Has a mail's bytes stay for another hour. */
+  static CompletionStage<Void> renewContent(
+      JmapPorts ports, AccountId account, ObjectNode submission) {
+    ContentId mail = JmapMailIds.parseEmailId(submission.path("emailId").asText()).orElseThrow();
+    return ports
+        .contents()
+        .summaries(account, List.of(mail))
+        .thenCompose(
+            summaries ->
+                ports
+                    .contents()
+                    .keep(
+                        account, new StoredMessageAdapter(ports, account, mail, summaries.get(0))));
+  }
+}

@@ -1,0 +1,96 @@
+package dev.staffetta.junk;
+
+import com.google.common.primitives.ImmutableIntArray;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.LocalDate;
+
+/** Serializes models and training samples as defined in {@code junk_model.proto}. */
+final class SpamModelCodec {
+  private static final int VERSION = 1;
+
+  private SpamModelCodec() {}
+
+  static byte[] write(SpamModel model) {
+    FeatureCounts counts = model.counts();
+    StoredJunk.Model.Builder stored =
+        StoredJunk.Model.newBuilder()
+            .setVersion(VERSION)
+            .setJunkMails(model.spamCount())
+            .setGoodMails(model.hamCount());
+    for (int i = 0; i < counts.size(); i++) {
+      stored
+          .addKeyStep(i == 0 ? counts.key(0) : counts.key(i) - counts.key(i - 1))
+          .addJunk(counts.junk(i))
+          .addGood(counts.good(i))
+          .addDay(counts.day(i));
+    }
+    return stored.build().toByteArray();
+  }
+
+  static SpamModel readModel(byte[] bytes) {
+    try {
+      StoredJunk.Model stored = StoredJunk.Model.parseFrom(bytes);
+      int size = stored.getKeyStepCount();
+      requireVersion(stored.getVersion());
+      if (stored.getJunkCount() != size
+          || stored.getGoodCount() != size
+          || stored.getDayCount() != size) {
+        throw new IllegalArgumentException("a junk model has columns of different lengths");
+      }
+      int[] keys = new int[size];
+      FeatureCounts.Builder counts = new FeatureCounts.Builder(size);
+      int key = 0;
+      for (int i = 0; i < size; i++) {
+        key += stored.getKeyStep(i);
+        keys[i] = key;
+        counts.add(key, stored.getJunk(i), stored.getGood(i), stored.getDay(i));
+      }
+      requireAscending(keys);
+      return new SpamModel(stored.getJunkMails(), stored.getGoodMails(), counts.build());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("this is no junk model", e);
+    }
+  }
+
+  static byte[] write(TrainingSample lesson) {
+    StoredJunk.Lesson.Builder stored =
+        StoredJunk.Lesson.newBuilder()
+            .setVersion(VERSION)
+            .setIsJunk(lesson.isJunk())
+            .setIsTakenBack(lesson.isTakenBack())
+            .setDay((int) lesson.day().toEpochDay());
+    lesson.features().forEach(stored::addKey);
+    return stored.build().toByteArray();
+  }
+
+  static TrainingSample readSample(byte[] bytes) {
+    try {
+      StoredJunk.Lesson stored = StoredJunk.Lesson.parseFrom(bytes);
+      requireVersion(stored.getVersion());
+      int[] keys = stored.getKeyList().stream().mapToInt(Integer::intValue).toArray();
+      requireAscending(keys);
+      return new TrainingSample(
+          ImmutableIntArray.copyOf(keys),
+          stored.getIsJunk(),
+          stored.getIsTakenBack(),
+          LocalDate.ofEpochDay(stored.getDay()));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("this is no lesson on junk", e);
+    }
+  }
+
+  private static void requireVersion(int version) {
+    if (version != VERSION) {
+      throw new IllegalArgumentException(
+          "what was taught on junk has version " + version + "; this program knows " + VERSION);
+    }
+  }
+
+  private static void requireAscending(int[] keys) {
+    for (int i = 1; i < keys.length; i++) {
+      if (keys[i - 1] >= keys[i]) {
+        throw new IllegalArgumentException("features of a junk model are not in order");
+      }
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package dev.staffetta.managesieve;
+
+import dev.staffetta.sieve.CompiledSieveScript;
+import dev.staffetta.sieve.SieveLimits;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.pekko.util.ByteString;
+
+/** The capabilities that the server advertises (RFC 5804 1.7): exactly those that work. */
+final class ManageSieveCapabilities {
+  private ManageSieveCapabilities() {}
+
+  /** Says them as the session stands, and {@code OK}. */
+  static void send(ManageSieveStepBuilder turn, String text) {
+    StringBuilder lines = new StringBuilder();
+    of(turn)
+        .forEach(
+            (name, value) ->
+                lines
+                    .append(ManageSieveReplies.string(name))
+                    .append(value.isEmpty() ? "" : " " + value)
+                    .append("\r\n"));
+    turn.sendBytes(ByteString.fromString(lines.toString()).concat(ManageSieveReplies.ok(text)));
+  }
+
+  /** Values as they are written; an empty one: there is none. */
+  private static Map<String, String> of(ManageSieveStepBuilder turn) {
+    ManageSieveState state = turn.state();
+    Map<String, String> capabilities = new LinkedHashMap<>();
+    capabilities.put("IMPLEMENTATION", ManageSieveReplies.string("Staffetta"));
+    capabilities.put("SASL", ManageSieveReplies.string(state.maySendPassword() ? "PLAIN" : ""));
+    capabilities.put(
+        "SIEVE", ManageSieveReplies.string(String.join(" ", CompiledSieveScript.EXTENSIONS)));
+    if (state.canStartTls()) {
+      capabilities.put("STARTTLS", "");
+    }
+    capabilities.put(
+        "MAXREDIRECTS", ManageSieveReplies.string(Integer.toString(SieveLimits.MAX_REDIRECTS)));
+    state
+        .login()
+        .ifPresent(
+            login ->
+                capabilities.put("OWNER", ManageSieveReplies.string(login.account().address())));
+    if (turn.settings().offersUnauthenticate()) {
+      capabilities.put("UNAUTHENTICATE", "");
+    }
+    capabilities.put("VERSION", ManageSieveReplies.string("1.0"));
+    return capabilities;
+  }
+}

@@ -1,0 +1,162 @@
+package dev.staffetta.managesieve;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Parses a command (RFC 5804 4): a word followed by space-separated strings and numbers. Never
+ * fails: invalid input yields a malformed command. Single use.
+ *
+ * <p>Lenient in one respect: repeated and trailing spaces are accepted.
+ */
+final class ManageSieveCommandParser {
+  /** Ends the reading of a command. */
+  private static final class MalformedCommandException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    MalformedCommandException(String why) {
+      super(why, null, false, false);
+    }
+  }
+
+  private final byte[] bytes;
+  private int position;
+
+  private ManageSieveCommandParser(ByteString bytes) {
+    this.bytes = bytes.toArrayUnsafe();
+  }
+
+  /** The command that the bytes of a frame are. */
+  static ManageSieveCommand parse(ByteString bytes) {
+    ManageSieveCommandParser grammar = new ManageSieveCommandParser(bytes);
+    try {
+      ManageSieveCommand command = grammar.command();
+      grammar.end();
+      return command;
+    } catch (MalformedCommandException e) {
+      return new ManageSieveCommand.Malformed(e.getMessage());
+    }
+  }
+
+  /**
+   * The one string that the bytes of a frame are, which answers a challenge; empty: they are not.
+   */
+  static Optional<String> string(ByteString bytes) {
+    ManageSieveCommandParser grammar = new ManageSieveCommandParser(bytes);
+    try {
+      String text = grammar.string();
+      grammar.end();
+      return Optional.of(text);
+    } catch (MalformedCommandException e) {
+      return Optional.empty();
+    }
+  }
+
+  private ManageSieveCommand command() throws MalformedCommandException {
+    String name = word().toUpperCase(Locale.ROOT);
+    return switch (name) {
+      case "AUTHENTICATE" ->
+          new ManageSieveCommand.Authenticate(string().toUpperCase(Locale.ROOT), perhapsString());
+      case "STARTTLS" -> new ManageSieveCommand.StartTls();
+      case "LOGOUT" -> new ManageSieveCommand.Logout();
+      case "CAPABILITY" -> new ManageSieveCommand.Capability();
+      case "HAVESPACE" -> new ManageSieveCommand.HaveSpace(string(), number());
+      case "PUTSCRIPT" -> new ManageSieveCommand.PutScript(string(), string());
+      case "LISTSCRIPTS" -> new ManageSieveCommand.ListScripts();
+      case "SETACTIVE" -> new ManageSieveCommand.SetActive(string());
+      case "GETSCRIPT" -> new ManageSieveCommand.GetScript(string());
+      case "DELETESCRIPT" -> new ManageSieveCommand.DeleteScript(string());
+      case "RENAMESCRIPT" -> new ManageSieveCommand.RenameScript(string(), string());
+      case "CHECKSCRIPT" -> new ManageSieveCommand.CheckScript(string());
+      case "NOOP" -> new ManageSieveCommand.Noop(perhapsString());
+      case "UNAUTHENTICATE" -> new ManageSieveCommand.Unauthenticate();
+      default -> throw new MalformedCommandException("there is no such command");
+    };
+  }
+
+  private boolean atEnd() {
+    while (position < bytes.length && bytes[position] == ' ') {
+      position++;
+    }
+    return position == bytes.length;
+  }
+
+  private void end() throws MalformedCommandException {
+    if (!atEnd()) {
+      throw new MalformedCommandException("that is more than the command takes");
+    }
+  }
+
+  private String word() {
+    int start = position;
+    while (position < bytes.length && bytes[position] != ' ') {
+      position++;
+    }
+    return new String(bytes, start, position - start, StandardCharsets.ISO_8859_1);
+  }
+
+  private long number() throws MalformedCommandException {
+    String digits = atEnd() ? "" : word();
+    if (!digits.matches("[0-9]{1,10}")) {
+      throw new MalformedCommandException("a number must stand here");
+    }
+    return Long.parseLong(digits);
+  }
+
+  private Optional<String> perhapsString() throws MalformedCommandException {
+    return atEnd() ? Optional.empty() : Optional.of(string());
+  }
+
+  /** A quoted string or a literal, in UTF-8. */
+  private String string() throws MalformedCommandException {
+    if (atEnd()) {
+      throw new MalformedCommandException("an argument is missing");
+    }
+    byte first = bytes[position];
+    if (first != '"' && first != '{') {
+      throw new MalformedCommandException(
+          "a text must stand here, in quotation marks or as a literal");
+    }
+    ByteBuffer octets = first == '"' ? quoted() : literal();
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(octets).toString();
+    } catch (CharacterCodingException e) {
+      throw new MalformedCommandException("a text is not in UTF-8");
+    }
+  }
+
+  private ByteBuffer quoted() throws MalformedCommandException {
+    ByteBuffer text = ByteBuffer.allocate(bytes.length - position);
+    position++;
+    while (position < bytes.length && bytes[position] != '"') {
+      if (bytes[position] == '\\' && position + 1 < bytes.length) {
+        position++;
+      }
+      text.put(bytes[position++]);
+    }
+    if (position == bytes.length) {
+      throw new MalformedCommandException("a text is not closed with a quotation mark");
+    }
+    position++;
+    return text.flip();
+  }
+
+  /** Its announcement ends a line, and it is whole: the framer saw to both. */
+  private ByteBuffer literal() throws MalformedCommandException {
+    int end = position;
+    while (end < bytes.length && bytes[end] != '\n') {
+      end++;
+    }
+    String announced = new String(bytes, position, end - position, StandardCharsets.ISO_8859_1);
+    String digits = announced.replaceFirst("^\\{0*([0-9]{1,9})\\+?\\}\r?$", "$1");
+    if (digits.equals(announced) || end + 1 + Integer.parseInt(digits) > bytes.length) {
+      throw new MalformedCommandException("that is no literal");
+    }
+    position = end + 1 + Integer.parseInt(digits);
+    return ByteBuffer.wrap(bytes, end + 1, Integer.parseInt(digits));
+  }
+}

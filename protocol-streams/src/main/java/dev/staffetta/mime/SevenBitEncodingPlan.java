@@ -1,0 +1,119 @@
+package dev.staffetta.mime;
+
+import dev.staffetta.mime.PartRange.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A plan for losslessly converting a message to 7 bits (RFC 6152 3), or to 8 bits without NUL:
+ * which parts get which encoding, and which headers declare it. Structure, boundaries and all other
+ * parts are unchanged.
+ */
+public final class SevenBitEncodingPlan {
+  /**
+   * What becomes of a segment.
+   *
+   * @param isRecoded whether something in its part is of another encoding now; else only the
+   *     header's lines are folded
+   */
+  record Change(Optional<String> encoding, boolean dropsEncoding, boolean isRecoded) {
+    static final Change FOLDED = new Change(Optional.empty(), false, false);
+  }
+
+  /** What may be in the message then. */
+  enum Width {
+    SEVEN_BIT,
+    /** All but NUL. */
+    EIGHT_BIT
+  }
+
+  private final List<PartRange> segments;
+  private final List<Optional<Change>> changes;
+  private final Width width;
+  private final Optional<String> obstacle;
+
+  private SevenBitEncodingPlan(
+      List<PartRange> segments,
+      List<Optional<Change>> changes,
+      Width width,
+      Optional<String> obstacle) {
+    this.segments = segments;
+    this.changes = List.copyOf(changes);
+    this.width = width;
+    this.obstacle = obstacle;
+  }
+
+  static SevenBitEncodingPlan impossible(String why) {
+    return new SevenBitEncodingPlan(List.of(), List.of(), Width.SEVEN_BIT, Optional.of(why));
+  }
+
+  /**
+   * @param encodings of each segment, if it is to be encoded
+   * @param folded headers with lines that are too long
+   */
+  static SevenBitEncodingPlan of(
+      List<PartRange> segments,
+      List<Optional<String>> encodings,
+      Set<Integer> folded,
+      Width width) {
+    List<Optional<Change>> changes = new ArrayList<>();
+    segments.forEach(segment -> changes.add(Optional.empty()));
+    for (int i = 0; i < segments.size(); i++) {
+      if (encodings.get(i).isEmpty()) {
+        continue;
+      }
+      PartRange body = segments.get(i);
+      Optional<Change> change = Optional.of(new Change(encodings.get(i), true, true));
+      changes.set(i, change);
+      changes.set(body.header(), change);
+      for (int at = body.container(); at >= 0; at = segments.get(at).container()) {
+        if (changes.get(at).isEmpty()) {
+          changes.set(at, Optional.of(around(segments.get(at).part(), width)));
+        }
+      }
+    }
+    for (int header : folded) {
+      changes.set(header, Optional.of(changes.get(header).orElse(Change.FOLDED)));
+    }
+    return new SevenBitEncodingPlan(segments, changes, width, Optional.empty());
+  }
+
+  /** What contains only what is of fewer bits must not say that it is of more (RFC 2045 6.4). */
+  private static Change around(BodyPart part, Width width) {
+    String encoding = part.encoding().orElse("7bit");
+    boolean isBinary = encoding.equals("binary");
+    return width == Width.SEVEN_BIT
+        ? new Change(Optional.empty(), isBinary || encoding.equals("8bit"), true)
+        : new Change(isBinary ? Optional.of("8bit") : Optional.empty(), isBinary, true);
+  }
+
+  /** Why it cannot be done; empty: it can. */
+  public Optional<String> failureReason() {
+    return obstacle;
+  }
+
+  /** Writes the message so; where there is an obstacle, as it is. */
+  public SevenBitEncoder encoder() {
+    return new SevenBitEncoder(this);
+  }
+
+  Width width() {
+    return width;
+  }
+
+  List<PartRange> segments() {
+    return segments;
+  }
+
+  Optional<Change> change(int segment) {
+    return changes.get(segment);
+  }
+
+  /** Whether the segment is a body that is encoded and not followed by anything. */
+  boolean isLastBody(int segment) {
+    long size = segments.get(segments.size() - 1).end();
+    return segments.get(segment).kind() == Kind.BODY && segments.get(segment).end() == size;
+  }
+}

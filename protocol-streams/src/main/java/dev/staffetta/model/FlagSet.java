@@ -1,0 +1,32 @@
+package dev.staffetta.model;
+
+import java.util.Collection;
+
+/**
+ * All flags of a message.
+ *
+ * @param system bits: {@link SystemFlags}
+ */
+public record FlagSet(long system, Keywords keywords) {
+  /** No flags. */
+  public static final FlagSet NONE = new FlagSet(0, Keywords.NONE);
+
+  /** The flags with these names; what is a {@code \name} and no system flag is left out. */
+  public static FlagSet of(Collection<String> names) {
+    long system =
+        names.stream()
+            .flatMapToLong(name -> SystemFlags.system(name).stream())
+            .reduce(0, (a, b) -> a | b);
+    return new FlagSet(
+        system, Keywords.of(names.stream().filter(name -> !name.startsWith("\\")).toList()));
+  }
+
+  /** What becomes of these flags when a STORE names others. */
+  public FlagSet after(StoreMode mode, FlagSet named) {
+    return switch (mode) {
+      case REPLACE -> named;
+      case ADD -> new FlagSet(system | named.system, keywords.plus(named.keywords));
+      case REMOVE -> new FlagSet(system & ~named.system, keywords.minus(named.keywords));
+    };
+  }
+}

@@ -1,0 +1,114 @@
+package dev.staffetta.model;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The keywords of a message (RFC 9051 2.3.2), case-insensitive and in alphabetical order.
+ * Immutable; adjacent messages with the same keywords share one instance.
+ */
+public final class Keywords {
+  /** No keywords. */
+  public static final Keywords NONE = new Keywords(new String[0]);
+
+  /** How many of them the messages of one mailbox can have at a time. */
+  public static final int MAX_IN_MAILBOX = 1000;
+
+  /** How long one that a client names can be, in octets: they stand in every mailbox's state. */
+  public static final int MAX_LENGTH = 128;
+
+  /**
+   * How much memory the different sets of them may take in a mailbox, as {@link #weightInBytes}.
+   */
+  public static final long MAX_BYTES_IN_MAILBOX = 64L * 1024 * 1024;
+
+  private final String[] names;
+  private final int hash;
+
+  private Keywords(String[] names) {
+    this.names = names;
+    this.hash = hash(names);
+  }
+
+  /** These keywords, each once. */
+  public static Keywords of(Collection<String> names) {
+    if (names.isEmpty()) {
+      return NONE;
+    }
+    TreeSet<String> sorted = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    sorted.addAll(names);
+    return new Keywords(sorted.toArray(String[]::new));
+  }
+
+  /** Their names. */
+  public List<String> names() {
+    return Collections.unmodifiableList(Arrays.asList(names));
+  }
+
+  public boolean isEmpty() {
+    return names.length == 0;
+  }
+
+  /** Whether a keyword is among them. */
+  public boolean contains(String name) {
+    return Arrays.binarySearch(names, name, String.CASE_INSENSITIVE_ORDER) >= 0;
+  }
+
+  /** About how much memory it takes; the names are the mailbox's. */
+  int weightInBytes() {
+    return 40 + 4 * names.length;
+  }
+
+  /** These and the others. */
+  public Keywords plus(Keywords others) {
+    if (others.isEmpty()) {
+      return this;
+    }
+    TreeSet<String> all = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    all.addAll(names());
+    return all.addAll(others.names()) ? new Keywords(all.toArray(String[]::new)) : this;
+  }
+
+  /** These without the others. */
+  public Keywords minus(Keywords others) {
+    String[] left =
+        Arrays.stream(names).filter(name -> !others.contains(name)).toArray(String[]::new);
+    if (left.length == names.length) {
+      return this;
+    }
+    return left.length == 0 ? NONE : new Keywords(left);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return this == other
+        || (other instanceof Keywords that
+            && hash == that.hash
+            && Arrays.equals(names, that.names, String.CASE_INSENSITIVE_ORDER));
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
+  }
+
+  /** The same for names that differ in case only. */
+  private static int hash(String[] names) {
+    int hash = 0;
+    for (String name : names) {
+      for (int i = 0; i < name.length(); i++) {
+        hash = 31 * hash + Character.toLowerCase(Character.toUpperCase(name.charAt(i)));
+      }
+      hash = 31 * hash;
+    }
+    return hash;
+  }
+
+  @Override
+  public String toString() {
+    return String.join(" ", names);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.staffetta.model;
+
+import dev.staffetta.config.DomainName;
+
+/**
+ * An address of the envelope: {@code local-part@domain} (RFC 5321 4.1.2, Mailbox), unquoted.
+ *
+ * @param localPart as sent, without quotes and backslashes
+ * @param domain as {@link DomainName} keeps it, without a trailing dot; an address literal with its
+ *     brackets
+ */
+public record MailAddress(String localPart, String domain) {
+  public MailAddress {
+    domain = DomainName.normalize(domain);
+  }
+
+  /** As the grammar writes it, quoted where it must be: so it is one word in any text. */
+  @Override
+  public String toString() {
+    boolean isDotString =
+        !localPart.startsWith(".")
+            && !localPart.endsWith(".")
+            && !localPart.contains("..")
+            && localPart.chars().allMatch(MailAddress::isAtextOrDot);
+    return (isDotString ? localPart : quoted()) + "@" + domain;
+  }
+
+  private String quoted() {
+    return "\"" + localPart.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  }
+
+  /** RFC 5322 3.2.3, with the non-ASCII characters of RFC 6531 3.3. */
+  private static boolean isAtextOrDot(int c) {
+    return (c >= 'a' && c <= 'z')
+        || (c >= 'A' && c <= 'Z')
+        || (c >= '0' && c <= '9')
+        || (c >= 0xa0 && !Character.isWhitespace(c) && !Character.isSpaceChar(c))
+        || ".!#$%&'*+-/=?^_`{|}~".indexOf(c) >= 0;
+  }
+}

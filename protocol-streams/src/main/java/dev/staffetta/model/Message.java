@@ -1,0 +1,40 @@
+package dev.staffetta.model;
+
+import java.time.Instant;
+
+/**
+ * The minimal metadata of one message in a mailbox: a row of a {@link MessageTable}.
+ *
+ * @param uid 1 to 2^32-1, ascending in the mailbox, never used again (RFC 9051 2.3.1.1)
+ * @param flags the system flags, as bits: {@link SystemFlags}
+ * @param modseq the mailbox's modification sequence when the row last changed (RFC 7162 3.1)
+ * @param size of the content, in bytes
+ * @param internalDate when it was received, to the second (RFC 9051 2.3.3)
+ * @param content the bytes
+ */
+public record Message(
+    long uid,
+    long flags,
+    Keywords keywords,
+    long modseq,
+    long size,
+    Instant internalDate,
+    ContentId content)
+    implements MessageRow {
+  /** A message without keywords. */
+  public Message(
+      long uid, long flags, long modseq, long size, Instant internalDate, ContentId content) {
+    this(uid, flags, Keywords.NONE, modseq, size, internalDate, content);
+  }
+
+  /** All its flags. */
+  public FlagSet flagSet() {
+    return new FlagSet(flags, keywords);
+  }
+
+  /** This row with other flags, changed at {@code newModseq}. */
+  public Message withFlags(FlagSet newFlags, long newModseq) {
+    return new Message(
+        uid, newFlags.system(), newFlags.keywords(), newModseq, size, internalDate, content);
+  }
+}

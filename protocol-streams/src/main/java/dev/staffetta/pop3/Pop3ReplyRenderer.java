@@ -1,0 +1,134 @@
+package dev.staffetta.pop3;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.wire.NulReplacer;
+import dev.staffetta.wire.SessionOutput;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Encodes replies in wire format (RFC 1939 3, RFC 2449 3). */
+final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
+  /** Lines of a listing that are made at a time. */
+  private static final int LINES_PER_CHUNK = 256;
+
+  private final ContentStore contents;
+
+  Pop3ReplyRenderer(ContentStore contents) {
+    this.contents = contents;
+  }
+
+  @Override
+  public SessionOutput ok(Pop3Reply.Ok ok) {
+    return new SessionOutput.Bytes(okLine(ok.text()));
+  }
+
+  @Override
+  public SessionOutput err(Pop3Reply.Err err) {
+    return new SessionOutput.Bytes(errLine(err.code(), err.text()));
+  }
+
+  @Override
+  public SessionOutput challenge(Pop3Reply.Challenge challenge) {
+    return new SessionOutput.Bytes(line("+ "));
+  }
+
+  @Override
+  public SessionOutput lines(Pop3Reply.Lines lines) {
+    ByteString bytes = okLine(lines.text());
+    for (String line : lines.lines()) {
+      bytes = bytes.concat(line(line));
+    }
+    return new SessionOutput.Bytes(bytes.concat(line(".")));
+  }
+
+  @Override
+  public SessionOutput scanListings(Pop3Reply.ScanListings listings) {
+    Maildrop maildrop = listings.maildrop();
+    return listing(
+        maildrop, number -> number + " " + maildrop.messages().get(number).size() + "\r\n");
+  }
+
+  @Override
+  public SessionOutput uniqueIdListings(Pop3Reply.UniqueIdListings listings) {
+    Maildrop maildrop = listings.maildrop();
+    return listing(maildrop, number -> number + " " + maildrop.uniqueId(number) + "\r\n");
+  }
+
+  private static SessionOutput listing(Maildrop maildrop, IntFunction<String> line) {
+    return new SessionOutput.Streamed(
+        Source.single(okLine(maildrop.summary()))
+            .concat(
+                Source.range(1, maildrop.messages().size())
+                    .filter(number -> !maildrop.isMarked(number))
+                    .map(line::apply)
+                    .grouped(LINES_PER_CHUNK)
+                    .map(lines -> ByteString.fromString(String.join("", lines))))
+            .concat(Source.single(line("."))));
+  }
+
+  @Override
+  public SessionOutput content(Pop3Reply.Content content) {
+    Message message = content.message();
+    return new SessionOutput.Streamed(
+        bytes(content.account(), message)
+            .via(
+                new Pop3ContentStage(
+                    okLine(
+                        content.bodyLines().isPresent()
+                            ? "top of message follows"
+                            : message.size() + " octets"),
+                    Pop3ReplyRenderer::unreadable,
+                    content.bodyLines())));
+  }
+
+  @Override
+  public SessionOutput smallContent(Pop3Reply.SmallContent content) {
+    Pop3DotStuffer stuffing = new Pop3DotStuffer();
+    ByteString lines = stuffing.stuff(NulReplacer.withoutNul(content.message()));
+    return new SessionOutput.Bytes(
+        okLine(content.message().size() + " octets").concat(lines).concat(stuffing.end()));
+  }
+
+  /** What is small is read in one go, which costs a fraction of a stream. */
+  private Source<ByteString, NotUsed> bytes(AccountId account, Message message) {
+    return message.size() <= ContentStore.MAX_SMALL_BYTES
+        ? Source.completionStage(
+            contents.readSmall(account, message.content(), 0, (int) message.size()))
+        : contents.read(account, message.content(), 0, message.size());
+  }
+
+  private static ByteString unreadable(Throwable failure) {
+    Pop3Reply.Err err = Pop3Reply.Err.unreadable(Refusal.of(failure).code());
+    return errLine(err.code(), err.text());
+  }
+
+  @Override
+  public SessionOutput startTls(Pop3Reply.StartTls startTls) {
+    return new SessionOutput.StartTls();
+  }
+
+  @Override
+  public SessionOutput close(Pop3Reply.Close close) {
+    return new SessionOutput.Close();
+  }
+
+  private static ByteString okLine(String text) {
+    return line("+OK " + text);
+  }
+
+  private static ByteString errLine(Optional<Pop3ResponseCode> code, String text) {
+    // A refusal's text may name what the client sent; it must stay one line.
+    String oneLine = text.replaceAll("\\p{Cntrl}", " ");
+    return line("-ERR " + code.map(c -> "[" + c.text() + "] ").orElse("") + oneLine);
+  }
+
+  private static ByteString line(String text) {
+    return ByteString.fromString(text + "\r\n");
+  }
+}

@@ -1,0 +1,43 @@
+package dev.staffetta.ports;
+
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import java.util.concurrent.CompletionStage;
+
+/** Looks up recipients and delivers accepted mail. */
+public interface DeliveryService {
+  /** What can be done for a recipient (RFC 5321 3.3, RCPT). */
+  enum RecipientStatus {
+    /** An account or alias here. */
+    LOCAL,
+    /**
+     * An account here that has used up its quota; what is delivered to it all the same is taken.
+     */
+    FULL,
+    /**
+     * Stands for the sender of a mail that went on from here: takes what comes back of it, from the
+     * null sender and for nobody else besides.
+     */
+    RETURN,
+    /** The domain is ours, the local part is nobody's. */
+    UNKNOWN,
+    /** Another domain. */
+    REMOTE
+  }
+
+  /** Looks a recipient up: plus-addresses, aliases and postmaster included. */
+  CompletionStage<RecipientStatus> find(MailAddress recipient);
+
+  /** Whether mail for other domains is taken. */
+  boolean isRelaying();
+
+  /**
+   * Places a message at once for every recipient, durably: in the mailboxes of those who are here,
+   * in the queue of their domain for others; fails if one could not be placed. A repeated call with
+   * the same content id does not deliver again where it did before.
+   *
+   * @param message begins with a Return-Path field (RFC 5321 4.4), which does not go to other
+   *     servers; one without it is taken as it is
+   */
+  CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message);
+}

@@ -1,9 +1,0 @@
-package dev.staffetta.ports;
-
-/** The protocol by which a user accesses an account. The web pages use JMAP. */
-public enum MailProtocol {
-  IMAP,
-  POP3,
-  SMTP,
-  JMAP
-}

@@ -1,0 +1,118 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.mime.AddressParser;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.model.MailAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Tests of addresses, in the header and in the envelope (RFC 5228 5.1 and 5.4). */
+final class AddressConditions {
+  /** So many are looked at in a field. */
+  private static final int MAX_ADDRESSES = 5000;
+
+  /** Parsing an address costs about as much as comparing this many octets. */
+  private static final int EFFORT_PER_ADDRESS = 100;
+
+  /** Fields that have addresses, beside all {@code Resent-} and {@code X-} ones. */
+  private static final Set<String> FIELDS =
+      Set.of(
+          "from",
+          "to",
+          "cc",
+          "bcc",
+          "sender",
+          "reply-to",
+          "return-path",
+          "delivered-to",
+          "envelope-to",
+          "apparently-to",
+          "errors-to",
+          "mail-followup-to",
+          "mail-reply-to",
+          "return-receipt-to",
+          "disposition-notification-to",
+          "original-recipient",
+          "final-recipient");
+
+  private AddressConditions() {}
+
+  static SieveCondition address(SieveArguments arguments) throws SieveSyntaxException {
+    HeaderFieldSelector choice = HeaderFieldSelector.of(arguments);
+    AddressPart part = AddressPart.of(arguments);
+    SieveMatcher matching = SieveMatcher.of(arguments);
+    List<SieveString> names = arguments.nextTexts("the names of fields");
+    List<SieveString> keys = matching.keys(arguments);
+    for (SieveString name : names) {
+      Optional<String> wrong = name.constant().filter(n -> !hasAddresses(n));
+      if (wrong.isPresent()) {
+        throw arguments.syntaxError(
+            "looks at fields that have addresses, not at '" + OctetStrings.text(wrong.get()) + "'");
+      }
+    }
+    return run -> {
+      List<String> values = new ArrayList<>();
+      List<String> fields =
+          SieveString.expand(run, names).stream().filter(AddressConditions::hasAddresses).toList();
+      for (String field : choice.values(fields, run)) {
+        run.chargeOctets(field.length());
+        if (field.isBlank()) {
+          // There is nothing, which can be asked for (RFC 5228 5.7).
+          part.of("", "").ifPresent(values::add);
+        }
+        for (HeaderAddress address : AddressParser.parse(field, MAX_ADDRESSES)) {
+          run.chargeOctets(EFFORT_PER_ADDRESS);
+          if (!address.isGroupMark()) {
+            part.of(address.mailbox().orElse(""), address.host().orElse("")).ifPresent(values::add);
+          }
+        }
+      }
+      return matching.matchesAny(values, SieveString.expand(run, keys), run);
+    };
+  }
+
+  private static boolean hasAddresses(String field) {
+    String name = field.toLowerCase(Locale.ROOT);
+    return FIELDS.contains(name) || name.startsWith("resent-") || name.startsWith("x-");
+  }
+
+  static SieveCondition envelope(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.ENVELOPE, "envelope");
+    AddressPart part = AddressPart.of(arguments);
+    SieveMatcher matching = SieveMatcher.of(arguments);
+    List<SieveString> names = arguments.nextTexts("'from' or 'to'");
+    List<SieveString> keys = matching.keys(arguments);
+    for (SieveString name : names) {
+      if (name.constant().filter(n -> !isPart(n)).isPresent()) {
+        throw arguments.syntaxError("has only the parts 'from' and 'to'");
+      }
+    }
+    return run -> {
+      List<String> values = new ArrayList<>();
+      for (String name : SieveString.expand(run, names)) {
+        if (name.equalsIgnoreCase("from")) {
+          // The null reverse-path is an empty text, whichever part is asked for (RFC 5228 5.4).
+          run.mail()
+              .sender()
+              .map(sender -> part(part, sender))
+              .orElse(Optional.of(""))
+              .ifPresent(values::add);
+        } else if (name.equalsIgnoreCase("to")) {
+          part(part, run.mail().recipient()).ifPresent(values::add);
+        }
+      }
+      return matching.matchesAny(values, SieveString.expand(run, keys), run);
+    };
+  }
+
+  private static boolean isPart(String name) {
+    return name.equalsIgnoreCase("from") || name.equalsIgnoreCase("to");
+  }
+
+  private static Optional<String> part(AddressPart part, MailAddress address) {
+    return part.of(OctetStrings.of(address.localPart()), OctetStrings.of(address.domain()));
+  }
+}

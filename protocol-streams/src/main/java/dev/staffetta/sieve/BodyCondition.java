@@ -1,0 +1,66 @@
+package dev.staffetta.sieve;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Tests of a mail's body (RFC 5173). */
+final class BodyCondition {
+  private BodyCondition() {}
+
+  static SieveCondition of(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.BODY, "body");
+    List<SieveString> types = arguments.texts(":content");
+    boolean isRaw = arguments.flag(":raw");
+    boolean isText = arguments.flag(":text");
+    if ((isRaw ? 1 : 0) + (isText ? 1 : 0) + (types.isEmpty() ? 0 : 1) > 1) {
+      throw arguments.syntaxError("takes one of ':raw', ':text' and ':content'");
+    }
+    // RFC 5173 6: wildcards of this test set no variables.
+    SieveMatcher matching = SieveMatcher.of(arguments).withoutCaptures();
+    List<SieveString> keys = matching.keys(arguments);
+    return run -> {
+      SieveMessageBody body = run.mail().body();
+      List<String> values;
+      if (isRaw) {
+        values = body.raw().stream().toList();
+      } else if (types.isEmpty()) {
+        values = octets(body.texts(), run);
+      } else {
+        List<String> wanted = SieveString.expand(run, types);
+        for (String type : wanted) {
+          run.chargeOctets((type.length() + 1) * body.parts().size());
+        }
+        values = octets(parts(body, wanted), run);
+      }
+      return matching.matchesAny(values, SieveString.expand(run, keys), run);
+    };
+  }
+
+  private static List<String> parts(SieveMessageBody body, List<String> types) {
+    return body.parts().stream()
+        .filter(part -> types.stream().anyMatch(type -> isOfType(part.type(), type)))
+        .map(SieveMessageBody.Part::text)
+        .toList();
+  }
+
+  private static List<String> octets(List<String> texts, SieveExecution run)
+      throws SieveRuntimeException {
+    List<String> octets = new ArrayList<>();
+    for (String text : texts) {
+      run.chargeOctets(text.length());
+      octets.add(OctetStrings.of(text));
+    }
+    return octets;
+  }
+
+  /**
+   * RFC 5173 5.2: an empty text means all types, one without a slash all of its subtypes. What has
+   * a slash at an end, or two, means none.
+   */
+  private static boolean isOfType(String type, String wanted) {
+    String name = wanted.toLowerCase(Locale.ROOT);
+    return name.isEmpty()
+        || (name.indexOf('/') < 0 ? type.startsWith(name + "/") : type.equals(name));
+  }
+}

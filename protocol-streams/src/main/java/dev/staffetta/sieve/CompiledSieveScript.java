@@ -1,0 +1,107 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.model.FlagSet;
+import java.util.List;
+import java.util.Optional;
+
+/** A compiled Sieve script (RFC 5228). Immutable and thread-safe. */
+public final class CompiledSieveScript {
+  /** What {@code require} knows, by the names that are advertised. */
+  public static final List<String> EXTENSIONS = SieveExtension.capabilities();
+
+  private final List<SieveCommand> commands;
+  private final SieveBlock block;
+  private final List<String> warnings;
+
+  private CompiledSieveScript(
+      List<SieveCommand> commands, SieveBlock block, List<String> warnings) {
+    this.commands = commands;
+    this.block = block;
+    this.warnings = List.copyOf(warnings);
+  }
+
+  /**
+   * Reads a script and checks all that can be known before a mail comes.
+   *
+   * @param text lines may end with CRLF or LF; a byte order mark before it is passed over
+   * @throws InvalidScriptException with the first fault
+   */
+  public static CompiledSieveScript compile(String text) throws InvalidScriptException {
+    String unmarked = text.startsWith("\ufeff") ? text.substring(1) : text;
+    String octets = OctetStrings.of(unmarked.replace("\r\n", "\n").replace("\n", "\r\n"));
+    try {
+      return compile(octets, new SieveCompileContext());
+    } catch (SieveSyntaxException e) {
+      throw inPlace(e, octets);
+    }
+  }
+
+  private static InvalidScriptException inPlace(SieveSyntaxException fault, String octets) {
+    String before = octets.substring(0, fault.at());
+    int line = (int) before.chars().filter(c -> c == '\n').count() + 1;
+    int column = OctetStrings.text(before.substring(before.lastIndexOf('\n') + 1)).length() + 1;
+    return new InvalidScriptException(line, column, fault.getMessage());
+  }
+
+  private static CompiledSieveScript compile(String octets, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    if (octets.length() > SieveLimits.MAX_SCRIPT_SIZE) {
+      throw new SieveSyntaxException(
+          SieveLimits.MAX_SCRIPT_SIZE,
+          "the script is longer than " + SieveLimits.MAX_SCRIPT_SIZE + " octets");
+    }
+    int nul = octets.indexOf('\0');
+    if (nul >= 0) {
+      throw new SieveSyntaxException(nul, "the script has a NUL in it");
+    }
+    List<SieveCommand> commands = SieveParser.parse(octets);
+    int first = 0;
+    while (first < commands.size() && commands.get(first).name().equals("require")) {
+      dialect.require(commands.get(first++));
+    }
+    SieveBlock block = SieveBlock.of(commands.subList(first, commands.size()), dialect);
+    return new CompiledSieveScript(
+        commands,
+        block,
+        dialect.warnings().stream()
+            .map(odd -> inPlace(odd, octets).messageWithPosition())
+            .toList());
+  }
+
+  /** What its writer hardly wants, each a line with its place (RFC 5804 1.3, WARNINGS). */
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  /** Whether {@link #run} asks for the mail's body. */
+  public boolean needsBody() {
+    return names("body");
+  }
+
+  /** Whether {@link #run} asks which mailboxes there are. */
+  public boolean needsMailboxes() {
+    return names("mailboxexists") || names("specialuse_exists");
+  }
+
+  /** Whether it may send mail in the account's name. */
+  public boolean sendsMail() {
+    return names("redirect") || names("vacation");
+  }
+
+  private boolean names(String command) {
+    return commands.stream().anyMatch(c -> c.containsName(command));
+  }
+
+  /** What is to be done with a mail. Whatever the mail, this ends soon and throws nothing. */
+  public SieveResult run(SieveMessage mail) {
+    SieveExecution run = new SieveExecution(mail);
+    try {
+      block.run(run);
+      return new SieveResult(
+          run.decisions().all(SieveFlagLists.ofMail(Optional.empty(), run)), Optional.empty());
+    } catch (SieveRuntimeException e) {
+      return new SieveResult(
+          List.of(new SieveAction.Keep(FlagSet.NONE)), Optional.of(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.config.Unicode;
+import dev.staffetta.model.SpecialUse;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Tests of the server environment and of the user's mailboxes. */
+final class EnvironmentConditions {
+  private static final String VERSION =
+      Objects.requireNonNullElse(
+          EnvironmentConditions.class.getPackage().getImplementationVersion(), "development");
+
+  private EnvironmentConditions() {}
+
+  /** RFC 5183 4. An item that is not known matches nothing. */
+  static SieveCondition environment(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.ENVIRONMENT, "environment");
+    SieveMatcher matching = SieveMatcher.of(arguments);
+    SieveString name = arguments.nextText("the name of an item");
+    List<SieveString> keys = matching.keys(arguments);
+    return run -> {
+      String item = Unicode.toLowerCase(OctetStrings.text(name.expand(run)));
+      Optional<String> value =
+          switch (item) {
+            case "name" -> Optional.of("Staffetta");
+            // RFC 5183 4.1: at final delivery, while the mail is being taken.
+            case "location" -> Optional.of("MDA");
+            case "phase" -> Optional.of("during");
+            case "version" -> Optional.of(VERSION);
+            default -> run.mail().environment(item);
+          };
+      return value.isPresent()
+          && matching.matchesAny(
+              List.of(OctetStrings.of(value.get())), SieveString.expand(run, keys), run);
+    };
+  }
+
+  /** RFC 5490 3.1: all of them must be there. */
+  static SieveCondition mailboxExists(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.MAILBOX, "mailboxexists");
+    List<SieveString> names = arguments.nextTexts("the names of mailboxes");
+    return run ->
+        SieveString.expand(run, names).stream()
+            .map(OctetStrings::text)
+            .allMatch(run.mail()::hasMailbox);
+  }
+
+  /** RFC 8579 3: for each use there must be one, or the one named must be for all. */
+  static SieveCondition specialUseExists(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.SPECIAL_USE, "specialuse_exists");
+    Optional<SieveString> mailbox =
+        arguments.size() > 1 ? Optional.of(arguments.nextText("a mailbox")) : Optional.empty();
+    List<SieveString> uses = arguments.nextTexts("special uses, as \"\\\\Junk\"");
+    return run -> {
+      Optional<String> name =
+          mailbox.isPresent()
+              ? Optional.of(OctetStrings.text(mailbox.get().expand(run)))
+              : Optional.empty();
+      for (String attribute : SieveString.expand(run, uses)) {
+        Optional<SpecialUse> use = use(attribute);
+        if (use.isEmpty() || !run.mail().hasMailbox(name, use.get())) {
+          return false;
+        }
+      }
+      return true;
+    };
+  }
+
+  /** The use with that attribute, in any case; empty: mailboxes here are for no such thing. */
+  static Optional<SpecialUse> use(String attribute) {
+    return Arrays.stream(SpecialUse.values())
+        .filter(use -> use.attribute().equalsIgnoreCase(attribute))
+        .findFirst();
+  }
+}

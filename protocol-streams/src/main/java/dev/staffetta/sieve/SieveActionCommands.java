@@ -1,0 +1,107 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.mime.AddressParser;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.sieve.SieveAction.FileInto;
+import dev.staffetta.sieve.SieveAction.Keep;
+import dev.staffetta.sieve.SieveAction.Redirect;
+import dev.staffetta.sieve.SieveAction.Reject;
+import dev.staffetta.smtp.grammar.SmtpPathSyntax;
+import java.util.List;
+import java.util.Optional;
+
+/** Compiles the action commands (RFC 5228 4), and the commands that prepare actions. */
+final class SieveActionCommands {
+  private SieveActionCommands() {}
+
+  /** The meaning of a command; empty: there is none of that name. */
+  static Optional<SieveInstruction> of(String name, SieveArguments arguments)
+      throws SieveSyntaxException {
+    return switch (name) {
+      case "keep" -> Optional.of(keep(arguments));
+      case "discard" -> Optional.of(run -> run.decisions().discard());
+      case "fileinto" -> Optional.of(fileInto(arguments));
+      case "redirect" -> Optional.of(redirect(arguments));
+      case "reject" -> Optional.of(reject(arguments, SieveExtension.REJECT));
+      case "ereject" -> Optional.of(reject(arguments, SieveExtension.EREJECT));
+      case "vacation" -> Optional.of(VacationCommand.of(arguments));
+      case "set" -> Optional.of(SieveVariableCommands.set(arguments));
+      case "setflag" -> Optional.of(SieveFlagCommands.set(arguments));
+      case "addflag" -> Optional.of(SieveFlagCommands.add(arguments));
+      case "removeflag" -> Optional.of(SieveFlagCommands.remove(arguments));
+      default -> Optional.empty();
+    };
+  }
+
+  private static SieveInstruction keep(SieveArguments arguments) throws SieveSyntaxException {
+    Optional<List<SieveString>> flags = SieveFlagCommands.ofAction(arguments);
+    return run -> run.decisions().keep(new Keep(SieveFlagLists.ofMail(flags, run)));
+  }
+
+  private static SieveInstruction fileInto(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.FILEINTO, "fileinto");
+    boolean isCopy = arguments.flag(":copy", SieveExtension.COPY);
+    boolean create = arguments.flag(":create", SieveExtension.MAILBOX);
+    arguments.requireExtension(":specialuse", SieveExtension.SPECIAL_USE);
+    Optional<SieveString> use = arguments.text(":specialuse");
+    Optional<List<SieveString>> flags = SieveFlagCommands.ofAction(arguments);
+    SieveString mailbox = arguments.nextText("the name of a mailbox");
+    if (mailbox.constant().filter(String::isBlank).isPresent()) {
+      throw arguments.syntaxError("names no mailbox");
+    }
+    return run -> {
+      Optional<SpecialUse> wanted =
+          use.isPresent() ? EnvironmentConditions.use(use.get().expand(run)) : Optional.empty();
+      String written = OctetStrings.text(mailbox.expand(run));
+      // A variable may be empty, and the mail must lie somewhere.
+      String name = written.isBlank() ? "INBOX" : written;
+      run.decisions()
+          .fileInto(new FileInto(name, wanted, create, SieveFlagLists.ofMail(flags, run)), isCopy);
+    };
+  }
+
+  private static SieveInstruction redirect(SieveArguments arguments) throws SieveSyntaxException {
+    boolean isCopy = arguments.flag(":copy", SieveExtension.COPY);
+    SieveString address = arguments.nextText("an address");
+    if (address.constant().filter(a -> address(a).isEmpty()).isPresent()) {
+      throw arguments.syntaxError("names no address, as \"alice@example.com\"");
+    }
+    return run -> {
+      String written = address.expand(run);
+      MailAddress to =
+          address(written)
+              .orElseThrow(
+                  () ->
+                      new SieveRuntimeException(
+                          "'" + OctetStrings.text(written) + "' is no address to redirect to"));
+      run.decisions().redirect(new Redirect(to), isCopy);
+    };
+  }
+
+  /** An address, or a name and an address in angles (RFC 5228 2.4.2.3), and nothing like it. */
+  static Optional<MailAddress> address(String written) {
+    List<HeaderAddress> addresses = AddressParser.parse(written, 2);
+    boolean hasAngles = written.strip().endsWith(">");
+    if (addresses.size() != 1
+        || addresses.get(0).route().isPresent()
+        || (!hasAngles && (addresses.get(0).name().isPresent() || written.contains("<")))) {
+      return Optional.empty();
+    }
+    HeaderAddress address = addresses.get(0);
+    String mailbox = OctetStrings.text(address.mailbox().orElse(""));
+    String host = OctetStrings.text(address.host().orElse(""));
+    return SmtpPathSyntax.address(
+        SmtpPathSyntax.isDotString(mailbox)
+            ? mailbox + "@" + host
+            : "\"" + mailbox.replace("\\", "\\\\").replace("\"", "\\\"") + "\"@" + host);
+  }
+
+  private static SieveInstruction reject(SieveArguments arguments, SieveExtension extension)
+      throws SieveSyntaxException {
+    arguments.requireExtension(extension, extension.capability());
+    SieveString reason = arguments.nextText("a reason");
+    return run -> run.decisions().reject(new Reject(OctetStrings.text(reason.expand(run))));
+  }
+}

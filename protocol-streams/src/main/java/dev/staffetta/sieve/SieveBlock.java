@@ -1,0 +1,118 @@
+package dev.staffetta.sieve;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A compiled sequence of commands, including control commands (RFC 5228 3). Immutable.
+ *
+ * @param instructions in order
+ */
+record SieveBlock(List<SieveInstruction> instructions) implements SieveInstruction {
+  SieveBlock {
+    instructions = List.copyOf(instructions);
+  }
+
+  /** One way of an {@code if} (RFC 5228 3.1). */
+  private record Branch(SieveCondition condition, SieveBlock block) {}
+
+  /** What commands mean. */
+  static SieveBlock of(List<SieveCommand> commands, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    List<SieveInstruction> instructions = new ArrayList<>();
+    int next = 0;
+    while (next < commands.size()) {
+      SieveCommand command = commands.get(next++);
+      if (command.name().equals("if")) {
+        List<Branch> branches = new ArrayList<>();
+        branches.add(branch(command, dialect));
+        while (next < commands.size() && commands.get(next).name().equals("elsif")) {
+          branches.add(branch(commands.get(next++), dialect));
+        }
+        if (next < commands.size() && commands.get(next).name().equals("else")) {
+          branches.add(otherwise(commands.get(next++), dialect));
+        }
+        instructions.add(choice(branches));
+      } else {
+        instructions.add(instruction(command, dialect));
+        if (command.name().equals("stop") && next < commands.size()) {
+          dialect.warn(commands.get(next).at(), "this is never run, for 'stop' stands before it");
+        }
+      }
+    }
+    return new SieveBlock(instructions);
+  }
+
+  private static Branch branch(SieveCommand command, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    SieveArguments arguments = new SieveArguments(command, dialect);
+    arguments.end();
+    SieveCondition condition = SieveConditionCompiler.only(command, dialect);
+    return new Branch(condition, of(block(command), dialect));
+  }
+
+  private static Branch otherwise(SieveCommand command, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    SieveArguments arguments = new SieveArguments(command, dialect);
+    arguments.end();
+    if (!command.tests().isEmpty()) {
+      throw new SieveSyntaxException(
+          command.tests().get(0).at(), "'else' takes no test; 'else if' is written 'elsif'");
+    }
+    return new Branch(run -> true, of(block(command), dialect));
+  }
+
+  private static List<SieveCommand> block(SieveCommand command) throws SieveSyntaxException {
+    return command
+        .block()
+        .orElseThrow(
+            () ->
+                new SieveSyntaxException(
+                    command.at(), "'" + command.name() + "' lacks its commands in '{' and '}'"));
+  }
+
+  private static SieveInstruction choice(List<Branch> branches) {
+    return run -> {
+      for (Branch branch : branches) {
+        if (branch.condition().evaluate(run)) {
+          branch.block().run(run);
+          return;
+        }
+      }
+    };
+  }
+
+  private static SieveInstruction instruction(SieveCommand command, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    SieveArguments arguments = new SieveArguments(command, dialect);
+    Optional<SieveInstruction> meaning =
+        switch (command.name()) {
+          case "elsif", "else" -> throw arguments.syntaxError("must follow the block of an 'if'");
+          case "require" ->
+              throw arguments.syntaxError("must stand at the beginning, before all other commands");
+          case "stop" -> Optional.of(SieveExecution::stop);
+          default -> SieveActionCommands.of(command.name(), arguments);
+        };
+    if (meaning.isEmpty()) {
+      throw arguments.syntaxError("is no command that this server knows");
+    }
+    arguments.end();
+    arguments.endTests();
+    if (command.block().isPresent()) {
+      throw arguments.syntaxError("takes no commands in '{' and '}'");
+    }
+    return meaning.get();
+  }
+
+  @Override
+  public void run(SieveExecution run) throws SieveRuntimeException {
+    for (SieveInstruction instruction : instructions) {
+      if (run.isStopped()) {
+        return;
+      }
+      run.chargeOctets(1);
+      instruction.run(run);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.staffetta.sieve;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Compiles Sieve tests (RFC 5228 5). Tests that inspect the message have their own classes. */
+final class SieveConditionCompiler {
+  private SieveConditionCompiler() {}
+
+  /** The one test that a command, or a {@code not}, must have. */
+  static SieveCondition only(SieveCommand command, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    if (command.tests().size() != 1) {
+      throw new SieveSyntaxException(command.at(), "'" + command.name() + "' must have one test");
+    }
+    return of(command.tests().get(0), dialect);
+  }
+
+  private static SieveCondition of(SieveCommand test, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    SieveArguments arguments = new SieveArguments(test, dialect);
+    SieveCondition meaning =
+        switch (test.name()) {
+          case "allof" -> all(several(test, dialect));
+          case "anyof" -> any(several(test, dialect));
+          case "not" -> not(only(test, dialect));
+          default -> {
+            arguments.endTests();
+            yield plain(test.name(), arguments)
+                .orElseThrow(() -> arguments.syntaxError("is no test that this server knows"));
+          }
+        };
+    arguments.end();
+    return meaning;
+  }
+
+  private static Optional<SieveCondition> plain(String name, SieveArguments arguments)
+      throws SieveSyntaxException {
+    return switch (name) {
+      case "true" -> Optional.of(run -> true);
+      case "false" -> Optional.of(run -> false);
+      case "size" -> Optional.of(size(arguments));
+      case "exists" -> Optional.of(HeaderConditions.exists(arguments));
+      case "header" -> Optional.of(HeaderConditions.header(arguments));
+      case "address" -> Optional.of(AddressConditions.address(arguments));
+      case "envelope" -> Optional.of(AddressConditions.envelope(arguments));
+      case "date" -> Optional.of(DateConditions.date(arguments));
+      case "currentdate" -> Optional.of(DateConditions.currentDate(arguments));
+      case "body" -> Optional.of(BodyCondition.of(arguments));
+      case "string" -> Optional.of(SieveVariableCommands.string(arguments));
+      case "hasflag" -> Optional.of(SieveFlagCommands.hasFlag(arguments));
+      case "environment" -> Optional.of(EnvironmentConditions.environment(arguments));
+      case "mailboxexists" -> Optional.of(EnvironmentConditions.mailboxExists(arguments));
+      case "specialuse_exists" -> Optional.of(EnvironmentConditions.specialUseExists(arguments));
+      default -> Optional.empty();
+    };
+  }
+
+  private static List<SieveCondition> several(SieveCommand command, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    if (command.tests().isEmpty()) {
+      throw new SieveSyntaxException(
+          command.at(), "'" + command.name() + "' must have tests in '(' and ')', with commas");
+    }
+    List<SieveCondition> conditions = new ArrayList<>();
+    for (SieveCommand test : command.tests()) {
+      conditions.add(of(test, dialect));
+    }
+    return List.copyOf(conditions);
+  }
+
+  private static SieveCondition all(List<SieveCondition> conditions) {
+    return run -> {
+      for (SieveCondition condition : conditions) {
+        if (!condition.evaluate(run)) {
+          return false;
+        }
+      }
+      return true;
+    };
+  }
+
+  private static SieveCondition any(List<SieveCondition> conditions) {
+    return run -> {
+      for (SieveCondition condition : conditions) {
+        if (condition.evaluate(run)) {
+          return true;
+        }
+      }
+      return false;
+    };
+  }
+
+  private static SieveCondition not(SieveCondition condition) {
+    return run -> !condition.evaluate(run);
+  }
+
+  /** RFC 5228 5.9. */
+  private static SieveCondition size(SieveArguments arguments) throws SieveSyntaxException {
+    boolean isOver =
+        arguments
+            .oneOf(":over", ":under")
+            .orElseThrow(() -> arguments.syntaxError("must have :over or :under"))
+            .equals(":over");
+    long limit = arguments.nextNumber("a number of octets");
+    return run -> isOver ? run.mail().sizeInBytes() > limit : run.mail().sizeInBytes() < limit;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.SpecialUse;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A script's view of a message and of the account that receives it. Methods return immediately and
+ * always give the same result.
+ */
+public interface SieveMessage {
+  /** The header, in order. */
+  List<Field> header();
+
+  /** Who sent it by the envelope; empty: the null reverse-path. */
+  Optional<MailAddress> sender();
+
+  /** For whom it is, as the sender wrote it: with a detail, if there was one. */
+  MailAddress recipient();
+
+  long sizeInBytes();
+
+  /** When it came, in the time zone of the server. */
+  ZonedDateTime arrival();
+
+  /** Asked only if {@link CompiledSieveScript#needsBody()}. */
+  SieveMessageBody body();
+
+  /**
+   * Whether the account has this mailbox. Asked only if {@link
+   * CompiledSieveScript#needsMailboxes()}.
+   */
+  boolean hasMailbox(String name);
+
+  /**
+   * Whether a mailbox is for that. Asked only if {@link CompiledSieveScript#needsMailboxes()}.
+   *
+   * @param name empty: any mailbox
+   */
+  boolean hasMailbox(Optional<String> name, SpecialUse use);
+
+  /** What is known of where the script runs (RFC 5183 4.1); empty: nothing under this name. */
+  default Optional<String> environment(String item) {
+    return Optional.empty();
+  }
+
+  /**
+   * A field of the header.
+   *
+   * @param name in any case
+   * @param value unfolded, a char an octet; encoded words as they are
+   */
+  record Field(String name, String value) {}
+}

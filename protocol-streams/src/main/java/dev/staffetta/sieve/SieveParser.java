@@ -1,0 +1,137 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.sieve.SieveCommand.Argument;
+import dev.staffetta.sieve.SieveToken.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Parses tokens into commands (RFC 5228 8.2). Used within one compilation. */
+final class SieveParser {
+  private final SieveLexer lexer;
+  private SieveToken next;
+
+  private SieveParser(SieveLexer lexer) throws SieveSyntaxException {
+    this.lexer = lexer;
+    this.next = lexer.next();
+  }
+
+  /** All commands of a script. */
+  static List<SieveCommand> parse(String script) throws SieveSyntaxException {
+    SieveParser parser = new SieveParser(new SieveLexer(script));
+    List<SieveCommand> commands = parser.commands(0);
+    if (parser.next.kind() != Kind.END) {
+      throw new SieveSyntaxException(parser.next.at(), parser.next.describe() + " closes nothing");
+    }
+    return commands;
+  }
+
+  private SieveToken take() throws SieveSyntaxException {
+    SieveToken taken = next;
+    next = lexer.next();
+    return taken;
+  }
+
+  private boolean skip(char separator) throws SieveSyntaxException {
+    if (!next.is(separator)) {
+      return false;
+    }
+    take();
+    return true;
+  }
+
+  /** Up to what closes them. */
+  private List<SieveCommand> commands(int depth) throws SieveSyntaxException {
+    List<SieveCommand> commands = new ArrayList<>();
+    while (next.kind() != Kind.END && !next.is('}')) {
+      commands.add(command(depth));
+    }
+    return commands;
+  }
+
+  private SieveCommand command(int depth) throws SieveSyntaxException {
+    SieveCommand start = withArguments("a command", depth);
+    if (skip(';')) {
+      return start;
+    }
+    int at = next.at();
+    if (!skip('{')) {
+      throw new SieveSyntaxException(
+          start.at(),
+          "'" + start.name() + "' must end with ';' or a block, not with " + next.describe());
+    }
+    List<SieveCommand> block = commands(deeper(depth, at));
+    if (!skip('}')) {
+      throw new SieveSyntaxException(at, "the block is not closed with '}'");
+    }
+    return new SieveCommand(
+        start.at(), start.name(), start.arguments(), start.tests(), Optional.of(block));
+  }
+
+  private static int deeper(int depth, int at) throws SieveSyntaxException {
+    if (depth == SieveLimits.MAX_NESTING) {
+      throw new SieveSyntaxException(
+          at, "blocks and tests lie more than " + SieveLimits.MAX_NESTING + " deep within others");
+    }
+    return depth + 1;
+  }
+
+  /** A command up to its block or semicolon, which is the form of a test. */
+  private SieveCommand withArguments(String what, int depth) throws SieveSyntaxException {
+    if (next.kind() != Kind.IDENTIFIER) {
+      throw new SieveSyntaxException(next.at(), what + " must stand here, not " + next.describe());
+    }
+    SieveToken name = take();
+    List<Argument> arguments = arguments(name.text());
+    List<SieveCommand> tests = new ArrayList<>();
+    if (next.kind() == Kind.IDENTIFIER) {
+      tests.add(withArguments("a test", deeper(depth, next.at())));
+    } else if (next.is('(')) {
+      int inner = deeper(depth, take().at());
+      do {
+        tests.add(withArguments("a test", inner));
+      } while (skip(','));
+      if (!skip(')')) {
+        throw new SieveSyntaxException(
+            next.at(), "',' or ')' must follow a test, not " + next.describe());
+      }
+    }
+    return new SieveCommand(name.at(), name.text(), arguments, tests, Optional.empty());
+  }
+
+  private List<Argument> arguments(String command) throws SieveSyntaxException {
+    List<Argument> arguments = new ArrayList<>();
+    while (true) {
+      int at = next.at();
+      if (next.kind() == Kind.TAG) {
+        arguments.add(new SieveCommand.Tag(at, take().text()));
+      } else if (next.kind() == Kind.NUMBER) {
+        arguments.add(new SieveCommand.NumberArgument(at, take().number()));
+      } else if (next.kind() == Kind.STRING) {
+        arguments.add(new SieveCommand.StringList(at, List.of(take().text())));
+      } else if (skip('[')) {
+        arguments.add(list(at));
+      } else {
+        return arguments;
+      }
+      if (arguments.size() > SieveLimits.MAX_ARGUMENTS) {
+        throw new SieveSyntaxException(at, "'" + command + "' has too many arguments");
+      }
+    }
+  }
+
+  private Argument list(int at) throws SieveSyntaxException {
+    List<String> texts = new ArrayList<>();
+    do {
+      if (next.kind() != Kind.STRING) {
+        throw new SieveSyntaxException(next.at(), "a list holds texts, not " + next.describe());
+      }
+      texts.add(take().text());
+    } while (skip(','));
+    if (!skip(']')) {
+      throw new SieveSyntaxException(
+          next.at(), "',' or ']' must follow a text, not " + next.describe());
+    }
+    return new SieveCommand.StringList(at, texts);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.staffetta.sieve;
+
+import java.util.Arrays;
+
+/** The syntax of variable names (RFC 5229 3). */
+final class SieveVariableNames {
+  private SieveVariableNames() {}
+
+  static boolean isWord(char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || isDigit(c);
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  /** Whether it stands for a part of the last match. */
+  static boolean isNumber(String name) {
+    return !name.isEmpty() && name.chars().allMatch(c -> isDigit((char) c));
+  }
+
+  /** Whether a script may set it. */
+  static boolean isIdentifier(String name) {
+    return !name.isEmpty()
+        && !isDigit(name.charAt(0))
+        && name.chars().allMatch(c -> isWord((char) c));
+  }
+
+  /** Whether it is one of an extension: {@code namespace.name}. */
+  static boolean hasNamespace(String name) {
+    String[] words = name.split("\\.", -1);
+    return words.length > 1
+        && isIdentifier(words[0])
+        && Arrays.stream(words).allMatch(word -> isIdentifier(word) || isNumber(word));
+  }
+}

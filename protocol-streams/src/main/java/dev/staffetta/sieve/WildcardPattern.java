@@ -1,0 +1,108 @@
+package dev.staffetta.sieve;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A pattern in which {@code *} matches any characters and {@code ?} matches one (RFC 5228 2.7.1).
+ * Immutable.
+ *
+ * <p>Each {@code *} matches as little as possible, earlier ones first (RFC 5229 3.2). Matching
+ * backtracks only to the last {@code *}, so the work is bounded by the product of both lengths, and
+ * by what {@link SieveExecution#chargeOctets} allows.
+ */
+final class WildcardPattern {
+  /** Instead of an octet. */
+  private static final int ANY = -1;
+
+  private static final int ONE = -2;
+
+  private final int[] pattern;
+
+  private WildcardPattern(List<Integer> pattern) {
+    this.pattern = pattern.stream().mapToInt(Integer::intValue).toArray();
+  }
+
+  /** A pattern as a script has it; a backslash takes the meaning from what follows. */
+  static WildcardPattern of(String written, SieveComparator collation) {
+    List<Integer> pattern = new ArrayList<>();
+    StringBuilder plain = new StringBuilder();
+    for (int i = 0; i < written.length(); i++) {
+      char c = written.charAt(i);
+      if (c == '*' || c == '?') {
+        add(plain, collation, pattern);
+        pattern.add(c == '*' ? ANY : ONE);
+      } else {
+        boolean isEscape = c == '\\' && i + 1 < written.length();
+        plain.append(isEscape ? written.charAt(++i) : c);
+      }
+    }
+    add(plain, collation, pattern);
+    return new WildcardPattern(pattern);
+  }
+
+  /** What matches every text that has this in it. */
+  static WildcardPattern containing(String part, SieveComparator collation) {
+    List<Integer> pattern = new ArrayList<>();
+    pattern.add(ANY);
+    add(new StringBuilder(part), collation, pattern);
+    pattern.add(ANY);
+    return new WildcardPattern(pattern);
+  }
+
+  private static void add(StringBuilder plain, SieveComparator collation, List<Integer> pattern) {
+    collation.fold(plain.toString()).text().chars().forEach(pattern::add);
+    plain.setLength(0);
+  }
+
+  /**
+   * Compares a whole text.
+   *
+   * @return the text, then what each wildcard stands for; empty: it does not match
+   */
+  Optional<List<String>> match(String octets, CaseFoldedText text, SieveExecution run)
+      throws SieveRuntimeException {
+    int length = text.text().length();
+    // Where what stands for each element of the pattern begins and ends.
+    int[] from = new int[pattern.length];
+    int[] to = new int[pattern.length];
+    int element = 0;
+    int at = 0;
+    int lastAny = -1;
+    while (element < pattern.length || at < length) {
+      run.chargeOctets(1);
+      if (element < pattern.length && pattern[element] == ANY) {
+        from[element] = at;
+        if (element == pattern.length - 1) {
+          at = length;
+        }
+        to[element] = at;
+        lastAny = element++;
+      } else if (element < pattern.length && at < length && pattern[element] == ONE) {
+        from[element] = at;
+        at = text.afterCharacter(at);
+        to[element++] = at;
+      } else if (element < pattern.length
+          && at < length
+          && pattern[element] == text.text().charAt(at)) {
+        element++;
+        at++;
+      } else if (lastAny >= 0 && to[lastAny] < length) {
+        at = text.afterCharacter(to[lastAny]);
+        to[lastAny] = at;
+        element = lastAny + 1;
+      } else {
+        return Optional.empty();
+      }
+    }
+    List<String> found = new ArrayList<>();
+    found.add(octets);
+    for (int i = 0; i < pattern.length; i++) {
+      if (pattern[i] < 0) {
+        found.add(octets.substring(text.origin(from[i]), text.origin(to[i])));
+      }
+    }
+    return Optional.of(found);
+  }
+}

@@ -1,0 +1,91 @@
+package dev.staffetta.smtp.client;
+
+import dev.staffetta.mime.EightBitScanner;
+import dev.staffetta.mime.MessageParser;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.SevenBitEncodingPlan;
+import dev.staffetta.model.EnvelopeOptions;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Converts a message to 7 bits for a server without 8BITMIME (RFC 6152 3).
+ *
+ * <p>The message is read three times: to find what must be encoded, to compute the resulting size
+ * and structure, and to send it. It is never held in memory as a whole.
+ */
+final class SevenBitConverter {
+  private SevenBitConverter() {}
+
+  /**
+   * The message in 7 bits; or as it was, with the reason why that cannot be.
+   *
+   * @param bytes of the mail, within the limits of time that hold here
+   */
+  static CompletionStage<SmtpClientEffect.Scanned> of(
+      OutboundMessage mail, Source<ByteString, NotUsed> bytes, Materializer materializer) {
+    return bytes
+        .runWith(
+            Sink.fold(new EightBitScanner(mail.summary()), SevenBitConverter::offer), materializer)
+        .thenCompose(
+            survey -> {
+              SevenBitEncodingPlan form = survey.finish();
+              return form.failureReason().isPresent()
+                  ? CompletableFuture.completedStage(
+                      new SmtpClientEffect.Scanned(
+                          mail, new ContentScanResult(true, false, form.failureReason())))
+                  : encoded(bytes, form)
+                      .runWith(
+                          Sink.fold(new MessageParser(), SevenBitConverter::offer), materializer)
+                      .thenApply(parser -> scanned(mail, form, parser.finish()));
+            });
+  }
+
+  private static EightBitScanner offer(EightBitScanner survey, ByteString chunk) {
+    survey.offer(chunk);
+    return survey;
+  }
+
+  private static MessageParser offer(MessageParser parser, ByteString chunk) {
+    parser.offer(chunk);
+    return parser;
+  }
+
+  private static SmtpClientEffect.Scanned scanned(
+      OutboundMessage mail, SevenBitEncodingPlan form, MessageSummary summary) {
+    EnvelopeOptions options = mail.options();
+    OutboundMessage encoded =
+        new OutboundMessage(
+            mail.reversePath(),
+            mail.recipients(),
+            new EnvelopeOptions(
+                false,
+                options.isUtf8(),
+                options.requiresTls(),
+                options.returned(),
+                options.envelopeId(),
+                options.submitter(),
+                options.recipients()),
+            summary.size(),
+            summary,
+            encoded(mail.bytes(), form));
+    return new SmtpClientEffect.Scanned(encoded, ContentScanResult.ASCII);
+  }
+
+  private static Source<ByteString, NotUsed> encoded(
+      Source<ByteString, NotUsed> bytes, SevenBitEncodingPlan form) {
+    return bytes
+        .statefulMap(
+            form::encoder,
+            (encoder, chunk) -> Pair.create(encoder, encoder.offer(chunk)),
+            encoder -> Optional.of(encoder.finish()))
+        .filter(ByteString::nonEmpty);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.staffetta.smtp.client;
+
+import dev.staffetta.model.Refusal;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The dependencies with which the effects of one client connection are executed. Its mutable field
+ * is modified only on the connection's stage.
+ */
+final class SmtpClientEnvironment {
+  private final SmtpClientOptions rules;
+  private final HopTls tls;
+  private final SmtpClientChannel channel;
+  private final Materializer materializer;
+  private Optional<String> tlsFailure = Optional.empty();
+
+  SmtpClientEnvironment(
+      SmtpClientOptions rules, HopTls tls, SmtpClientChannel channel, Materializer materializer) {
+    this.rules = rules;
+    this.tls = tls;
+    this.channel = channel;
+    this.materializer = materializer;
+  }
+
+  SmtpClientChannel channel() {
+    return channel;
+  }
+
+  /** TLS failed; the connection ends. */
+  void tlsFailed(String why) {
+    tlsFailure = Optional.of(tls.failure(why));
+  }
+
+  Optional<String> tlsFailure() {
+    return tlsFailure;
+  }
+
+  void opened() {
+    Optional<String> established = tls.established();
+    channel.opened(
+        established,
+        established.isEmpty() ? Optional.of(TlsProblem.STARTTLS_NOT_SUPPORTED) : tls.problem());
+  }
+
+  void openFailed(HopFailedException failure) {
+    channel.failed(
+        failure.stage() == HopFailedException.Stage.TLS
+            ? failure.with(tls.problem().orElseGet(this::problem))
+            : failure);
+  }
+
+  /** Without a handshake that failed it was not offered, or refused. */
+  private TlsProblem problem() {
+    return tlsFailure.isPresent()
+        ? TlsProblem.VALIDATION_FAILURE
+        : TlsProblem.STARTTLS_NOT_SUPPORTED;
+  }
+
+  CompletionStage<SmtpClientEffect.Scanned> scan(OutboundMessage mail, boolean toSevenBits) {
+    return ContentScanResult.of(read(mail), materializer)
+        .thenCompose(
+            content ->
+                toSevenBits && content.isHeaderAscii() && !content.isBodyAscii()
+                    ? SevenBitConverter.of(mail, read(mail), materializer)
+                    : CompletableFuture.completedStage(new SmtpClientEffect.Scanned(mail, content)))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedStage(
+                    new Refusal(Refusal.Code.UNAVAILABLE, String.valueOf(failure.getMessage()))));
+  }
+
+  /**
+   * A store that does not answer is no better than one that fails. It gets twice the time that the
+   * server has to take a block: while that one takes nothing, nothing is read either, and it must
+   * be the connection that fails then, not the message.
+   */
+  Source<ByteString, NotUsed> read(OutboundMessage mail) {
+    return mail.bytes().idleTimeout(rules.settings().dataBlock().multipliedBy(2));
+  }
+}

@@ -1,0 +1,136 @@
+package dev.staffetta.smtp.client;
+
+import dev.staffetta.wire.Framer;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Splits server output into complete single-line or multiline replies (RFC 5321 4.2.1).
+ *
+ * <p>A bare LF also ends a line, as some servers send it; a reply carries nothing that could be
+ * smuggled. After the first malformed reply all further input is reported as malformed, because
+ * later replies cannot be matched to commands.
+ */
+final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
+  private static final int CODE_LENGTH = 3;
+  private static final int MAX_EXCERPT_LENGTH = 80;
+
+  private final int maxLine;
+  private final int maxLines;
+
+  private ByteString waiting = ByteString.emptyByteString();
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private final List<String> lines = new ArrayList<>();
+  private int code;
+  private Optional<SmtpReplyFrame> garbled = Optional.empty();
+
+  /**
+   * @param maxLine the longest line, in octets, without its end
+   * @param maxLines of one answer
+   */
+  SmtpReplyFramer(int maxLine, int maxLines) {
+    this.maxLine = maxLine;
+    this.maxLines = maxLines;
+  }
+
+  @Override
+  public void offer(ByteString bytes) {
+    if (garbled.isEmpty()) {
+      waiting = waiting.concat(bytes);
+    }
+  }
+
+  @Override
+  public Optional<SmtpReplyFrame> poll() {
+    byte[] octets = waiting.toArrayUnsafe();
+    for (int i = 0; i < octets.length && garbled.isEmpty(); i++) {
+      if (octets[i] != '\n') {
+        take(octets[i]);
+        continue;
+      }
+      Optional<SmtpReplyFrame> reply = endLine();
+      if (reply.isPresent()) {
+        waiting = ByteString.fromArrayUnsafe(octets, i + 1, octets.length - i - 1);
+        return reply;
+      }
+    }
+    waiting = ByteString.emptyByteString();
+    return garbled;
+  }
+
+  private void take(byte octet) {
+    // One more for the CR, which may turn out to be the line's end.
+    if (line.size() > maxLine) {
+      garble("a line longer than " + maxLine + " octets");
+    } else {
+      line.write(octet);
+    }
+  }
+
+  private Optional<SmtpReplyFrame> endLine() {
+    String text = line.toString(StandardCharsets.UTF_8);
+    line.reset();
+    if (text.endsWith("\r")) {
+      text = text.substring(0, text.length() - 1);
+    }
+    if (!isReplyLine(text)) {
+      return garble("'" + shown(text) + "', which is no answer of SMTP");
+    }
+    int its = Integer.parseInt(text.substring(0, CODE_LENGTH));
+    if (!lines.isEmpty() && its != code) {
+      return garble("one answer with the codes " + code + " and " + its);
+    }
+    if (lines.size() == maxLines) {
+      return garble("an answer of more than " + maxLines + " lines");
+    }
+    code = its;
+    lines.add(text.length() > CODE_LENGTH ? text.substring(CODE_LENGTH + 1) : "");
+    if (text.length() > CODE_LENGTH && text.charAt(CODE_LENGTH) == '-') {
+      return Optional.empty();
+    }
+    ServerReply reply = new ServerReply(code, lines);
+    lines.clear();
+    return Optional.of(reply);
+  }
+
+  private static boolean isReplyLine(String text) {
+    return text.length() >= CODE_LENGTH
+        && text.charAt(0) >= '2'
+        && text.charAt(0) <= '5'
+        && isDigit(text.charAt(1))
+        && isDigit(text.charAt(2))
+        && (text.length() == CODE_LENGTH || " -".indexOf(text.charAt(CODE_LENGTH)) >= 0);
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  private Optional<SmtpReplyFrame> garble(String what) {
+    garbled = Optional.of(new SmtpReplyFrame.Garbled("it sent " + what));
+    return garbled;
+  }
+
+  private static String shown(String text) {
+    String start =
+        text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "..." : text;
+    return start.replaceAll("[\\p{Cntrl}\\u2028\\u2029]", "?");
+  }
+
+  @Override
+  public void mode(Mode mode) {
+    throw new IllegalArgumentException("not a mode of answers: " + mode);
+  }
+
+  @Override
+  public void reset() {
+    waiting = ByteString.emptyByteString();
+    line.reset();
+    lines.clear();
+    garbled = Optional.empty();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.staffetta.smtp.grammar;
+
+import dev.staffetta.config.DomainName;
+import dev.staffetta.mime.EncodedWords;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The name that a client gives in EHLO or HELO. Any octets are accepted: users cannot change their
+ * machines' names, and nothing depends on the name (RFC 5321 4.1.4).
+ */
+final class EhloName {
+  /** RFC 5321 4.5.3.1.2; and a Received field is to be read by people. */
+  private static final int MAX_LENGTH = 255;
+
+  private static final String IPV6_TAG = "IPv6:";
+
+  private EhloName() {}
+
+  /**
+   * The name as a Received field may have it: an address literal, or a dot-atom (RFC 5322 3.2.3)
+   * that is ASCII, in which a hyphen stands for what cannot be in one.
+   *
+   * @param said UTF-8 if it can be that, else windows-1252
+   */
+  static String forReceivedField(ByteString said) {
+    String text = EncodedWords.decode(said.decodeString(StandardCharsets.ISO_8859_1)).strip();
+    String address = text.replaceFirst("^\\[", "").replaceFirst("]$", "").replaceFirst("%.*", "");
+    if (AddressLiteral.isValid(address)) {
+      return text.startsWith("[") || address.indexOf(':') >= 0 ? "[" + address + "]" : address;
+    }
+    if (AddressLiteral.isValid(IPV6_TAG + address)) {
+      return "[" + IPV6_TAG + address + "]";
+    }
+    String name =
+        Stream.of(text.split("[.\u3002\uff0e\uff61]"))
+            .map(EhloName::label)
+            .filter(label -> !label.isEmpty())
+            .collect(Collectors.joining("."));
+    String traced = name.length() > MAX_LENGTH ? name.substring(0, MAX_LENGTH) : name;
+    return traced.isEmpty() ? "unknown" : traced.replaceFirst("\\.$", "");
+  }
+
+  /** What lies beyond ASCII is told as DNS would (RFC 5890 2.3.2.1), if it can be. */
+  private static String label(String said) {
+    String label =
+        said.codePoints()
+            .mapToObj(c -> c >= 0xa0 || SmtpPathSyntax.isAtext(c) ? Character.toString(c) : "-")
+            .collect(Collectors.joining());
+    String ascii = SmtpPathSyntax.isAscii(label) ? label : DomainName.normalize(label);
+    return ascii.replaceAll("[^!-~]|[.]", "-");
+  }
+}

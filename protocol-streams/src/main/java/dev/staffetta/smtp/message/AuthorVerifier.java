@@ -1,0 +1,111 @@
+package dev.staffetta.smtp.message;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.Directory;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Verifies that a user does not send under another's identity (RFC 6409 6.1). */
+public final class AuthorVerifier {
+  /** Of an address in a reply, whose line has 512 octets (RFC 5321 4.5.3.1.5). */
+  private static final int MAX_QUOTED_ADDRESS_LENGTH = 150;
+
+  private final Directory directory;
+  private final DeliveryService deliveries;
+
+  public AuthorVerifier(Directory directory, DeliveryService deliveries) {
+    this.directory = directory;
+    this.deliveries = deliveries;
+  }
+
+  /** Whether a display name is free of the addresses of others here. */
+  public CompletionStage<Boolean> isDisplayNameAllowed(String name, AccountId account) {
+    CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+    for (MailAddress address : DisplayNameAddresses.findIn(name)) {
+      all = all.thenCombine(isNobodyElse(address, account), Boolean::logicalAnd);
+    }
+    return all;
+  }
+
+  /**
+   * Refused with {@link Refusal.Code#NOPERM} if one of the authors is somebody else.
+   *
+   * @param submitter empty: the message comes from another server, or anybody may write as anybody
+   */
+  CompletionStage<Void> require(Optional<AccountId> submitter, List<AuthorField> authors) {
+    CompletionStage<Void> checked = CompletableFuture.completedStage(null);
+    if (submitter.isEmpty()) {
+      return checked;
+    }
+    for (AuthorField field : authors) {
+      checked = checked.thenCompose(before -> requireOwn(field, submitter.get()));
+    }
+    return checked;
+  }
+
+  private CompletionStage<Void> requireOwn(AuthorField field, AccountId account) {
+    CompletionStage<Void> checked = CompletableFuture.completedStage(null);
+    for (MailAddress address : field.addresses()) {
+      checked =
+          checked
+              .thenCompose(before -> SenderAuthorization.mayUse(address, account, directory))
+              .thenAccept(isOwn -> require(isOwn, field.name() + " names <", address, account));
+    }
+    for (MailAddress address : field.shown()) {
+      checked =
+          checked
+              .thenCompose(before -> isNobodyElse(address, account))
+              .thenAccept(
+                  isSo -> require(isSo, "a name in " + field.name() + " is <", address, account));
+    }
+    return checked;
+  }
+
+  /** Whether an address in somebody's name is not that of another one here. */
+  private CompletionStage<Boolean> isNobodyElse(MailAddress address, AccountId account) {
+    return SenderAuthorization.mayUse(address, account, directory)
+        .thenCompose(
+            isOwn ->
+                isOwn
+                    ? CompletableFuture.completedStage(true)
+                    : deliveries.find(address).thenApply(AuthorVerifier::isNobodyHere));
+  }
+
+  private static boolean isNobodyHere(DeliveryService.RecipientStatus kind) {
+    return kind == DeliveryService.RecipientStatus.UNKNOWN
+        || kind == DeliveryService.RecipientStatus.REMOTE;
+  }
+
+  private static void require(boolean isOwn, String where, MailAddress address, AccountId account) {
+    if (!isOwn) {
+      throw new Refusal(Refusal.Code.NOPERM, where + notOwnedText(address, account));
+    }
+  }
+
+  /** Of an address, to follow its opening bracket: what is wrong, and which ones are right. */
+  public static String notOwnedText(MailAddress address, AccountId account) {
+    return printable(address.toString())
+        + ">, which is not yours; you may write as <"
+        + printable(account.address())
+        + ">, with +anything before its @, or as an alias that leads to you";
+  }
+
+  /** In a reply nothing but ASCII may stand (RFC 6531 3.7.4.2), and nothing that ends its line. */
+  private static String printable(String address) {
+    String text =
+        address
+            .codePoints()
+            .limit(MAX_QUOTED_ADDRESS_LENGTH)
+            .mapToObj(c -> c > ' ' && c <= '~' ? Character.toString(c) : "\\x{%X}".formatted(c))
+            .collect(Collectors.joining());
+    return text.length() > MAX_QUOTED_ADDRESS_LENGTH
+        ? text.substring(0, MAX_QUOTED_ADDRESS_LENGTH)
+        : text;
+  }
+}

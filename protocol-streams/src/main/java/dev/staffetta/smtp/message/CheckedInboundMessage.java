@@ -1,0 +1,40 @@
+package dev.staffetta.smtp.message;
+
+import dev.staffetta.model.Envelope;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.InboundChecker.CheckResult;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.smtp.grammar.SmtpReply;
+import java.nio.charset.StandardCharsets;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Applies the result of the inbound checks to a complete message from another server, before
+ * delivery.
+ */
+record CheckedInboundMessage(CheckResult judgement) {
+  /** The envelope it goes on with. */
+  Envelope envelope(Envelope envelope) {
+    Envelope checked = envelope.with(judgement.dmarcFailure());
+    return judgement.isJunk() ? checked.asJunkExcept(judgement.wantedBy()) : checked;
+  }
+
+  /** The message with what was found at its top, behind Return-Path (RFC 5321 4.4). */
+  SpooledMessage message(Envelope envelope, SpooledMessage message) {
+    if (judgement.fields().isEmpty()) {
+      return message;
+    }
+    ByteString returnPath =
+        ByteString.fromString(
+            ServerHeaderFormatter.returnPath(envelope.reversePath()), StandardCharsets.UTF_8);
+    return new HeaderRewrittenMessage(
+        message, message.content(), returnPath.concat(judgement.fields()), returnPath.size());
+  }
+
+  /** What the client of a message that is not taken is told. */
+  static SmtpReply reply(InboundChecker.Rejection refused) {
+    return SmtpReply.of(
+        refused.status().startsWith("4") ? 451 : 550, refused.status(), refused.text());
+  }
+}

@@ -1,0 +1,12 @@
+package dev.staffetta.smtp.message;
+
+import dev.staffetta.model.MailAddress;
+
+/**
+ * The header fields added to a submitted message that lacks them (RFC 6409 8.2, 8.3).
+ *
+ * @param author who writes, if From does not say so
+ * @param date a Date field with its CRLF
+ * @param messageId a Message-ID field with its CRLF
+ */
+public record DefaultHeaderFields(MailAddress author, String date, String messageId) {}

@@ -1,0 +1,111 @@
+package dev.staffetta.smtp.message;
+
+import dev.staffetta.mime.BodyPart;
+import dev.staffetta.mime.EightBitScanner;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.SevenBitEncoder;
+import dev.staffetta.mime.SevenBitEncodingPlan;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.SpooledMessage;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Re-encodes submitted messages whose lines are longer than SMTP allows (RFC 5321 4.5.3.1.6): some
+ * programs write whole documents on one line, and some servers reject that. This happens before
+ * signing, because a later relay could not do it without breaking the signature.
+ */
+final class LongLineEncoder {
+  private static final Set<String> UNENCODED = Set.of("7bit", "8bit", "binary");
+
+  private LongLineEncoder() {}
+
+  /**
+   * The message in lines that are short enough; itself, if it is so already, cannot be encoded, or
+   * is too large for memory.
+   *
+   * @param message released with what is returned
+   */
+  static CompletionStage<SpooledMessage> encodeIfNeeded(SpooledMessage message, Spool spool) {
+    Optional<ByteString> bytes =
+        message.inMemory().filter(all -> mayHaveLongLines(message.summary().body()));
+    Optional<SevenBitEncodingPlan> form = bytes.flatMap(all -> form(message.summary(), all));
+    if (form.isEmpty()) {
+      return CompletableFuture.completedStage(message);
+    }
+    SevenBitEncoder encoder = form.get().encoder();
+    ByteString encoded = encoder.offer(bytes.orElseThrow()).concat(encoder.finish());
+    Spool.Writer writer = spool.open();
+    return writer
+        .append(encoded)
+        .thenCompose(taken -> writer.finish())
+        .<SpooledMessage>thenApply(shorter -> new Encoded(message, shorter))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                writer.discard();
+              }
+            });
+  }
+
+  private static Optional<SevenBitEncodingPlan> form(MessageSummary summary, ByteString bytes) {
+    EightBitScanner survey = new EightBitScanner(summary);
+    survey.offer(bytes);
+    return survey.hasLongLines()
+        ? Optional.of(survey.finish()).filter(form -> form.failureReason().isEmpty())
+        : Optional.empty();
+  }
+
+  /** Whether it is worth looking: what is encoded has short lines, as a rule. */
+  private static boolean mayHaveLongLines(BodyPart part) {
+    return part.parts().isEmpty()
+        ? part.bodySize() > EightBitScanner.MAX_LINE_LENGTH
+            && UNENCODED.contains(part.encoding().orElse("7bit"))
+        : part.parts().stream()
+            .anyMatch(
+                inner ->
+                    inner.headerSize() > EightBitScanner.MAX_LINE_LENGTH
+                        || mayHaveLongLines(inner));
+  }
+
+  /** It goes by the id that its sender was told. */
+  private record Encoded(SpooledMessage original, SpooledMessage encoded)
+      implements SpooledMessage {
+    @Override
+    public ContentId content() {
+      return original.content();
+    }
+
+    @Override
+    public long size() {
+      return encoded.size();
+    }
+
+    @Override
+    public MessageSummary summary() {
+      return encoded.summary();
+    }
+
+    @Override
+    public Source<ByteString, NotUsed> bytes() {
+      return encoded.bytes();
+    }
+
+    @Override
+    public Optional<ByteString> inMemory() {
+      return encoded.inMemory();
+    }
+
+    @Override
+    public void release() {
+      encoded.release();
+      original.release();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.staffetta.smtp.message;
+
+import dev.staffetta.model.Envelope;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.smtp.SmtpService;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Prepares a complete submitted message for delivery: re-encodes overlong lines and signs it for
+ * the author's domain (RFC 6376).
+ */
+final class SubmissionFinalizer {
+  private final SmtpService service;
+
+  SubmissionFinalizer(SmtpService service) {
+    this.service = service;
+  }
+
+  /**
+   * The message as it is to be delivered, to be released by whoever asks; as it is where it comes
+   * from another server.
+   *
+   * @param authors by each field that names some, From first
+   */
+  CompletionStage<SpooledMessage> prepare(
+      Envelope envelope, List<AuthorField> authors, SpooledMessage message) {
+    if (envelope.options().submitter().isEmpty()) {
+      return CompletableFuture.completedStage(message);
+    }
+    String domain = authors.get(0).addresses().get(0).domain();
+    return LongLineEncoder.encodeIfNeeded(message, service.spool())
+        .thenCompose(
+            sent ->
+                signed(domain, envelope, sent)
+                    .whenComplete(
+                        (signed, failure) -> {
+                          if (failure != null) {
+                            sent.release();
+                          }
+                        }));
+  }
+
+  /** The signature stands behind Return-Path, which does not go on and so cannot be signed. */
+  private CompletionStage<SpooledMessage> signed(
+      String domain, Envelope envelope, SpooledMessage message) {
+    ByteString returnPath =
+        ByteString.fromString(
+            ServerHeaderFormatter.returnPath(envelope.reversePath()), StandardCharsets.UTF_8);
+    SpooledMessage sent =
+        new HeaderRewrittenMessage(
+            message, message.content(), ByteString.emptyByteString(), returnPath.size());
+    return service
+        .signatures()
+        .sign(domain, sent.bytes())
+        .thenApply(
+            signature ->
+                signature.isEmpty()
+                    ? message
+                    : new HeaderRewrittenMessage(
+                        message,
+                        message.content(),
+                        returnPath.concat(signature.get()),
+                        returnPath.size()));
+  }
+}

@@ -1,0 +1,112 @@
+package dev.staffetta.smtp.session;
+
+import dev.staffetta.model.EnvelopeOptions.ForRecipient;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.InboundChecker.Offence;
+import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.grammar.SmtpPathSyntax;
+import dev.staffetta.smtp.grammar.SmtpReply;
+
+/** Accepts or rejects the recipient of a RCPT once it has been looked up (RFC 5321 4.1.1.3). */
+final class RcptHandler {
+  static final SmtpReply ACCEPTED = SmtpReply.of(250, "2.1.5", "recipient ok");
+
+  /** For now: who has a full mailbox may tidy up before the sender gives up. */
+  private static final SmtpReply FULL =
+      SmtpReply.of(452, "4.2.2", "the recipient's mailbox is full, try again later");
+
+  private final SmtpStepBuilder turn;
+  private final SmtpTransaction transaction;
+  private final MailAddress address;
+  private final ForRecipient parameters;
+
+  private RcptHandler(
+      SmtpStepBuilder turn,
+      SmtpTransaction transaction,
+      MailAddress address,
+      ForRecipient parameters) {
+    this.turn = turn;
+    this.transaction = transaction;
+    this.address = address;
+    this.parameters = parameters;
+  }
+
+  /**
+   * Answers the command.
+   *
+   * @param parameters of the command
+   */
+  static void found(
+      SmtpStepBuilder turn,
+      SmtpTransaction transaction,
+      RecipientLookup.Found found,
+      ForRecipient parameters) {
+    RcptHandler taking = new RcptHandler(turn, transaction, found.address(), parameters);
+    switch (found.kind()) {
+      case LOCAL -> taking.take(transaction.hasAccount(found.address()));
+      case FULL -> turn.emit(FULL);
+      case RETURN -> taking.takeReturn();
+      case UNKNOWN -> taking.refuseUnknown();
+      case REMOTE -> taking.takeOrRefuseRemote();
+    }
+  }
+
+  /** Who tries many names is let wait for each answer. */
+  private void refuseUnknown() {
+    SmtpReply reply = unknown(address);
+    if (turn.rules().isJudging()) {
+      turn.ask(
+          new SmtpEffect.RecordOffence(
+              turn.state().connection().remote().getAddress(), Offence.UNKNOWN_RECIPIENT),
+          (t, waited) -> t.refuseRecipient(reply),
+          (t, refusal) -> t.refuseRecipient(reply));
+    } else {
+      turn.refuseRecipient(reply);
+    }
+  }
+
+  /** Nobody can say who it is, or the client has sent to as many as it may. */
+  static void lookupFailed(SmtpStepBuilder turn, Refusal refusal) {
+    turn.emit(
+        refusal.code() == Refusal.Code.LIMIT
+            ? SmtpReply.of(450, "4.7.1", refusal.getMessage() + ", try again later")
+            : SmtpReply.of(451, "4.3.0", "cannot look the recipient up now, try again later"));
+  }
+
+  private static SmtpReply unknown(MailAddress address) {
+    return SmtpPathSyntax.isDotString(address.localPart())
+        ? SmtpReply.of(550, "5.1.1", "no such mailbox here")
+        : SmtpReply.of(501, "5.1.3", "no mailbox here has such a local part");
+  }
+
+  private void take(boolean isKnown) {
+    turn.emit(ACCEPTED);
+    if (!isKnown) {
+      turn.state(turn.state().with(transaction.with(address, parameters)));
+    }
+  }
+
+  /** A report has the null sender and one recipient (RFC 3461 6). */
+  private void takeReturn() {
+    if (transaction.sender().isPresent()) {
+      turn.refuseRecipient(
+          SmtpReply.of(550, "5.7.1", "this address takes reports only, from the null sender"));
+    } else if (transaction.asked().isEmpty() || transaction.hasAccount(address)) {
+      take(transaction.hasAccount(address));
+    } else {
+      turn.emit(SmtpReply.of(452, "4.5.3", "send this recipient's report by itself"));
+    }
+  }
+
+  /** Only the owner of an account may send to others; where there is no way, the mail waits. */
+  private void takeOrRefuseRemote() {
+    if (turn.rules().role() != SmtpRole.SUBMISSION) {
+      turn.refuseRecipient(SmtpReply.of(550, "5.7.1", "relaying denied"));
+    } else if (turn.rules().relays()) {
+      take(transaction.has(address));
+    } else {
+      turn.emit(SmtpReply.of(451, "4.4.4", "mail to other servers cannot be sent from here yet"));
+    }
+  }
+}

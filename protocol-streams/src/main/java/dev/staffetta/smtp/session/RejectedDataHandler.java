@@ -1,0 +1,38 @@
+package dev.staffetta.smtp.session;
+
+import dev.staffetta.config.SmtpSettings;
+import dev.staffetta.smtp.framing.SmtpFrame;
+import dev.staffetta.smtp.framing.SmtpFramingMode;
+import dev.staffetta.smtp.grammar.SmtpCommand;
+import dev.staffetta.smtp.grammar.SmtpReply;
+import java.time.Duration;
+
+/**
+ * Discards the rest of a rejected message. The rejection is sent at the end of the data, when the
+ * client reads replies again.
+ */
+record RejectedDataHandler(SmtpReply reply) implements SmtpInputHandler {
+
+  /** Skips the octets of a BDAT, then refuses it. */
+  static void skip(SmtpStepBuilder turn, SmtpCommand.Bdat bdat, SmtpReply reply) {
+    if (bdat.octets() == 0) {
+      turn.emit(reply);
+    } else {
+      turn.receive(new SmtpFramingMode.SkippedBdatChunk(bdat.octets()));
+      turn.expect(new RejectedDataHandler(reply));
+    }
+  }
+
+  @Override
+  public Duration timeout(SmtpSettings settings) {
+    return settings.dataTimeout();
+  }
+
+  @Override
+  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
+    if (frame instanceof SmtpFrame.End) {
+      turn.expect(new SmtpCommandLineHandler());
+      turn.emit(reply);
+    }
+  }
+}

@@ -1,0 +1,307 @@
+package dev.staffetta.smtp.session;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.grammar.SmtpCommand;
+import dev.staffetta.smtp.grammar.SmtpCommand.Auth;
+import dev.staffetta.smtp.grammar.SmtpCommand.Bdat;
+import dev.staffetta.smtp.grammar.SmtpCommand.Hello;
+import dev.staffetta.smtp.grammar.SmtpCommand.Mail;
+import dev.staffetta.smtp.grammar.SmtpCommand.Malformed;
+import dev.staffetta.smtp.grammar.SmtpCommand.Rcpt;
+import dev.staffetta.smtp.grammar.SmtpOutput;
+import dev.staffetta.smtp.grammar.SmtpPathSyntax;
+import dev.staffetta.smtp.grammar.SmtpReply;
+import dev.staffetta.smtp.message.AuthorVerifier;
+import dev.staffetta.smtp.message.SenderAuthorization;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Executes SMTP commands. */
+final class SmtpCommandHandler implements SmtpCommand.Visitor {
+  private static final SmtpReply NO_MAIL = SmtpReply.of(503, "5.5.1", "send MAIL first");
+  private static final SmtpReply NO_RECIPIENTS = SmtpReply.of(554, "5.5.1", "no valid recipients");
+  private static final SmtpReply UNDER_BDAT =
+      SmtpReply.of(503, "5.5.1", "a message is under way by BDAT; go on with it or send RSET");
+
+  private final SmtpStepBuilder turn;
+  private final SmtpState state;
+  private final Optional<SmtpTransaction> transaction;
+
+  SmtpCommandHandler(SmtpStepBuilder turn) {
+    this.turn = turn;
+    this.state = turn.state();
+    this.transaction = state.transaction();
+  }
+
+  /** RFC 5321 4.1.1.1; also ends a transaction, as RSET does (4.1.4). */
+  @Override
+  public void hello(Hello hello) {
+    turn.endTransaction();
+    turn.state(turn.state().with(hello));
+    List<String> lines = new ArrayList<>();
+    lines.add(turn.rules().hostName() + " at your service");
+    if (hello.extended()) {
+      lines.addAll(extensions());
+    }
+    turn.emit(new SmtpReply(250, "", lines));
+  }
+
+  private List<String> extensions() {
+    List<String> keywords = new ArrayList<>();
+    keywords.add("PIPELINING");
+    keywords.add("SIZE " + turn.rules().settings().maxMessageSizeInOctets());
+    keywords.add("8BITMIME");
+    keywords.add("ENHANCEDSTATUSCODES");
+    keywords.add("CHUNKING");
+    keywords.add("SMTPUTF8");
+    if (turn.rules().relays() && isSubmission()) {
+      // Elsewhere senders are not proven and get no reports of success: so the server that sends
+      // the mail here tells its sender that it was handed over (RFC 3461 5.2.2).
+      keywords.add("DSN");
+    }
+    if (turn.rules().relays() && state.tls()) {
+      keywords.add("REQUIRETLS");
+    }
+    if (state.canStartTls()) {
+      keywords.add("STARTTLS");
+    }
+    if (mayAuthenticate()) {
+      keywords.add("AUTH PLAIN LOGIN");
+    }
+    return keywords;
+  }
+
+  @Override
+  public void mail(Mail mail) {
+    if (state.hello().isEmpty()) {
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "send EHLO or HELO first"));
+    } else if (lacksAuthentication()) {
+      turn.protocolError(authenticationRequired());
+    } else if (transaction.isPresent()) {
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "a transaction is under way; send RSET first"));
+    } else if (needsUtf8(mail.sender()) && !mail.parameters().utf8()) {
+      turn.protocolError(
+          SmtpReply.of(553, "5.6.7", "this sender address needs the parameter SMTPUTF8"));
+    } else if (mail.parameters().requiresTls() && !state.tls()) {
+      // RFC 8689 3: it is offered under TLS only.
+      turn.protocolError(SmtpReply.of(530, "5.7.10", "REQUIRETLS needs TLS; send STARTTLS first"));
+    } else if (mail.parameters().sizeInOctets().orElse(0)
+        > turn.rules().settings().maxMessageSizeInOctets()) {
+      // RFC 1870 6.1.
+      turn.emit(tooBig(turn));
+    } else if (mail.sender().isPresent() && mustBeChecked(mail.sender().get())) {
+      checkSender(mail, mail.sender().get(), state.account().get());
+    } else {
+      begin(turn, mail);
+    }
+  }
+
+  /** Opens the transaction. */
+  private static void begin(SmtpStepBuilder turn, Mail mail) {
+    turn.emit(SmtpReply.of(250, "2.1.0", "sender ok"));
+    turn.state(turn.state().with(SmtpTransaction.from(mail)));
+  }
+
+  /** Nobody may send in another's name (RFC 6409 6.1). Port 25 knows nobody's name. */
+  private boolean mustBeChecked(MailAddress sender) {
+    return isSubmission()
+        && !turn.rules().settings().submissionFromAnySender()
+        && !SenderAuthorization.isOwn(sender, state.account().get());
+  }
+
+  private void checkSender(Mail mail, MailAddress sender, AccountId own) {
+    turn.ask(
+        new SmtpEffect.CheckSender(own, sender),
+        (t, isAllowed) -> {
+          if (isAllowed) {
+            begin(t, mail);
+          } else {
+            t.protocolError(
+                SmtpReply.of(
+                    553, "5.7.1", "the sender is <" + AuthorVerifier.notOwnedText(sender, own)));
+          }
+        },
+        (t, refusal) ->
+            t.emit(SmtpReply.of(451, "4.3.0", "cannot check the sender now, try again later")));
+  }
+
+  @Override
+  public void rcpt(Rcpt rcpt) {
+    Optional<MailAddress> recipient = rcpt.recipient();
+    if (lacksAuthentication()) {
+      turn.protocolError(authenticationRequired());
+    } else if (transaction.isEmpty()) {
+      turn.protocolError(NO_MAIL);
+    } else if (transaction.get().intake().isPresent()) {
+      turn.protocolError(UNDER_BDAT);
+    } else if (needsUtf8(recipient) && !transaction.get().utf8()) {
+      turn.refuseRecipient(
+          SmtpReply.of(553, "5.6.7", "this address needs the parameter SMTPUTF8 at MAIL"));
+    } else if (recipient.isPresent() && transaction.get().has(recipient.get())) {
+      turn.emit(RcptHandler.ACCEPTED);
+    } else if (!transaction.get().hasRoom(turn.rules().settings().maxRecipients())) {
+      // RFC 5321 4.5.3.1.10.
+      turn.emit(SmtpReply.of(452, "4.5.3", "too many recipients; send the rest in another mail"));
+    } else {
+      turn.ask(
+          new RecipientLookup(recipient, state.account()),
+          (t, found) -> RcptHandler.found(t, transaction.get(), found, rcpt.parameters()),
+          RcptHandler::lookupFailed);
+    }
+  }
+
+  @Override
+  public void data() {
+    if (lacksAuthentication()) {
+      turn.protocolError(authenticationRequired());
+    } else if (transaction.isEmpty()) {
+      turn.protocolError(NO_MAIL);
+    } else if (transaction.get().intake().isPresent()) {
+      // RFC 3030 2: DATA and BDAT do not go together.
+      turn.protocolError(UNDER_BDAT);
+    } else if (transaction.get().recipients().isEmpty()) {
+      turn.protocolError(NO_RECIPIENTS);
+    } else {
+      MessageDataHandler.begin(turn, transaction.get(), Optional.empty());
+    }
+  }
+
+  /**
+   * RFC 3030 2. The octets are on their way whatever the answer is, so a refusal skips them first.
+   * It is not counted as a fault: a client that pipelines cannot know.
+   */
+  @Override
+  public void bdat(Bdat bdat) {
+    long limit = turn.rules().settings().maxMessageSizeInOctets();
+    if (lacksAuthentication()) {
+      RejectedDataHandler.skip(turn, bdat, authenticationRequired());
+    } else if (transaction.isEmpty()) {
+      RejectedDataHandler.skip(turn, bdat, NO_MAIL);
+    } else if (transaction.get().recipients().isEmpty()) {
+      RejectedDataHandler.skip(turn, bdat, NO_RECIPIENTS);
+    } else if (bdat.octets()
+        > limit - transaction.get().intake().map(ReceiveProgress::octets).orElse(0L)) {
+      turn.endTransaction();
+      RejectedDataHandler.skip(turn, bdat, tooBig(turn));
+    } else if (transaction.get().intake().isPresent()) {
+      MessageDataHandler.resume(turn, transaction.get(), transaction.get().intake().get(), bdat);
+    } else {
+      MessageDataHandler.begin(turn, transaction.get(), Optional.of(bdat));
+    }
+  }
+
+  @Override
+  public void rset() {
+    turn.endTransaction();
+    turn.emit(SmtpReply.of(250, "2.0.0", "ok"));
+  }
+
+  @Override
+  public void noop() {
+    turn.emit(SmtpReply.of(250, "2.0.0", "ok"));
+  }
+
+  /** Tells nothing of who is here (RFC 5321 3.5.3, 7.3). */
+  @Override
+  public void vrfy() {
+    if (lacksAuthentication()) {
+      turn.protocolError(authenticationRequired());
+    } else {
+      turn.emit(SmtpReply.of(252, "2.0.0", "cannot verify; send mail to it and see"));
+    }
+  }
+
+  @Override
+  public void help() {
+    turn.emit(
+        SmtpReply.of(
+            214,
+            "2.0.0",
+            "EHLO HELO MAIL RCPT DATA BDAT RSET NOOP VRFY HELP QUIT"
+                + (state.canStartTls() ? " STARTTLS" : "")
+                + (mayAuthenticate() ? " AUTH" : ""),
+            "see RFC 5321"));
+  }
+
+  @Override
+  public void quit() {
+    turn.endTransaction();
+    turn.close(221, "2.0.0", "closing connection");
+  }
+
+  /** RFC 3207 4: what was said before is forgotten, a transaction under way too. */
+  @Override
+  public void startTls() {
+    if (state.tls()) {
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "TLS is on already"));
+    } else if (!state.canStartTls()) {
+      turn.protocolError(SmtpReply.of(502, "5.5.1", "STARTTLS is not offered"));
+    } else {
+      turn.endTransaction();
+      turn.emit(SmtpReply.of(220, "2.0.0", "go ahead"));
+      turn.emit(new SmtpOutput.StartTls());
+      state.login().ifPresent(login -> turn.start(login.endEffect()));
+      turn.state(turn.state().secured());
+    }
+  }
+
+  /** RFC 4954 4. */
+  @Override
+  public void auth(Auth auth) {
+    if (!isSubmission()) {
+      turn.protocolError(
+          SmtpReply.of(502, "5.5.1", "AUTH is not offered; mail is submitted on port 587"));
+    } else if (state.hello().filter(Hello::extended).isEmpty()) {
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "send EHLO first"));
+    } else if (state.account().isPresent()) {
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "authenticated already"));
+    } else if (transaction.isPresent()) {
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "AUTH is not allowed in a transaction"));
+    } else if (!state.isConfidential()) {
+      turn.protocolError(SmtpReply.of(538, "5.7.11", "start TLS before you send a password"));
+    } else {
+      SaslExchange.begin(turn, auth);
+    }
+  }
+
+  @Override
+  public void malformed(Malformed notUnderstood) {
+    turn.protocolError(notUnderstood.reply());
+  }
+
+  static SmtpReply tooBig(SmtpStepBuilder turn) {
+    return SmtpReply.of(
+        552,
+        "5.3.4",
+        "a message may have "
+            + turn.rules().settings().maxMessageSizeInOctets()
+            + " octets, not more");
+  }
+
+  private boolean isSubmission() {
+    return turn.rules().role() == SmtpRole.SUBMISSION;
+  }
+
+  private boolean mayAuthenticate() {
+    return isSubmission() && state.isConfidential();
+  }
+
+  private boolean lacksAuthentication() {
+    return isSubmission() && state.account().isEmpty();
+  }
+
+  /** RFC 4954 6, RFC 3207 4. */
+  private SmtpReply authenticationRequired() {
+    return SmtpReply.of(
+        530,
+        "5.7.0",
+        state.isConfidential() ? "authentication required" : "start TLS, then authenticate");
+  }
+
+  private static boolean needsUtf8(Optional<MailAddress> address) {
+    return address.isPresent() && !SmtpPathSyntax.isAscii(address.get().localPart());
+  }
+}

@@ -1,0 +1,27 @@
+package dev.staffetta.smtp.session;
+
+import dev.staffetta.smtp.framing.SmtpFrame;
+import dev.staffetta.smtp.grammar.SmtpCommandParser;
+import dev.staffetta.smtp.grammar.SmtpReply;
+
+/** Handles input while the session expects a command line. */
+record SmtpCommandLineHandler() implements SmtpInputHandler {
+  static final SmtpReply BARE_CR_OR_LF =
+      SmtpReply.of(500, "5.5.2", "lines end with CRLF, not with CR or LF");
+
+  @Override
+  public void on(SmtpStepBuilder turn, SmtpFrame frame) {
+    if (frame instanceof SmtpFrame.Line line) {
+      SmtpCommandParser.parse(line.text(), turn.rules().settings().maxCommandLineInOctets())
+          .accept(new SmtpCommandHandler(turn));
+    } else if (frame instanceof SmtpFrame.BadLine bad) {
+      turn.protocolError(
+          switch (bad.fault()) {
+            case TOO_LONG -> SmtpReply.of(500, "5.5.2", "line too long");
+            case BARE_CR_OR_LF -> BARE_CR_OR_LF;
+          });
+    } else {
+      turn.unexpectedFrame();
+    }
+  }
+}

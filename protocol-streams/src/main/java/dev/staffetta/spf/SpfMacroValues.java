@@ -1,0 +1,50 @@
+package dev.staffetta.spf;
+
+import com.google.common.net.InetAddresses;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * What macros stand for (RFC 7208 7.2).
+ *
+ * @param domain whose record is read
+ * @param hostName the client's, as far as DNS confirms it
+ * @param receiver the name of the server that checks
+ */
+record SpfMacroValues(
+    SpfRequest claim, String domain, String hostName, String receiver, Instant now) {
+  /** That of a client whose name nothing confirms. */
+  static final String UNKNOWN = "unknown";
+
+  /** The value of a macro, by its lower-case letter. */
+  String of(char letter) {
+    InetAddress client = claim.client();
+    return switch (letter) {
+      case 's' -> claim.localPart() + "@" + claim.domain();
+      case 'l' -> claim.localPart();
+      case 'o' -> claim.domain();
+      case 'd' -> domain;
+      case 'i' -> client instanceof Inet4Address ? client.getHostAddress() : nibbles(client);
+      case 'p' -> hostName;
+      case 'v' -> client instanceof Inet4Address ? "in-addr" : "ip6";
+      case 'h' -> claim.greeting();
+      case 'c' -> InetAddresses.toAddrString(client);
+      case 'r' -> receiver;
+      case 't' -> Long.toString(now.getEpochSecond());
+      default -> throw new IllegalArgumentException("no macro has the letter " + letter);
+    };
+  }
+
+  /** Every half octet, as names below ip6.arpa have them. */
+  private static String nibbles(InetAddress address) {
+    List<String> nibbles = new ArrayList<>();
+    for (byte octet : address.getAddress()) {
+      Collections.addAll(nibbles, String.format("%02X", octet).split(""));
+    }
+    return String.join(".", nibbles);
+  }
+}

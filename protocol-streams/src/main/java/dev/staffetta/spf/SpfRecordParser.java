@@ -1,0 +1,202 @@
+package dev.staffetta.spf;
+
+import com.google.common.net.InetAddresses;
+import dev.staffetta.config.IpNetwork;
+import dev.staffetta.spf.SpfMechanism.CidrLengths;
+import dev.staffetta.spf.SpfRecord.Directive;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Parses SPF records (RFC 7208 12). A syntax error anywhere invalidates the whole record (RFC 7208
+ * 4.6).
+ */
+final class SpfRecordParser {
+  private static final String VERSION = "v=spf1";
+
+  private static final Pattern MODIFIER =
+      Pattern.compile("([A-Za-z][A-Za-z0-9_.-]*)=(.*)", Pattern.DOTALL);
+
+  private static final Pattern MECHANISM =
+      Pattern.compile("([A-Za-z][A-Za-z0-9]*)(.*)", Pattern.DOTALL);
+
+  private static final String LENGTH = "(0|[1-9][0-9]{0,2})";
+  private static final Pattern PREFIXES =
+      Pattern.compile("(?:/" + LENGTH + ")?(?://" + LENGTH + ")?$");
+  private static final Pattern PREFIX = Pattern.compile("(.*?)(?:/" + LENGTH + ")?");
+
+  /** Without leading zeros (RFC 7208 5.6, qnum). */
+  private static final Pattern IPV4 = Pattern.compile("(?:(?:0|[1-9][0-9]{0,2})(?:\\.(?!$)|$)){4}");
+
+  private SpfRecordParser() {}
+
+  /** Whether a text is such a record at all (RFC 7208 4.5). */
+  static boolean isRecord(String text) {
+    return text.regionMatches(true, 0, VERSION, 0, VERSION.length())
+        && (text.length() == VERSION.length() || text.charAt(VERSION.length()) == ' ');
+  }
+
+  /** The record that a text is which {@link #isRecord}. */
+  static SpfRecord parse(String text) throws SpfSyntaxException {
+    if (text.length() > SpfLimits.MAX_RECORD_LENGTH) {
+      throw new SpfSyntaxException(
+          "it is longer than " + SpfLimits.MAX_RECORD_LENGTH + " characters");
+    }
+    List<Directive> directives = new ArrayList<>();
+    Optional<SpfMacroString> redirect = Optional.empty();
+    Optional<SpfMacroString> explanation = Optional.empty();
+    for (String term : text.substring(VERSION.length()).split(" +", -1)) {
+      if (term.isEmpty()) {
+        continue;
+      }
+      requireAscii(term);
+      Matcher modifier = MODIFIER.matcher(term);
+      if (!modifier.matches()) {
+        directives.add(directive(term));
+        continue;
+      }
+      String value = modifier.group(2);
+      switch (modifier.group(1).toLowerCase(Locale.ROOT)) {
+        case "redirect" -> redirect = once(redirect, term, value);
+        case "exp" -> explanation = once(explanation, term, value);
+        default -> SpfMacroString.text(value);
+      }
+    }
+    return new SpfRecord(directives, redirect, explanation);
+  }
+
+  private static void requireAscii(String term) throws SpfSyntaxException {
+    if (term.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+      throw new SpfSyntaxException("it has a character that is no printable ASCII");
+    }
+  }
+
+  /** RFC 7208 6: neither may appear twice. */
+  private static Optional<SpfMacroString> once(
+      Optional<SpfMacroString> before, String term, String value) throws SpfSyntaxException {
+    if (before.isPresent()) {
+      throw new SpfSyntaxException("'" + term + "' is the second of its kind");
+    }
+    return Optional.of(SpfMacroString.domain(value));
+  }
+
+  private static Directive directive(String term) throws SpfSyntaxException {
+    Matcher parts = MECHANISM.matcher(SpfQualifier.isPresentIn(term) ? term.substring(1) : term);
+    if (!parts.matches()) {
+      throw new SpfSyntaxException("'" + term + "' is no mechanism");
+    }
+    String rest = parts.group(2);
+    SpfMechanism mechanism =
+        switch (parts.group(1).toLowerCase(Locale.ROOT)) {
+          case "all" -> all(term, rest);
+          case "include" -> new SpfMechanism.Include(requiredDomain(term, rest));
+          case "a" -> {
+            String domain = withoutPrefixes(rest);
+            yield new SpfMechanism.Address(optionalDomain(term, domain), prefixes(term, rest));
+          }
+          case "mx" -> {
+            String domain = withoutPrefixes(rest);
+            yield new SpfMechanism.Mx(optionalDomain(term, domain), prefixes(term, rest));
+          }
+          case "ptr" -> new SpfMechanism.Ptr(optionalDomain(term, rest));
+          case "ip4" -> new SpfMechanism.IpRange(ipv4(term, rest));
+          case "ip6" -> new SpfMechanism.IpRange(ipv6(term, rest));
+          case "exists" -> new SpfMechanism.Exists(requiredDomain(term, rest));
+          default -> throw new SpfSyntaxException("'" + term + "' is no mechanism");
+        };
+    return new Directive(SpfQualifier.of(term), mechanism, term);
+  }
+
+  private static SpfMechanism all(String term, String rest) throws SpfSyntaxException {
+    if (!rest.isEmpty()) {
+      throw new SpfSyntaxException("'" + term + "' says more than 'all'");
+    }
+    return new SpfMechanism.All();
+  }
+
+  private static SpfMacroString requiredDomain(String term, String rest) throws SpfSyntaxException {
+    return optionalDomain(term, rest)
+        .orElseThrow(() -> new SpfSyntaxException("'" + term + "' lacks a domain"));
+  }
+
+  private static Optional<SpfMacroString> optionalDomain(String term, String rest)
+      throws SpfSyntaxException {
+    return rest.isEmpty()
+        ? Optional.empty()
+        : Optional.of(SpfMacroString.domain(argument(term, rest)));
+  }
+
+  private static String argument(String term, String rest) throws SpfSyntaxException {
+    if (!rest.startsWith(":")) {
+      throw new SpfSyntaxException("'" + term + "' has no colon behind the mechanism");
+    }
+    return rest.substring(1);
+  }
+
+  private static String withoutPrefixes(String rest) {
+    Matcher prefixes = PREFIXES.matcher(rest);
+    return prefixes.find() ? rest.substring(0, prefixes.start()) : rest;
+  }
+
+  private static CidrLengths prefixes(String term, String rest) throws SpfSyntaxException {
+    Matcher found = PREFIXES.matcher(rest);
+    return found.find()
+        ? new CidrLengths(length(term, found.group(1), 32), length(term, found.group(2), 128))
+        : CidrLengths.WHOLE;
+  }
+
+  /** A missing length is the longest (RFC 7208 5.6). */
+  private static int length(String term, String written, int longest) throws SpfSyntaxException {
+    int length = written == null ? longest : Integer.parseInt(written);
+    if (length > longest) {
+      throw new SpfSyntaxException("'" + term + "' has a prefix of more than " + longest + " bits");
+    }
+    return length;
+  }
+
+  private static IpNetwork ipv4(String term, String rest) throws SpfSyntaxException {
+    Matcher parts = PREFIX.matcher(argument(term, rest));
+    if (!parts.matches()
+        || !IPV4.matcher(parts.group(1)).matches()
+        || !InetAddresses.isInetAddress(parts.group(1))) {
+      throw new SpfSyntaxException("'" + term + "' has no IPv4 address");
+    }
+    return new IpNetwork(InetAddresses.forString(parts.group(1)), length(term, parts.group(2), 32));
+  }
+
+  private static IpNetwork ipv6(String term, String rest) throws SpfSyntaxException {
+    Matcher parts = PREFIX.matcher(argument(term, rest));
+    if (!parts.matches()
+        || !parts.group(1).contains(":")
+        || parts.group(1).contains("%")
+        || !InetAddresses.isInetAddress(parts.group(1))) {
+      throw new SpfSyntaxException("'" + term + "' has no IPv6 address");
+    }
+    return new IpNetwork(
+        sixteenOctets(InetAddresses.forString(parts.group(1))), length(term, parts.group(2), 128));
+  }
+
+  /** A mapped address as one of IPv6, which Java takes for one of IPv4. */
+  private static InetAddress sixteenOctets(InetAddress address) {
+    byte[] octets = address.getAddress();
+    if (octets.length == 16) {
+      return address;
+    }
+    byte[] mapped = new byte[16];
+    mapped[10] = (byte) 0xff;
+    mapped[11] = (byte) 0xff;
+    System.arraycopy(octets, 0, mapped, 12, octets.length);
+    try {
+      return Inet6Address.getByAddress(null, mapped, -1);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("an IPv6 address has 16 octets", e);
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package dev.staffetta.wire;
+
+import java.net.InetSocketAddress;
+
+/**
+ * The properties of a connection that its session knows from the start.
+ *
+ * @param id names the session in logs; unique on the node
+ * @param tls whether TLS was on from the first byte
+ * @param startTls whether TLS can be started later
+ */
+public record ConnectionInfo(
+    String id, InetSocketAddress local, InetSocketAddress remote, boolean tls, boolean startTls) {
+  /** Whether the client is on this machine, so that a password in plain text never leaves it. */
+  public boolean isLoopback() {
+    return remote.getAddress() != null && remote.getAddress().isLoopbackAddress();
+  }
+}

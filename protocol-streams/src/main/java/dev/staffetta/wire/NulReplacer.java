@@ -1,0 +1,29 @@
+package dev.staffetta.wire;
+
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Replaces NUL in message data for protocols that carry text and do not allow it (RFC 5322 2.3, RFC
+ * 9051 9, CHAR8). A conforming message has none, but older messages may have been accepted with it.
+ */
+public final class NulReplacer {
+  private NulReplacer() {}
+
+  /**
+   * The same octets with a question mark for each NUL: as many as there were, since clients were
+   * told how long the message is, and where its parts begin.
+   */
+  public static ByteString withoutNul(ByteString octets) {
+    int first = octets.indexOf((byte) 0);
+    if (first < 0) {
+      return octets;
+    }
+    byte[] clean = octets.toArray();
+    for (int i = first; i < clean.length; i++) {
+      if (clean[i] == 0) {
+        clean[i] = '?';
+      }
+    }
+    return ByteString.fromArrayUnsafe(clean);
+  }
+}

@@ -1,0 +1,25 @@
+package dev.staffetta.wire;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The {@link SessionProtocol} of a {@link StepMachine}, whose effects execute themselves.
+ *
+ * @param <F> frames; the other parameters are the machine's
+ */
+public interface StepProtocol<T extends StepBuilder<T, S, R, P>, S, F, R, P>
+    extends SessionProtocol<S, F, SessionInput<T>, R, PendingEffect<T, P, ?>> {
+  @Override
+  StepMachine<T, S, R, P> machine();
+
+  /** What the effects of this connection are carried out with; see {@link #effects}. */
+  P environment(SessionBackchannel<SessionInput<T>> session);
+
+  @Override
+  default Function<PendingEffect<T, P, ?>, CompletionStage<SessionInput<T>>> effects(
+      SessionBackchannel<SessionInput<T>> session) {
+    P surroundings = environment(session);
+    return asked -> asked.run(surroundings);
+  }
+}

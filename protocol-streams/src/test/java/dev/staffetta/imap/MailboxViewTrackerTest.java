@@ -1,0 +1,167 @@
+package dev.staffetta.imap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.imap.session.SelectedMailboxEvent;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.PortCall;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class MailboxViewTrackerTest {
+  private final ImapFixture fixture = new ImapFixture();
+  private final MemoryMailSystem mail = fixture.mail;
+  private final List<SelectedMailboxEvent> inputs = new ArrayList<>();
+  private final MailboxViewTracker follower =
+      new MailboxViewTracker(7, fixture.inbox(), mail.mailboxes(), inputs::add);
+
+  private MailboxView stands() {
+    return ((SelectedMailboxEvent.ViewUpdated) inputs.get(inputs.size() - 1)).view();
+  }
+
+  private MailboxEvent.Changed added(long since, long uid) {
+    Message message = new Message(uid, 0, since + 1, 5, Instant.EPOCH, ContentId.random());
+    return new MailboxEvent.Changed(
+        since, since + 1, uid + 1, List.of(), List.of(message), List.of(), UidSet.EMPTY);
+  }
+
+  @Test
+  void everyEventBecomesAView() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    follower.onEvent(added(1, 1));
+    follower.onEvent(added(2, 2));
+    assertThat(stands().messages().size()).isEqualTo(2);
+    assertThat(stands().highestModseq()).isEqualTo(3);
+    assertThat(stands().uidNext()).isEqualTo(3);
+  }
+
+  @Test
+  void theViewSaysWhatIsRecentToAnotherSession() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    follower.onEvent(new MailboxEvent.RecentElsewhere(1, 1));
+    follower.onEvent(added(1, 1));
+    follower.onEvent(added(2, 2));
+    SelectedMailboxEvent.ViewUpdated stands = (SelectedMailboxEvent.ViewUpdated) inputs.get(1);
+    assertThat(stands.recentElsewhere()).isEqualTo(UidSet.of(1));
+    assertThat(follower.awaitViewAt(1, Duration.ofMinutes(1)).toCompletableFuture())
+        .isCompletedWithValue(stands);
+  }
+
+  @Test
+  void whatIsKnownAlreadyIsNoNews() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    follower.onEvent(added(0, 1));
+    assertThat(inputs).isEmpty();
+  }
+
+  @Test
+  void eventsThatCameBeforeTheOpeningCount() {
+    follower.onEvent(added(1, 1));
+    assertThat(inputs).isEmpty();
+    follower.onOpened(mail.view(fixture.inbox()));
+    assertThat(stands().messages().size()).isEqualTo(1);
+  }
+
+  /** Its opening may take as long as a node needs to come back. */
+  @Test
+  void ofManyEventsBeforeTheOpeningTheMailboxItselfTells() {
+    MailboxView before = mail.view(fixture.inbox());
+    for (int i = 1; i <= 1000; i++) {
+      mail.put(fixture.alice, "one");
+      follower.onEvent(added(i, i));
+    }
+    follower.onOpened(before);
+    assertThat(stands()).isEqualTo(mail.view(fixture.inbox()));
+  }
+
+  @Test
+  void aGapIsMadeUpForByTheView() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    mail.put(fixture.alice, "one");
+    mail.put(fixture.alice, "two");
+    follower.onEvent(added(2, 2));
+    assertThat(stands()).isEqualTo(mail.view(fixture.inbox()));
+  }
+
+  @Test
+  void anEventThatComesWhileItAsksIsNotForgotten() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    mail.put(fixture.alice, "one");
+    mail.put(fixture.alice, "two");
+    MailboxView old = mail.view(fixture.inbox());
+    var held = mail.faults().holdNext(PortCall.VIEW);
+    follower.onEvent(added(2, 2));
+    mail.put(fixture.alice, "three");
+    follower.onEvent(added(3, 3));
+    held.release();
+    assertThat(stands().highestModseq()).isGreaterThan(old.highestModseq());
+    assertThat(stands().messages().size()).isEqualTo(3);
+  }
+
+  @Test
+  void whenNobodyCanSayTheNextEventAsksAgain() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    mail.put(fixture.alice, "one");
+    mail.put(fixture.alice, "two");
+    mail.faults().refuseNext(PortCall.VIEW, Refusal.Code.UNAVAILABLE);
+    follower.onEvent(added(2, 2));
+    assertThat(inputs).isEmpty();
+    follower.onEvent(added(3, 3));
+    assertThat(stands().messages().size()).isEqualTo(2);
+  }
+
+  @Test
+  void anotherUidValidityIsAnotherMailbox() {
+    MailboxView view = mail.view(fixture.inbox());
+    follower.onOpened(view);
+    follower.onEvent(
+        new MailboxEvent.Resynchronised(
+            new MailboxView(view.id(), view.uidValidity() + 1, 1, 99, List.of(), view.messages())));
+    assertThat(inputs).containsExactly(new SelectedMailboxEvent.MailboxGone(7));
+  }
+
+  @Test
+  void whoWaitsIsAnsweredWhenTheViewIsThere() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    CompletableFuture<SelectedMailboxEvent.ViewUpdated> waiting =
+        follower.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();
+    follower.onEvent(added(1, 1));
+    assertThat(waiting).isNotDone();
+    follower.onEvent(added(2, 2));
+    assertThat(waiting).isCompletedWithValueMatching(now -> now.view().messages().size() == 2);
+    assertThat(follower.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture()).isCompleted();
+  }
+
+  @Test
+  void whoWaitsInVainIsAnsweredAndTheMailboxAsked() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    mail.put(fixture.alice, "one");
+    assertThat(follower.awaitViewAt(2, Duration.ofMillis(1)).toCompletableFuture())
+        .succeedsWithin(60, TimeUnit.SECONDS)
+        .satisfies(now -> assertThat(now.view().messages().size()).isEqualTo(1));
+    assertThat(stands().messages().size()).isEqualTo(1);
+  }
+
+  @Test
+  void whoWaitsForAMailboxThatGoesIsAnswered() {
+    follower.onOpened(mail.view(fixture.inbox()));
+    CompletableFuture<SelectedMailboxEvent.ViewUpdated> waiting =
+        follower.awaitViewAt(3, Duration.ofMinutes(1)).toCompletableFuture();
+    follower.onEvent(new MailboxEvent.Deleted());
+    assertThat(waiting).isCompleted();
+    assertThat(inputs).containsExactly(new SelectedMailboxEvent.MailboxGone(7));
+    follower.onEvent(added(1, 1));
+    assertThat(inputs).hasSize(1);
+  }
+}

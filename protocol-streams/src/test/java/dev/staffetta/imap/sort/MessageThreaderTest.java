@@ -1,0 +1,228 @@
+package dev.staffetta.imap.sort;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.staffetta.imap.RecentMessages;
+import dev.staffetta.imap.search.MessageSearcher;
+import dev.staffetta.imap.search.SearchKey;
+import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.PortCall;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class MessageThreaderTest {
+  private final ActorSystem system = ActorSystem.create("threads");
+  private final Materializer materializer = Materializer.matFromSystem(system);
+  private final MemoryMailSystem mail = new MemoryMailSystem();
+  private final AccountId alice = mail.addAccount("alice@example.com", "secret");
+  private final MailboxId inbox = MailboxId.inboxOf(alice);
+  private final MessageThreader threads =
+      new MessageThreader(
+          new MessageSearcher(mail.contents(), materializer), mail.contents(), materializer);
+
+  @AfterEach
+  void close() {
+    system.terminate();
+  }
+
+  @Test
+  void aReplyWithoutReferencesIsInReplyTo() throws Exception {
+    put("Message-ID: <a@x>");
+    put("Message-ID: <b@x>\r\nIn-Reply-To: Your message of Monday <a@x> <c@x>");
+    put("Message-ID: <c@x>");
+    assertThat(threaded()).isEqualTo("(1 2)(3)");
+  }
+
+  @Test
+  void repliesToWhatIsNotThereStandTogether() throws Exception {
+    put("References: <gone@x>");
+    put("Message-ID: <other@x>");
+    put("References: <gone@x> <gone too@x> <gone-too@x>");
+    put("References: <lonely@x>");
+    assertThat(threaded()).isEqualTo("((1)(3))(2)(4)");
+  }
+
+  @Test
+  void messagesThatReferToEachOtherMakeNoLoop() throws Exception {
+    put("Message-ID: <a@x>\r\nReferences: <c@x>");
+    put("Message-ID: <b@x>\r\nReferences: <a@x>");
+    put("Message-ID: <c@x>\r\nReferences: <b@x>");
+    put("Message-ID: <d@x>\r\nReferences: <d@x>");
+    assertThat(threaded()).isEqualTo("(3 1 2)(4)");
+  }
+
+  @Test
+  void ofTwoMessagesWithOneIdentifierRepliesBelongToTheFirst() throws Exception {
+    put("Message-ID: <a@x>");
+    put("Message-ID: <a@x>");
+    put("References: <\"a\"@x>");
+    assertThat(threaded()).isEqualTo("(1 3)(2)");
+  }
+
+  @Test
+  void conversationsOfOneSubjectAreOne() throws Exception {
+    put("Subject: Re: tea");
+    put("Subject: tea");
+    put("Subject: Fwd: tea");
+    put("Subject: coffee");
+    put("Subject: coffee");
+    put("Subject: Coffee (fwd)");
+    put("Subject: Re:");
+    put("Subject: ");
+    assertThat(threaded()).isEqualTo("(2 (1)(3))((4)(5)(6))(7)(8)");
+  }
+
+  /** They are kept of all messages at once. */
+  @Test
+  void ofALongSubjectTheStartIsKept() throws Exception {
+    assertThat(SortableMessage.collationKey("a".repeat(100_000))).hasSizeLessThan(1000);
+    put("Subject: " + "tea ".repeat(1000) + "1");
+    put("Subject: " + "tea ".repeat(1000) + "2");
+    assertThat(threaded()).isEqualTo("((1)(2))");
+  }
+
+  @Test
+  void siblingsStandByDate() throws Exception {
+    put("Message-ID: <a@x>\r\nDate: 4 May 2026 10:00 +0000");
+    put("References: <a@x>\r\nDate: 4 May 2026 12:00 +0000");
+    put("References: <a@x>\r\nDate: 4 May 2026 12:30 +0100");
+    put("Message-ID: <b@x>\r\nDate: 3 May 2026 23:59 +0000");
+    assertThat(threaded()).isEqualTo("(4)(1 (3)(2))");
+  }
+
+  /** Longer than what is read in one piece, and the last field counts. */
+  @Test
+  void aLongHeaderIsReadToItsEnd() throws Exception {
+    put("Message-ID: <a@x>");
+    put("X-Filler: " + "word word\r\n ".repeat(12_000) + "end\r\nReferences: <a@x>");
+    assertThat(threaded()).isEqualTo("(1 2)");
+  }
+
+  @Test
+  void ofManyReferencesTheFirstAndTheLastCount() {
+    String many =
+        IntStream.range(0, 5000).mapToObj(i -> "<" + i + "@x>").collect(Collectors.joining());
+    assertThat(ReferencesThreader.ids(many))
+        .hasSize(100)
+        .startsWith("0@x", "4901@x")
+        .endsWith("4999@x");
+    assertThat(ReferencesThreader.ids("<" + "a".repeat(5000) + "@x>").get(0)).hasSizeLessThan(300);
+  }
+
+  /** Whoever writes to a mailbox may name a hundred others in each mail. */
+  @Test
+  void identifiersOfWhatIsNotThereMayTakeSoMuchRoom() {
+    ReferencesThreader references = new ReferencesThreader(8);
+    add(references, 1, "a@x");
+    add(references, 2, "bb@x");
+    add(references, 3, "c@x");
+    add(references, 4, "c@x");
+    add(references, 5, "bb@x");
+    assertThat(references.threads()).hasSize(4);
+  }
+
+  private static void add(ReferencesThreader references, int number, String to) {
+    Message message = new Message(number, 0, 1, 1, Instant.EPOCH, new ContentId(1, number));
+    references.add(
+        ThreadNode.of(new SortableMessage(number, message, Optional.empty())),
+        Optional.empty(),
+        List.of(to));
+  }
+
+  @Test
+  void aHeaderFullOfReferencesNamesNoMoreThanOneField() throws Exception {
+    put("Message-ID: <a@x>");
+    put("Message-ID: <b@x>");
+    put("References: <a@x>\r\nReferences: <b@x>");
+    assertThat(threaded()).isEqualTo("(1 3)(2)");
+  }
+
+  /** Also when a header is waited for, and nothing else can come. */
+  @Test
+  void closingEndsWhatIsUnderWay() {
+    put("Message-ID: <a@x>");
+    mail.faults().silenceNext(PortCall.READ);
+    CompletionStage<List<ThreadNode>> found = threads.thread(request(), ThreadAlgorithm.REFERENCES);
+    await().until(() -> mail.faults().calls(PortCall.READ) == 1);
+    threads.close();
+    assertThat(found)
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableOfType(ExecutionException.class);
+  }
+
+  @Test
+  void aConversationMayBeAsDeepAsTheMailboxIsLong() throws Exception {
+    int size = 20_000;
+    for (int i = 1; i <= size; i++) {
+      // Each answers the one before, and every other also has a reply that ends there.
+      put("Message-ID: <" + i + "@x>\r\nIn-Reply-To: <" + (i - 1 - i % 2) + "@x>");
+    }
+    assertThat(threaded()).startsWith("(1").endsWith(")".repeat(3)).contains("" + size);
+  }
+
+  @Test
+  void byReferencesAloneTheThreadWithTheNewestMessageIsLast() throws Exception {
+    put("Message-ID: <a@x>\r\nSubject: Tea");
+    put("Message-ID: <b@x>\r\nSubject: Tea");
+    put("Message-ID: <c@x>\r\nSubject: Re: Coffee\r\nIn-Reply-To: <a@x>", 7);
+    put("Message-ID: <d@x>\r\nSubject: Milk", 3);
+    assertThat(threaded(ThreadAlgorithm.REFS)).isEqualTo("(2)(4)(1 3)");
+  }
+
+  private void put(String header, long receivedAt) {
+    mail.put(
+        inbox,
+        ByteString.fromString(header + "\r\n\r\nbody"),
+        Set.of(),
+        Instant.ofEpochSecond(receivedAt));
+  }
+
+  private void put(String header) {
+    mail.put(inbox, ByteString.fromString(header + "\r\n\r\nbody"), Set.of(), Instant.EPOCH);
+  }
+
+  private SearchRequest request() {
+    MailboxView view = mail.view(inbox);
+    return new SearchRequest(
+        alice,
+        view.messages(),
+        view.messages(),
+        RecentMessages.from(1),
+        UidSet.EMPTY,
+        SearchKey.ALL,
+        Instant.EPOCH);
+  }
+
+  private String threaded() throws Exception {
+    return threaded(ThreadAlgorithm.REFERENCES);
+  }
+
+  private String threaded(ThreadAlgorithm algorithm) throws Exception {
+    List<ThreadNode> conversations =
+        threads.thread(request(), algorithm).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    StringBuilder text = new StringBuilder();
+    conversations.forEach(one -> one.write(text, number -> number));
+    return text.toString();
+  }
+}

@@ -1,0 +1,211 @@
+package dev.staffetta.jmap.mail;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.config.JmapSettings;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.jmap.CreatedIds;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.JmapProcessor;
+import dev.staffetta.jmap.JmapRequest;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySieveScriptStore;
+import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
+import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.SmtpService;
+import dev.staffetta.smtp.submission.DirectSubmission;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+
+/** An account in memory, whose methods are called as a client calls them. */
+final class JmapAccountFixture implements AutoCloseable {
+  static final Instant RECEIVED = Instant.parse("2026-01-02T03:04:05Z");
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final ActorSystem system = ActorSystem.create("mail-account");
+  private final MemoryMailSystem mail = new MemoryMailSystem();
+  private final AccountId account = mail.addAccount("alice@example.com", "secret");
+  private final JmapCallContext context;
+
+  JmapAccountFixture() {
+    this(UnaryOperator.identity());
+  }
+
+  /** Whose contents are read through others. */
+  JmapAccountFixture(UnaryOperator<ContentStore> through) {
+    JmapPorts ports =
+        new JmapPorts(
+            mail.accounts(),
+            mail.folders(),
+            mail.directory(),
+            mail.mailboxes(),
+            mail.mails(SystemMaterializer.get(system).materializer()),
+            through.apply(mail.contents()),
+            mail.spool(),
+            mail.deliveries(),
+            submission(),
+            new MemoryAccountNoteStore(),
+            new MemorySieveScriptStore(),
+            new MemoryVacationSettingsStore(),
+            SystemMaterializer.get(system).materializer());
+    JmapSettings settings =
+        new JmapSettings(10_000_000, 30_000_000, 4, 32, 500, 500, 50_000_000, 4, 100_000_000, 30);
+    this.context =
+        new JmapCallContext(
+            account,
+            ports,
+            settings,
+            new UploadHandler(settings, ports),
+            CreatedIds.none(),
+            List.of());
+  }
+
+  /** By the default settings. */
+  private DirectSubmission submission() {
+    return new DirectSubmission(
+        new SmtpService(
+            SmtpRole.SUBMISSION,
+            "mx.example.com",
+            SettingsLoader.defaults().smtp(),
+            mail.accounts(),
+            mail.deliveries(),
+            mail.spool(),
+            mail.directory(),
+            DkimSigningService.NONE,
+            Optional.empty()),
+        SystemMaterializer.get(system).materializer(),
+        Clock.systemUTC());
+  }
+
+  JmapSettings settings() {
+    return context.settings();
+  }
+
+  MemoryMailSystem memory() {
+    return mail;
+  }
+
+  /** Gives the account a quota, in octets. */
+  void limit(long octets) {
+    mail.directory().setQuota(account, OptionalLong.of(octets)).toCompletableFuture().join();
+  }
+
+  MailboxId folder(String name) {
+    return mail.folder(account, name);
+  }
+
+  /** Puts a message into a folder; its mail's id. */
+  String put(String folder, String text, String... flags) {
+    ByteString bytes = ByteString.fromString(text.replace("\n", "\r\n"), StandardCharsets.UTF_8);
+    long uid = mail.put(folder(folder), bytes, Set.of(flags), RECEIVED);
+    ContentId id = mail.view(folder(folder)).messages().find(uid).orElseThrow().content();
+    return JmapMailIds.of(id);
+  }
+
+  /** What a blob holds. */
+  String blob(String blobId) {
+    return EmailBlobReader.open(context, blobId)
+        .toCompletableFuture()
+        .join()
+        .orElseThrow()
+        .bytes()
+        .runWith(Sink.fold(ByteString.emptyByteString(), ByteString::concat), system)
+        .toCompletableFuture()
+        .join()
+        .utf8String();
+  }
+
+  static JsonNode json(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Calls a method, whose arguments are these and the account's id. */
+  JsonNode call(String name, String arguments) {
+    JmapMethod method =
+        MailMethods.ALL.stream().filter(m -> m.name().equals(name)).findFirst().orElseThrow();
+    ObjectNode all = (ObjectNode) json(arguments);
+    all.put("accountId", context.accountId());
+    try {
+      JmapMethodResult answer =
+          method
+              .invoke(new MethodArguments(all), context)
+              .toCompletableFuture()
+              .get(30, TimeUnit.SECONDS);
+      assertThat(answer.arguments().path("accountId").asText()).isEqualTo(context.accountId());
+      return json(answer.arguments().toString());
+    } catch (java.util.concurrent.ExecutionException e) {
+      throw JmapMethodException.of(e);
+    } catch (InterruptedException | java.util.concurrent.TimeoutException e) {
+      throw new AssertionError("no answer", e);
+    }
+  }
+
+  /** The responses to a whole request, whose calls are written with ' for ". */
+  JsonNode request(String calls) {
+    return request("'urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:mail'", calls);
+  }
+
+  /** The same for a client that knows these capabilities. */
+  JsonNode request(String using, String calls) {
+    JsonNode request =
+        json(
+            ("{'using': ["
+                    + using
+                    + "], 'methodCalls': "
+                    + calls.replace("'ACCOUNT'", "'" + context.accountId() + "'")
+                    + "}")
+                .replace('\'', '"'));
+    return new JmapProcessor(context.ports(), context.settings(), context.uploads())
+        .process(JmapRequest.read(request), account, "state")
+        .toCompletableFuture()
+        .join()
+        .json()
+        .get("methodResponses");
+  }
+
+  /** The type of the error that a call is answered by. */
+  String error(String name, String arguments) {
+    Throwable thrown = catchThrowable(() -> call(name, arguments));
+    assertThat(thrown).isInstanceOf(JmapMethodException.class);
+    return ((JmapMethodException) thrown).type();
+  }
+
+  @Override
+  public void close() {
+    system.terminate();
+  }
+}

@@ -1,0 +1,202 @@
+package dev.staffetta.jmap.mail;
+
+import static dev.staffetta.jmap.mail.JmapAccountFixture.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Identities and submissions as RFC 8621 6 and 7 have them, and devices as RFC 8620 7.2 does. */
+class SubmissionAndPushTest {
+  private static final String ALL =
+      "'urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:mail', 'urn:ietf:params:jmap:submission'";
+
+  private final JmapAccountFixture alice = new JmapAccountFixture();
+  private final String draft =
+      alice.put("Drafts", "From: alice@example.com\nTo: alice@example.com\nSubject: one\n\nhi\n");
+
+  @AfterEach
+  void close() {
+    alice.close();
+  }
+
+  /** Calls a method, whose arguments are written with ' for ". */
+  private JsonNode call(String method, String arguments) {
+    return alice
+        .request(ALL, "[['%s', {'accountId': 'ACCOUNT'%s}, '0']]".formatted(method, arguments))
+        .at("/0/1");
+  }
+
+  private String identity() {
+    return call("Identity/get", "").at("/list/0/id").asText();
+  }
+
+  private JsonNode send(String more) {
+    return call(
+        "EmailSubmission/set",
+        ", 'create': {'s': {'identityId': '%s', 'emailId': '%s'%s}}"
+            .formatted(identity(), draft, more));
+  }
+
+  private String sent() {
+    JsonNode answer = send("");
+    assertThat(answer.get("notCreated").isNull()).as("%s", answer).isTrue();
+    return answer.at("/created/s/id").asText();
+  }
+
+  @Test
+  void whoSendsIsToldAllThatHeDidNotSay() {
+    JsonNode created = send("").at("/created/s");
+    assertThat(created.properties().stream().map(each -> each.getKey()))
+        .containsExactlyInAnyOrder(
+            "id",
+            "threadId",
+            "envelope",
+            "sendAt",
+            "undoStatus",
+            "deliveryStatus",
+            "dsnBlobIds",
+            "mdnBlobIds");
+    assertThat(created.at("/envelope/rcptTo/0/email").asText()).isEqualTo("alice@example.com");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'sendAt': '2099-01-01T00:00:00Z'", "'undoStatus': 'pending'", "'x': 1"})
+  void whatIsNotTheClientsToSayIsRefusedAndNothingIsSent(String wrong) {
+    JsonNode answer = send(", " + wrong);
+    assertThat(answer.at("/notCreated/s/type").asText()).isEqualTo("invalidProperties");
+    assertThat(answer.at("/notCreated/s/properties"))
+        .isEqualTo(json("[\"" + wrong.substring(1, wrong.indexOf(':') - 1) + "\"]"));
+    assertThat(alice.memory().view(alice.folder("INBOX")).messages().isEmpty()).isTrue();
+  }
+
+  /** RFC 8621 7.5: the limit comes with the error, also where the mail is to wait. */
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "{'HOLDFOR': '100'}"})
+  void whoWritesToTooManyIsToldHowManyThereMayBe(String parameters) {
+    String many =
+        IntStream.range(0, 2000)
+            .mapToObj(i -> "{'email': 'a" + i + "@example.com'}")
+            .collect(Collectors.joining(", "));
+    JsonNode error =
+        send(", 'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': %s}, 'rcptTo': [%s]}"
+                .formatted(parameters, many))
+            .at("/notCreated/s");
+    assertThat(error.get("type").asText()).isEqualTo("tooManyRecipients");
+    assertThat(error.get("maxRecipients").intValue()).isBetween(1, 1999);
+  }
+
+  @Test
+  void aSubmissionThatIsSentBackIsAsItWas() {
+    String id = sent();
+    JsonNode there = call("EmailSubmission/get", ", 'ids': ['" + id + "']").at("/list/0");
+    JsonNode same =
+        alice.request(
+            ALL,
+            "[['EmailSubmission/set', {'accountId': 'ACCOUNT', 'update': {'%s': %s}}, '0']]"
+                .formatted(id, there.toString().replace('"', '\'')));
+    assertThat(same.at("/0/1/updated").has(id)).as("%s", same).isTrue();
+    assertThat(same.at("/0/1/newState")).isEqualTo(same.at("/0/1/oldState"));
+    JsonNode other =
+        call("EmailSubmission/set", ", 'update': {'%s': {'emailId': 'M1'}}".formatted(id));
+    assertThat(other.at("/notUpdated/" + id + "/properties")).isEqualTo(json("[\"emailId\"]"));
+    JsonNode late =
+        call("EmailSubmission/set", ", 'update': {'%s': {'undoStatus': 'canceled'}}".formatted(id));
+    assertThat(late.at("/notUpdated/" + id + "/type").asText()).isEqualTo("cannotUnsend");
+  }
+
+  /** RFC 8620 5.2: where there are more than the client wants, it is told of some at a time. */
+  @Test
+  void changesComeAFewAtATime() {
+    String state = call("EmailSubmission/get", "").get("state").asText();
+    List<String> sent = new ArrayList<>(List.of(sent(), sent(), sent()));
+    call("EmailSubmission/set", ", 'destroy': ['" + sent.get(0) + "']");
+    List<String> told = new ArrayList<>();
+    JsonNode changes;
+    do {
+      changes =
+          call("EmailSubmission/changes", ", 'maxChanges': 1, 'sinceState': '%s'".formatted(state));
+      assertThat(changes.at("/created").size() + changes.at("/destroyed").size()).isEqualTo(1);
+      changes.get("created").forEach(id -> told.add(id.asText()));
+      changes.get("destroyed").forEach(id -> told.add("-" + id.asText()));
+      state = changes.get("newState").asText();
+    } while (changes.get("hasMoreChanges").booleanValue());
+    assertThat(told).containsExactly(sent.get(1), sent.get(2), "-" + sent.get(0));
+    assertThat(call("EmailSubmission/get", "").get("state").asText()).isEqualTo(state);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      delimiter = '|',
+      textBlock =
+          """
+          EmailSubmission/query | 'filter': {'before': 'yesterday'} | invalidArguments
+          EmailSubmission/query | 'filter': {'emailIds': 'M1'}      | invalidArguments
+          EmailSubmission/query | 'filter': {'colour': 'red'}       | unsupportedFilter
+          EmailSubmission/query | 'sort': [{'property': 'colour'}]  | unsupportedSort
+          """)
+  void whatCannotBeAskedIsRefusedWhetherThereIsAnythingOrNot(
+      String method, String arguments, String error) {
+    assertThat(call(method, ", " + arguments).get("type").asText()).isEqualTo(error);
+  }
+
+  @Test
+  void anIdentityMayBeSentBackWhole() {
+    ObjectNode identity = (ObjectNode) call("Identity/get", "").at("/list/0");
+    String id = identity.get("id").asText();
+    identity.put("name", "Alice");
+    String patch = identity.toString().replace('"', '\'');
+    JsonNode answer = call("Identity/set", ", 'update': {'%s': %s}".formatted(id, patch));
+    assertThat(answer.get("updated").has(id)).as("%s", answer).isTrue();
+    JsonNode not =
+        call(
+            "Identity/set",
+            ", 'update': {'%s': {'id': 'I1', 'mayDelete': true, 'name': 'A'}}".formatted(id));
+    assertThat(not.at("/notUpdated/" + id + "/properties"))
+        .containsExactlyInAnyOrder(json("\"id\""), json("\"mayDelete\""));
+    assertThat(call("Identity/get", "").at("/list/0/name").asText()).isEqualTo("Alice");
+  }
+
+  private JsonNode devices(String method, String arguments) {
+    return alice.request(ALL, "[['%s', {%s}, '0']]".formatted(method, arguments)).at("/0/1");
+  }
+
+  /** RFC 8620 7.2.2. */
+  @Test
+  void aDeviceMaySendBackWhatItHas() {
+    JsonNode created =
+        devices(
+                "PushSubscription/set",
+                "'create': {'d': {'deviceClientId': 'phone', 'url': 'https://push.example.com/1'}}")
+            .at("/created/d");
+    assertThat(created.has("expires")).isTrue();
+    for (String none : List.of("keys", "types", "verificationCode")) {
+      assertThat(created.path(none).isNull()).as(none).isTrue();
+    }
+    String id = created.get("id").asText();
+    ObjectNode there = (ObjectNode) devices("PushSubscription/get", "").at("/list/0");
+    there.putArray("types").add("Email");
+    String set = "'update': {'%s': %s}";
+    JsonNode answer =
+        devices("PushSubscription/set", set.formatted(id, there.toString().replace('"', '\'')));
+    assertThat(answer.get("updated").has(id)).as("%s", answer).isTrue();
+    for (String wrong :
+        List.of("'deviceClientId': 'other'", "'url': 'https://x.example'", "'types': [1]")) {
+      JsonNode not = devices("PushSubscription/set", set.formatted(id, "{" + wrong + "}"));
+      assertThat(not.at("/notUpdated/" + id + "/properties/0").asText())
+          .isEqualTo(wrong.substring(1, wrong.indexOf(':') - 1));
+    }
+    assertThat(devices("PushSubscription/get", "").at("/list/0/types"))
+        .isEqualTo(json("[\"Email\"]"));
+  }
+}

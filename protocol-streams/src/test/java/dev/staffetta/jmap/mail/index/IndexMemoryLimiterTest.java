@@ -1,0 +1,135 @@
+package dev.staffetta.jmap.mail.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.VisibilityChange;
+import dev.staffetta.ports.EmailIndex.EmailList;
+import dev.staffetta.ports.memory.MemoryMailSystem;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class IndexMemoryLimiterTest {
+  private final ActorSystem system = ActorSystem.create("index-memory");
+  private final MemoryMailSystem mail = new MemoryMailSystem();
+
+  @AfterEach
+  void close() {
+    system.terminate();
+  }
+
+  /** Remembers threads, and counts how often an index asked for all of them: it began anew. */
+  private static final class CountingMemory implements EmailMetadataStore {
+    private final Map<ContentId, ThreadAssignment> threads = new HashMap<>();
+    private final AtomicInteger beginnings = new AtomicInteger();
+
+    @Override
+    public CompletionStage<Versions> versions(Collection<Long> mailboxes) {
+      return CompletableFuture.completedStage(
+          new Versions(1, mailboxes.stream().collect(Collectors.toMap(m -> m, m -> 1L))));
+    }
+
+    @Override
+    public synchronized CompletionStage<Done> threads(Consumer<ThreadAssignment> known) {
+      beginnings.incrementAndGet();
+      threads.values().forEach(known);
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+
+    @Override
+    public synchronized CompletionStage<List<Optional<ThreadAssignment>>> threads(
+        List<ContentId> mails) {
+      return CompletableFuture.completedStage(
+          mails.stream().map(id -> Optional.ofNullable(threads.get(id))).toList());
+    }
+
+    @Override
+    public synchronized CompletionStage<Done> saveThreads(List<ThreadAssignment> some) {
+      some.forEach(one -> threads.put(one.mail(), one));
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+
+    @Override
+    public CompletionStage<List<VisibilityChange>> visibilityChanges(
+        long mailbox, long sinceModseq) {
+      return CompletableFuture.completedStage(List.of());
+    }
+  }
+
+  private record Indexed(AccountEmailIndex index, CountingMemory memory, ContentId id) {
+    EmailList ask() throws Exception {
+      return index.mails(List.of(id)).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    }
+  }
+
+  private Indexed index(String name, IndexMemoryLimiter room) {
+    AccountId account = mail.addAccount(name + "@example.com", "secret");
+    mail.put(
+        mail.folder(account, "INBOX"),
+        ByteString.fromString("Subject: x\r\n\r\n"),
+        Set.of(),
+        Instant.EPOCH);
+    ContentId id = mail.view(mail.folder(account, "INBOX")).messages().get(1).content();
+    Materializer materializer = SystemMaterializer.get(system).materializer();
+    CountingMemory memory = new CountingMemory();
+    AccountEmailIndex index =
+        new AccountEmailIndex(
+            account,
+            memory,
+            new AccountEmailIndex.IndexEnvironment(
+                mail.folders(),
+                mail.mailboxes(),
+                mail.contents(),
+                new EmailSearchTextCache(mail.contents(), materializer, 1000),
+                room,
+                materializer,
+                materializer.executionContext()));
+    return new Indexed(index, memory, id);
+  }
+
+  @Test
+  void whoWasAskedLongestAgoForgetsAndKnowsAgain() throws Exception {
+    IndexMemoryLimiter roomForTwo = new IndexMemoryLimiter(25_000);
+    List<Indexed> all = new ArrayList<>();
+    for (String name : List.of("alice", "bob", "carol")) {
+      all.add(index(name, roomForTwo));
+    }
+    EmailList before = all.get(0).ask();
+    all.get(1).ask();
+    all.get(0).ask();
+    assertThat(all.get(0).memory().beginnings).hasValue(1);
+    all.get(2).ask();
+    assertThat(all.get(0).ask()).isEqualTo(before);
+    assertThat(all.get(0).memory().beginnings).hasValue(1);
+    all.get(1).ask();
+    assertThat(all.get(1).memory().beginnings).hasValue(2);
+  }
+
+  @Test
+  void anIndexThatHasNoRoomIsNotMadeAnewForEachQuestion() throws Exception {
+    Indexed large = index("alice", new IndexMemoryLimiter(10));
+    large.ask();
+    large.ask();
+    assertThat(large.memory().beginnings).hasValue(1);
+  }
+}

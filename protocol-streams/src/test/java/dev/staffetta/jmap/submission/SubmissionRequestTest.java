@@ -1,0 +1,68 @@
+package dev.staffetta.jmap.submission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.SetError;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.mime.MessageParser;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+
+/** RFC 8621 7 and 7.5. */
+class SubmissionRequestTest {
+  private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
+
+  private static ObjectNode json(String text) {
+    return (ObjectNode) JmapJson.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static MessageEnvelope mail(String header) {
+    return MessageParser.parse(ByteString.fromString(header + "\r\n\r\n")).envelope();
+  }
+
+  private static SubmissionRequest read(String wanted, String header) {
+    return SubmissionRequest.read(
+        json(wanted), json("{'email': 'alice@example.com'}"), mail(header), NOW);
+  }
+
+  private static SetError error(String wanted, String header) {
+    return catchThrowableOfType(
+            SubmissionRequest.InvalidSubmissionException.class, () -> read(wanted, header))
+        .error();
+  }
+
+  @Test
+  void everybodyInTheHeaderGetsItOnce() {
+    String header = "To: b@example.com, c@example.com\r\nCc: b@example.com\r\nBcc: d@example.com";
+    assertThat(read("{'envelope': null}", header).recipients())
+        .extracting(Object::toString)
+        .containsExactly("b@example.com", "c@example.com", "d@example.com");
+  }
+
+  @Test
+  void whoHasNoAddressIsNamed() {
+    SetError error =
+        error(
+            "{'envelope': {'mailFrom': {'email': 'alice@example.com'}, 'rcptTo':"
+                + " [{'email': 'b@example.com'}, {'email': 'not one'}, {'email': 'b@'}]}}",
+            "To: b@example.com");
+    assertThat(error.type()).isEqualTo("invalidRecipients");
+    assertThat(error.json().get("invalidRecipients")).hasToString("[\"not one\",\"b@\"]");
+  }
+
+  @Test
+  void somebodyHasToGetIt() {
+    assertThat(error("{}", "From: alice@example.com").type()).isEqualTo("noRecipients");
+    assertThat(
+            error(
+                    "{'envelope': {'mailFrom': {'email': 'alice@example.com'}, 'rcptTo': []}}",
+                    "To: b@example.com")
+                .type())
+        .isEqualTo("noRecipients");
+  }
+}

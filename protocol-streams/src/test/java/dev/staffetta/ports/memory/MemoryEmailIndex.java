@@ -1,0 +1,187 @@
+package dev.staffetta.ports.memory;
+
+import dev.staffetta.jmap.mail.index.AccountEmailIndex;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore;
+import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
+import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.model.VisibilityChange;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.ports.Mailboxes.Access;
+import dev.staffetta.ports.OpenMailbox;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.stream.Materializer;
+
+/** The index of mails over the mailboxes in memory. */
+final class MemoryEmailIndex implements EmailIndex {
+  private static final long MAX_TEXTS = 1_000_000;
+  private static final long MAX_INDEXES = 100_000_000;
+
+  private final MemoryMailSystem mail;
+  private final AccountEmailIndex.IndexEnvironment around;
+  private final Map<AccountId, AccountEmailIndex> indexes = new ConcurrentHashMap<>();
+
+  MemoryEmailIndex(MemoryMailSystem mail, Materializer materializer) {
+    this.mail = mail;
+    this.around =
+        new AccountEmailIndex.IndexEnvironment(
+            mail.folders(),
+            mail.mailboxes(),
+            mail.contents(),
+            new EmailSearchTextCache(mail.contents(), materializer, MAX_TEXTS),
+            new IndexMemoryLimiter(MAX_INDEXES),
+            materializer,
+            materializer.executionContext());
+  }
+
+  private AccountEmailIndex index(AccountId account) {
+    return indexes.computeIfAbsent(
+        account, unmet -> new AccountEmailIndex(account, new Memory(account), around));
+  }
+
+  /** Hears of messages, not of folders that come or go. */
+  @Override
+  public Runnable subscribe(AccountId account, Consumer<AccountStates> listener) {
+    Runnable look = () -> index(account).states().thenAccept(listener);
+    List<OpenMailbox> open = new CopyOnWriteArrayList<>();
+    mail.folders()
+        .tree(account)
+        .thenAccept(
+            tree ->
+                tree.folders().values().stream()
+                    .flatMap(folder -> folder.mailbox().stream())
+                    .forEach(
+                        id ->
+                            mail.mailboxes()
+                                .open(id, Access.READ_ONLY, event -> look.run())
+                                .thenAccept(open::add)))
+        .thenRun(look);
+    return () -> open.forEach(OpenMailbox::close);
+  }
+
+  @Override
+  public CompletionStage<EmailList> emails(AccountId account, List<ContentId> ids) {
+    return index(account).mails(ids);
+  }
+
+  @Override
+  public CompletionStage<ThreadList> threads(AccountId account, List<Long> ids) {
+    return index(account).threads(ids);
+  }
+
+  @Override
+  public CompletionStage<FolderList> folders(AccountId account) {
+    return index(account).folders();
+  }
+
+  @Override
+  public CompletionStage<EmailChangeList> changes(AccountId account, String since, int most) {
+    return index(account).changes(since, most);
+  }
+
+  @Override
+  public CompletionStage<ThreadChanges> threadChanges(AccountId account, String since, int most) {
+    return index(account).threadChanges(since, most);
+  }
+
+  @Override
+  public CompletionStage<FolderChanges> folderChanges(AccountId account, String since, int most) {
+    return index(account).folderChanges(since, most);
+  }
+
+  @Override
+  public CompletionStage<QueryResult> find(
+      AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window) {
+    return index(account).find(query, window);
+  }
+
+  @Override
+  public CompletionStage<QueryDelta> findChanges(
+      AccountId account, EmailSearchQuery query, String since, Optional<ContentId> upTo, int most) {
+    return index(account).findChanges(query, since, upTo, most);
+  }
+
+  @Override
+  public CompletionStage<List<Long>> threadsOf(AccountId account, List<ContentId> messages) {
+    return index(account).threadsOf(messages);
+  }
+
+  /** What is kept of an account beside its mailboxes. */
+  private final class Memory implements EmailMetadataStore {
+    private final AccountId account;
+
+    Memory(AccountId account) {
+      this.account = account;
+    }
+
+    private MemoryAccount owner() {
+      return mail.account(account);
+    }
+
+    private <T> CompletionStage<T> now(java.util.function.Supplier<T> work) {
+      CompletableFuture<T> answer = new CompletableFuture<>();
+      mail.locked(() -> answer.complete(work.get()));
+      return answer;
+    }
+
+    @Override
+    public CompletionStage<Versions> versions(Collection<Long> mailboxes) {
+      return now(
+          () -> {
+            Map<Long, Long> versions = new HashMap<>();
+            for (long number : mailboxes) {
+              MemoryMailbox mailbox = owner().mailboxes.get(number);
+              versions.put(number, mailbox == null ? -1 : mailbox.view().highestModseq());
+            }
+            return new Versions(Objects.hash(owner().folders, owner().subscriptions), versions);
+          });
+    }
+
+    @Override
+    public CompletionStage<Done> threads(Consumer<ThreadAssignment> known) {
+      return now(
+          () -> {
+            owner().threads.values().forEach(known);
+            return Done.getInstance();
+          });
+    }
+
+    @Override
+    public CompletionStage<List<Optional<ThreadAssignment>>> threads(List<ContentId> mails) {
+      return now(
+          () -> mails.stream().map(id -> Optional.ofNullable(owner().threads.get(id))).toList());
+    }
+
+    @Override
+    public CompletionStage<Done> saveThreads(List<ThreadAssignment> threads) {
+      return now(
+          () -> {
+            threads.forEach(one -> owner().threads.put(one.mail(), one));
+            return Done.getInstance();
+          });
+    }
+
+    @Override
+    public CompletionStage<List<VisibilityChange>> visibilityChanges(
+        long mailbox, long sinceModseq) {
+      return now(
+          () ->
+              owner().passages.getOrDefault(mailbox, List.of()).stream()
+                  .filter(passage -> passage.modseq() > sinceModseq)
+                  .toList());
+    }
+  }
+}

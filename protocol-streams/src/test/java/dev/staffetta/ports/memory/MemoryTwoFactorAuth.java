@@ -1,0 +1,71 @@
+package dev.staffetta.ports.memory;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.TwoFactorAuth;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Every device shows {@link MemoryMailSystem#CODE}, always. */
+final class MemoryTwoFactorAuth implements TwoFactorAuth {
+  private final MemoryMailSystem mail;
+
+  MemoryTwoFactorAuth(MemoryMailSystem mail) {
+    this.mail = mail;
+  }
+
+  @Override
+  public CompletionStage<Boolean> isEnabled(AccountId account) {
+    return mail.call(PortCall.SECOND_FACTORS, () -> mail.account(account).wantsCode);
+  }
+
+  @Override
+  public CompletionStage<Enrolment> enrol(AccountId account) {
+    return mail.call(
+        PortCall.SECOND_FACTORS,
+        () -> {
+          requireOff(mail.account(account));
+          return new Enrolment(
+              "SECRET", URI.create("otpauth://totp/" + account + "?secret=SECRET"));
+        });
+  }
+
+  @Override
+  public CompletionStage<List<String>> confirm(
+      AccountId account, String code, Optional<String> keptSession) {
+    return mail.call(
+        PortCall.SECOND_FACTORS,
+        () -> {
+          requireOff(mail.account(account));
+          if (!code.equals(MemoryMailSystem.CODE)) {
+            throw new Refusal(Refusal.Code.NOPERM, "the code is wrong");
+          }
+          mail.account(account).wantsCode = true;
+          mail.pages
+              .entrySet()
+              .removeIf(
+                  page ->
+                      page.getValue().equals(account)
+                          && !keptSession.equals(Optional.of(page.getKey())));
+          return List.of("recovery-code");
+        });
+  }
+
+  private static void requireOff(MemoryAccount account) {
+    if (account.wantsCode) {
+      throw new Refusal(Refusal.Code.ALREADYEXISTS, "the account has a second factor already");
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> disable(AccountId account) {
+    return mail.call(
+        PortCall.SECOND_FACTORS,
+        () -> {
+          mail.account(account).wantsCode = false;
+          return null;
+        });
+  }
+}

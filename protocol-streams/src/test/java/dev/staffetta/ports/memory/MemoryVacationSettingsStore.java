@@ -1,0 +1,31 @@
+package dev.staffetta.ports.memory;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.VacationSettings;
+import dev.staffetta.ports.VacationSettingsStore;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/** {@link VacationSettingsStore} in a map; nobody answers. */
+public final class MemoryVacationSettingsStore implements VacationSettingsStore {
+  private final Map<AccountId, VacationSettings> notices = new HashMap<>();
+
+  @Override
+  public synchronized CompletionStage<VacationSettings> settings(AccountId account) {
+    return CompletableFuture.completedStage(notices.getOrDefault(account, VacationSettings.NONE));
+  }
+
+  @Override
+  public synchronized CompletionStage<VacationSettings> change(
+      AccountId account, UnaryOperator<VacationSettings> change) {
+    try {
+      notices.put(account, change.apply(notices.getOrDefault(account, VacationSettings.NONE)));
+      return settings(account);
+    } catch (RuntimeException refusal) {
+      return CompletableFuture.failedStage(refusal);
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package dev.staffetta.smtp.session;
+
+import static dev.staffetta.smtp.session.SmtpFixture.AUTH;
+import static dev.staffetta.smtp.session.SmtpFixture.ENVELOPE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.InboundChecker.Arrival;
+import dev.staffetta.ports.InboundChecker.CheckResult;
+import dev.staffetta.ports.InboundChecker.MessageCheck;
+import dev.staffetta.ports.InboundChecker.Rejection;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.session.SmtpFixture.Client;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Mail from other servers is judged before it is taken. */
+class SmtpInboundChecksTest {
+  private final SmtpFixture fixture = new SmtpFixture();
+  private final List<Arrival> arrivals = new ArrayList<>();
+  private CheckResult judgement = taken("", false);
+
+  /** Keeps all but the letter x, and holds back a line. */
+  private final InboundChecker examiner =
+      new InboundChecker() {
+        @Override
+        public CompletionStage<Duration> greetingDelay(InetAddress client) {
+          return CompletableFuture.completedStage(Duration.ZERO);
+        }
+
+        @Override
+        public Duration recordOffence(InetAddress client, Offence offence) {
+          return Duration.ZERO;
+        }
+
+        @Override
+        public MessageCheck begin(Arrival arrival) {
+          arrivals.add(arrival);
+          return new MessageCheck() {
+            @Override
+            public ByteString take(ByteString octets) {
+              return ByteString.fromString(octets.utf8String().replace("x", ""));
+            }
+
+            @Override
+            public ByteString finish() {
+              return ByteString.fromString("held back\r\n");
+            }
+
+            @Override
+            public CompletionStage<CheckResult> evaluate(
+                Envelope envelope, SpooledMessage message) {
+              return CompletableFuture.completedStage(judgement);
+            }
+          };
+        }
+      };
+
+  private static CheckResult taken(String fields, boolean isJunk) {
+    return new CheckResult(Optional.empty(), ByteString.fromString(fields), isJunk);
+  }
+
+  @AfterEach
+  void nothingStaysInTheSpool() {
+    assertThat(fixture.mail.spooled()).isZero();
+  }
+
+  private String send(String... message) {
+    fixture.examiner = Optional.of(examiner);
+    Client client = fixture.connect(SmtpRole.RECEIVE, InMemoryConnection.fromAfar(true));
+    client.send("EHLO client.example.net\r\n" + ENVELOPE);
+    client.lines("DATA");
+    return client.lines(message);
+  }
+
+  @Test
+  void whatIsFoundStandsAtTheTopAndWhatIsTakenOutIsGone() {
+    judgement = taken("Found: this\r\n", false);
+    assertThat(send("Subject: axb", "", "text", ".")).startsWith("250");
+    assertThat(fixture.inbox(fixture.alice))
+        .singleElement()
+        .asString()
+        .startsWith("Return-Path: <c@example.net>\r\nFound: this\r\nReceived: ")
+        .endsWith("Subject: ab\r\n\r\ntet\r\nheld back\r\n");
+    assertThat(arrivals)
+        .singleElement()
+        .satisfies(
+            arrival -> {
+              assertThat(arrival.greeting()).isEqualTo("client.example.net");
+              assertThat(arrival.client().getHostAddress()).isEqualTo("192.0.2.1");
+              assertThat(arrival.sender()).contains(new MailAddress("c", "example.net"));
+            });
+  }
+
+  @Test
+  void junkIsDeliveredAsJunk() {
+    judgement = taken("", true);
+    assertThat(send("Subject: a", "", ".")).startsWith("250");
+    assertThat(fixture.mail.delivered()).singleElement().matches(envelope -> envelope.isJunk());
+  }
+
+  @Test
+  void whatIsRefusedIsNotDeliveredAndTheClientHearsWhy() {
+    judgement =
+        new CheckResult(
+            Optional.of(new Rejection("5.7.26", "forged")), ByteString.emptyByteString(), false);
+    assertThat(send("Subject: a", "", ".")).isEqualTo("550 5.7.26 forged");
+    judgement =
+        new CheckResult(
+            Optional.of(new Rejection("4.7.1", "later")), ByteString.emptyByteString(), false);
+    assertThat(send("Subject: a", "", ".")).isEqualTo("451 4.7.1 later");
+    assertThat(fixture.inbox(fixture.alice)).isEmpty();
+  }
+
+  @Test
+  void whoHasAnAccountIsNotJudged() {
+    fixture.examiner = Optional.of(examiner);
+    Client client = fixture.connect(SmtpRole.SUBMISSION);
+    client.send("EHLO client.example.net\r\n" + AUTH);
+    client.lines("MAIL FROM:<alice@example.com>", "RCPT TO:<bob@example.com>", "DATA");
+    assertThat(client.lines("From: alice@example.com", "", "xx", ".")).startsWith("250");
+    assertThat(arrivals).isEmpty();
+    assertThat(fixture.inbox(fixture.bob)).singleElement().asString().endsWith("xx\r\n");
+  }
+
+  /** One that lets clients wait until the test says so. */
+  private static final class PatientExaminer implements InboundChecker {
+    private final CompletableFuture<Duration> welcome = new CompletableFuture<>();
+    private final List<Offence> offences = new ArrayList<>();
+
+    @Override
+    public CompletionStage<Duration> greetingDelay(InetAddress client) {
+      return welcome;
+    }
+
+    @Override
+    public Duration recordOffence(InetAddress client, Offence offence) {
+      offences.add(offence);
+      return Duration.ZERO;
+    }
+
+    @Override
+    public MessageCheck begin(Arrival arrival) {
+      throw new AssertionError("there is no mail");
+    }
+  }
+
+  @Test
+  void whoTalksBeforeHeIsGreetedIsServedAndKnownForIt() {
+    PatientExaminer patient = new PatientExaminer();
+    fixture.examiner = Optional.of(patient);
+    InMemoryConnection<?, ?, ?, ?, ?> hasty =
+        InMemoryConnection.open(
+            new SmtpProtocol(fixture.service(SmtpRole.RECEIVE), code -> {}),
+            InMemoryConnection.fromAfar(true));
+    assertThat(hasty.unread().utf8String()).isEmpty();
+    hasty.send(ByteString.fromString("EHLO hasty.example\r\n"));
+    assertThat(hasty.unread().utf8String()).startsWith("220 mx.example.com").contains("\r\n250");
+    assertThat(patient.offences).containsExactly(InboundChecker.Offence.TALKS_BEFORE_GREETING);
+    hasty.close();
+  }
+
+  @Test
+  void whoTriesUnknownRecipientsIsKnownForIt() {
+    PatientExaminer patient = new PatientExaminer();
+    patient.welcome.complete(Duration.ZERO);
+    fixture.examiner = Optional.of(patient);
+    Client client = fixture.connect(SmtpRole.RECEIVE, InMemoryConnection.fromAfar(true));
+    client.send("EHLO client.example.net\r\n");
+    assertThat(client.lines("MAIL FROM:<>", "RCPT TO:<nobody@example.com>")).startsWith("550");
+    assertThat(patient.offences).containsExactly(InboundChecker.Offence.UNKNOWN_RECIPIENT);
+  }
+}
