@@ -44,6 +44,8 @@ public final class MaildropLease extends AbstractBehavior<Object> {
   }
 
   /**
+   * Creates the actor that takes the maildrop lock and holds it.
+   *
    * @param locked completes when the lock is held, or fails
    */
   public static Behavior<Object> create(

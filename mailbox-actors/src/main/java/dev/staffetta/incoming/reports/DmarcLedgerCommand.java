@@ -21,7 +21,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.ToIntFunction;
@@ -139,7 +138,7 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
                   .filter(report -> report.policy().domain().equals(domain))
                   .toList());
       latest.sort(Comparator.comparing(ReceivedDmarcReport::end).reversed());
-      Map<ReceivedDmarcReport, Integer> sizes = new IdentityHashMap<>();
+      IdentityHashMap<ReceivedDmarcReport, Integer> sizes = new IdentityHashMap<>();
       latest.forEach(
           report -> sizes.put(report, DmarcReportProtoMapper.report(report).getSerializedSize()));
       ToIntFunction<List<ReceivedDmarcReport>> bytes =
