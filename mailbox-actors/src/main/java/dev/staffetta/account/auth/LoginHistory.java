@@ -1,8 +1,8 @@
 package dev.staffetta.account.auth;
 
+import com.google.common.cache.CacheBuilder;
 import dev.staffetta.model.AccountId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -28,12 +28,10 @@ final class LoginHistory {
    * From where owners come. Only who logs in gets in here: made-up names make nobody forgotten.
    * Guarded by this, as the next two.
    */
-  private final Map<AccountAndClient, KnownClient> known = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<AccountAndClient, KnownClient> known = lruMap(MAX_KNOWN);
 
-  private final Map<AccountAndClient, DecayingCounter> strangers =
-      new LinkedHashMap<>(16, 0.75f, true);
-  private final Map<AccountId, UnknownClientFailures> byAccount =
-      new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<AccountAndClient, DecayingCounter> strangers = lruMap(MAX_FAILED);
+  private final Map<AccountId, UnknownClientFailures> byAccount = lruMap(MAX_FAILED);
 
   private record AccountAndClient(AccountId account, String client) {}
 
@@ -85,7 +83,6 @@ final class LoginHistory {
       return false;
     }
     known.computeIfAbsent(pair, key -> new KnownClient()).lastRight = now;
-    trim(known, MAX_KNOWN);
     return true;
   }
 
@@ -96,7 +93,6 @@ final class LoginHistory {
     KnownClient visits = known.get(pair);
     if (visits == null) {
       strangers.computeIfAbsent(pair, key -> new DecayingCounter()).add();
-      trim(strangers, MAX_FAILED);
     } else {
       visits.failures.add();
     }
@@ -106,14 +102,15 @@ final class LoginHistory {
       // By half as many, so that a line is not told again and again where guessing goes on slowly.
       guesses.isTold &= guesses.failures.now() > mostFailures;
       guesses.failures.add();
-      trim(byAccount, MAX_FAILED);
     }
   }
 
-  private static void trim(Map<?, ?> map, int most) {
-    if (map.size() > most) {
-      map.remove(map.keySet().iterator().next());
-    }
+  private static <K, V> Map<K, V> lruMap(int maximumSize) {
+    return CacheBuilder.newBuilder()
+        .concurrencyLevel(1)
+        .maximumSize(maximumSize)
+        .<K, V>build()
+        .asMap();
   }
 
   /** Whether the account's owner has logged in from there, and nobody guesses from there. */

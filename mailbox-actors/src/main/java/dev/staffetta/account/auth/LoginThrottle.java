@@ -1,12 +1,12 @@
 package dev.staffetta.account.auth;
 
+import com.google.common.cache.CacheBuilder;
 import dev.staffetta.config.AccountSettings.Throttle;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +30,8 @@ final class LoginThrottle {
   private final Throttle settings;
   private final LongSupplier nanoTime;
 
-  /** Those not seen for longest come first; guarded by this. */
-  private final Map<String, Failures> byClient = new LinkedHashMap<>(16, 0.75f, true);
+  /** Evicts the least recently seen address first; guarded by this. */
+  private final Map<String, Failures> byClient;
 
   /** What is known of an address; guarded by the throttle. */
   private static final class Failures {
@@ -55,6 +55,12 @@ final class LoginThrottle {
   LoginThrottle(Throttle settings, LongSupplier nanoTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
+    this.byClient =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(settings.addresses())
+            .<String, Failures>build()
+            .asMap();
   }
 
   /**
@@ -127,11 +133,7 @@ final class LoginThrottle {
   }
 
   private Failures remembered(Range range) {
-    Failures failures = byClient.computeIfAbsent(range.prefix(), k -> new Failures());
-    while (byClient.size() > settings.addresses()) {
-      byClient.remove(byClient.keySet().iterator().next());
-    }
-    return failures;
+    return byClient.computeIfAbsent(range.prefix(), k -> new Failures());
   }
 
   private double forget(Failures failures) {

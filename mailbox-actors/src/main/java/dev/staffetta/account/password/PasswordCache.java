@@ -1,12 +1,12 @@
 package dev.staffetta.account.password;
 
+import com.google.common.cache.CacheBuilder;
 import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import javax.crypto.Mac;
@@ -22,11 +22,10 @@ public final class PasswordCache {
 
   private final SecretKeySpec key;
   private final long keepNanos;
-  private final int capacity;
   private final LongSupplier nanoTime;
 
-  /** Least recently used first; guarded by itself. */
-  private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+  /** Evicts the least recently used entry first. */
+  private final Map<String, Entry> entries;
 
   private record Entry(String hash, long since) {}
 
@@ -35,19 +34,21 @@ public final class PasswordCache {
     new SecureRandom().nextBytes(random);
     this.key = new SecretKeySpec(random, ALGORITHM);
     this.keepNanos = keep.toNanos();
-    this.capacity = capacity;
+    this.entries =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(Math.max(0, capacity))
+            .<String, Entry>build()
+            .asMap();
     this.nanoTime = nanoTime;
   }
 
   /** Whether this password was verified against this very hash of late. */
   public boolean contains(AccountId account, String password, PasswordHash hash) {
-    String digest = digest(account, password);
-    synchronized (entries) {
-      Entry entry = entries.get(digest);
-      return entry != null
-          && entry.hash().equals(hash.toString())
-          && nanoTime.getAsLong() - entry.since() < keepNanos;
-    }
+    Entry entry = entries.get(digest(account, password));
+    return entry != null
+        && entry.hash().equals(hash.toString())
+        && nanoTime.getAsLong() - entry.since() < keepNanos;
   }
 
   /** The password was right. */
@@ -55,21 +56,12 @@ public final class PasswordCache {
     if (keepNanos == 0) {
       return;
     }
-    String digest = digest(account, password);
-    synchronized (entries) {
-      entries.put(digest, new Entry(hash.toString(), nanoTime.getAsLong()));
-      if (entries.size() > capacity) {
-        entries.remove(entries.keySet().iterator().next());
-      }
-    }
+    entries.put(digest(account, password), new Entry(hash.toString(), nanoTime.getAsLong()));
   }
 
   /** The password is right no more. */
   public void forget(AccountId account, String password) {
-    String digest = digest(account, password);
-    synchronized (entries) {
-      entries.remove(digest);
-    }
+    entries.remove(digest(account, password));
   }
 
   private String digest(AccountId account, String password) {

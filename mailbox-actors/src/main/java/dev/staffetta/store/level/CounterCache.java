@@ -1,7 +1,7 @@
 package dev.staffetta.store.level;
 
+import com.google.common.cache.CacheBuilder;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,8 +18,13 @@ final class CounterCache {
   /** Of a partition: some 400 KB. */
   static final int MAX_ENTRIES = 2048;
 
-  /** Longest unused first. Empty: there is no such pair. */
-  private final Map<ByteBuffer, Optional<byte[]>> known = new LinkedHashMap<>(16, 0.75f, true);
+  /** Evicts the least recently used entry first. An empty value means the key is absent. */
+  private final Map<ByteBuffer, Optional<byte[]>> known =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumSize(MAX_ENTRIES)
+          .<ByteBuffer, Optional<byte[]>>build()
+          .asMap();
 
   /** Odd while LevelDB is written to. */
   private long writes;
@@ -38,7 +43,7 @@ final class CounterCache {
     synchronized (this) {
       // What was read while somebody wrote may be old already.
       if (writes == before && writes % 2 == 0) {
-        remember(ByteBuffer.wrap(key.clone()), read.map(byte[]::clone));
+        known.put(ByteBuffer.wrap(key.clone()), read.map(byte[]::clone));
       }
     }
     return read;
@@ -63,16 +68,9 @@ final class CounterCache {
       synchronized (this) {
         writes++;
         if (isWritten) {
-          changes.forEach(this::remember);
+          known.putAll(changes);
         }
       }
-    }
-  }
-
-  private void remember(ByteBuffer key, Optional<byte[]> value) {
-    known.put(key, value);
-    if (known.size() > MAX_ENTRIES) {
-      known.remove(known.keySet().iterator().next());
     }
   }
 }
