@@ -31,6 +31,7 @@
     <leveldb-java.version>0.12</leveldb-java.version>
     <snappy-java.version>0.4</snappy-java.version>
     <guava.version>33.7.2-jre</guava.version>
+    <qrcodegen.version>1.8.0</qrcodegen.version>
     <jsoup.version>1.24.1</jsoup.version>
     <re2j.version>1.8</re2j.version>
     <pcollections.version>4.0.2</pcollections.version>
@@ -135,6 +136,7 @@
       <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>${typesafe-config.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
+      <dependency><groupId>io.nayuki</groupId><artifactId>qrcodegen</artifactId><version>${qrcodegen.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
 
       <!-- What the pages run in browsers; the types that they ask for are for those who build with Node. -->

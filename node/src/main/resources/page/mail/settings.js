@@ -71,10 +71,10 @@ const turnOn = () => begin({
 });
 
 /** Asks for the first code of the device that has just learnt the secret. */
-const confirmDevice = (/** @type {any} */ {secret, uri}) => {
+const confirmDevice = (/** @type {any} */ {secret, uri, qrCode}) => {
   begin({
     title: t('twoFactor'),
-    text: /** @type {any} */ (html`${t('twoFactorScan')}${codeView(uri, t('twoFactor'))}<a href=${uri}>${t('twoFactorOpen')}</a><br>${t('secret')} <code>${secret}</code>`),
+    text: /** @type {any} */ (html`${t('twoFactorScan')}${codeView(qrCode, t('twoFactor'))}<a href=${uri}>${t('twoFactorOpen')}</a><br>${t('secret')} <code>${secret}</code>`),
     button: t('turnOn'),
     fields: [{name: 'code', label: t('code'), complete: 'one-time-code'}],
     run: async ({code}) => {

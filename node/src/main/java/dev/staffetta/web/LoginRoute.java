@@ -223,7 +223,9 @@ final class LoginRoute extends JmapRoute {
                     StatusCodes.OK,
                     JmapJson.object()
                         .put("secret", enrolment.secret())
-                        .put("uri", enrolment.uri().toString())));
+                        .put("uri", enrolment.uri().toString())
+                        .set(
+                            "qrCode", JmapJson.strings(QrCodes.rows(enrolment.uri().toString())))));
   }
 
   private CompletionStage<HttpResponse> confirm(Requester who, JsonNode json) {

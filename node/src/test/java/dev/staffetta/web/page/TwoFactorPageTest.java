@@ -1,11 +1,7 @@
 package dev.staffetta.web.page;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.common.base.Splitter;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
@@ -76,25 +72,5 @@ class TwoFactorPageTest {
     browser().write("dialog input[autocomplete=one-time-code]", recovery.get(1));
     browser().click("dialog .first");
     browser().see(".door [role=alert]", "Log in again");
-  }
-
-  /** The file is what another encoder makes of the same text. */
-  @Test
-  void camerasReadTheSecret() throws Exception {
-    PAGES.arrive(1);
-    try (InputStream file = getClass().getResourceAsStream("/qr-code.txt")) {
-      assertThat(
-              browser()
-                  .runLong(
-                      """
-                      const [text, done] = arguments;
-                      const main = document.querySelector('script[type=module]').src;
-                      import(new URL('../parts/qr.js', main)).then(({squaresOf}) => done(squaresOf(text)
-                        .map(row => row.map(isBlack => isBlack ? '#' : '.').join('') + '\\n').join('')), done);
-                      """,
-                      "otpauth://totp/example.com%3Aanna%40example.com"
-                          + "?secret=JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP&issuer=example.com"))
-          .isEqualTo(new String(file.readAllBytes(), StandardCharsets.UTF_8));
-    }
   }
 }
