@@ -19,12 +19,12 @@ async function loadQuota(/** @type {string} */ address) {
   change({quotas: {...state.quotas, [address]: quota}});
 }
 
-const password = {name: 'password', label: 'Password', type: 'password', hint: 'The command asks for it.'};
+const password = {name: 'password', label: 'Password', type: 'password', hint: 'The command prompts for it.'};
 
 const add = {
   title: 'Add an account',
   button: 'Add account',
-  fields: [{name: 'address', label: 'Address', hint: 'Such as alice@example.com; its domain must be there.'}, password],
+  fields: [{name: 'address', label: 'Address', hint: 'For example alice@example.com. The domain must already exist.'}, password],
   line: (/** @type {any} */ {address}) => `staffetta account add ${word(address || 'ADDRESS')}`,
   run: (/** @type {any} */ values) => ask(`PUT /v1/accounts/${part(values.address)}`, {password: values.password}),
 };
@@ -32,8 +32,8 @@ const add = {
 const bring = {
   title: 'Import accounts',
   button: 'Import',
-  text: 'A line each, as spreadsheets save them: address,password.',
-  fields: [{name: 'lines', label: 'Lines', type: 'area'}],
+  text: 'CSV with one account per line: address,password.',
+  fields: [{name: 'lines', label: 'Accounts (CSV)', type: 'area'}],
   line: () => 'staffetta account import FILE.csv',
   run: async (/** @type {any} */ values) => {
     const lines = values.lines.split(/\r?\n/);
@@ -55,8 +55,8 @@ const alias = {
   title: 'Add an alias',
   button: 'Add alias',
   fields: [
-    {name: 'address', label: 'Address', hint: 'Such as team@example.com; *@example.com takes what nobody else has.'},
-    {name: 'targets', label: 'Leads to', hint: 'One or more addresses.'},
+    {name: 'address', label: 'Address', hint: 'For example team@example.com, or *@example.com for a catch-all.'},
+    {name: 'targets', label: 'Targets', hint: 'One or more addresses.'},
   ],
   line: (/** @type {any} */ {address, targets}) => `staffetta alias add ${word(address || 'ADDRESS')} ${words(targets || 'TARGET').map(word).join(' ')}`,
   run: (/** @type {any} */ {address, targets}) => ask(`POST /v1/aliases/${part(address)}`, {targets: words(targets)}),
@@ -75,28 +75,28 @@ function commands(/** @type {string} */ address, /** @type {any} */ quota) {
   const forward = state.forwards?.find((/** @type {any} */ each) => each.address === address);
   return [
     {
-      title: `Password of ${address}`,
+      title: `Change password for ${address}`,
       button: 'Password',
-      text: 'Whoever is logged in with the old one is logged out within seconds.',
+      text: 'Sessions that used the old password are logged out within seconds.',
       fields: [password],
       line: () => `staffetta account passwd ${word(address)}`,
       run: (/** @type {any} */ values) => ask(`PUT /v1/accounts/${part(address)}/password`, values),
     },
     {
-      title: `Room of ${address}`,
+      title: `Quota for ${address}`,
       button: 'Quota',
-      text: quota ? `${bytes(quota.used)} are used.` : '',
-      fields: [{name: 'size', label: 'GiB', type: 'number', hint: '0: no limit. Nothing: what the settings say.', isOptional: true, value: quota?.limit ? String(+(quota.limit / 2 ** 30).toFixed(3)) : ''}],
+      text: quota ? `${bytes(quota.used)} used.` : '',
+      fields: [{name: 'size', label: 'GiB', type: 'number', hint: 'Enter 0 for unlimited, or leave empty for the configured default.', isOptional: true, value: quota?.limit ? String(+(quota.limit / 2 ** 30).toFixed(3)) : ''}],
       line: (/** @type {any} */ {size}) => `staffetta account quota ${word(address)} ${size === '' ? 'usual' : +size === 0 ? 'unlimited' : `${size}GiB`}`,
       run: (/** @type {any} */ {size}) => ask(`PUT /v1/accounts/${part(address)}/quota`, size === '' ? {} : {limit: Math.round(+size * 2 ** 30)}),
     },
     {
-      title: `Where mail of ${address} goes`,
+      title: `Forwarding for ${address}`,
       button: 'Forward',
-      text: 'Without an address it stays in the mailbox.',
+      text: 'Leave the address empty to turn forwarding off.',
       fields: [
-        {name: 'targets', label: 'Send it to', isOptional: true, value: forward?.targets.join(', ') ?? ''},
-        {name: 'keep', label: 'In the mailbox', value: forward?.keep ? 'keep' : '', options: /** @type {[string, string][]} */ ([['', 'nothing is left'], ['keep', 'a copy stays']])},
+        {name: 'targets', label: 'Forward to', isOptional: true, value: forward?.targets.join(', ') ?? ''},
+        {name: 'keep', label: 'Local copy', value: forward?.keep ? 'keep' : '', options: /** @type {[string, string][]} */ ([['', 'Do not keep a copy'], ['keep', 'Keep a copy']])},
       ],
       line: (/** @type {any} */ {targets, keep}) =>
         `staffetta account forward ${word(address)} ${words(targets).length ? `${words(targets).map(word).join(' ')} --replace${keep ? ' --keep' : ''}` : '--end'}`,
@@ -108,13 +108,13 @@ function commands(/** @type {string} */ address, /** @type {any} */ quota) {
     {
       title: `Remove ${address}`,
       button: 'Remove',
-      text: 'All its mail is deleted, on all nodes, for good.',
+      text: 'This permanently deletes all of the account’s mail on all nodes.',
       isDanger: true,
-      fields: [{name: 'again', label: `Write ${address} to say that you mean it`}],
+      fields: [{name: 'again', label: `Type ${address} to confirm`}],
       line: () => `staffetta account remove ${word(address)}`,
       run: async (/** @type {any} */ {again}) => {
         if (again !== address) {
-          throw new Error(`that is not ${address}`);
+          throw new Error(`The confirmation does not match ${address}`);
         }
         return ask(`DELETE /v1/accounts/${part(address)}`);
       },
@@ -141,14 +141,14 @@ export function accountsView(/** @type {any} */ {accounts, aliases, forwards, qu
       const quota = quotas?.[address];
       return html`<details @toggle=${(/** @type {Event} */ event) => opened(event, address)}>
         <summary><span class="grow cut">${address}</span>${forward ? html`<span class="pill cut">to ${forward.targets.join(', ')}</span>` : ''}</summary>
-        <p class="soft">${quota ? `${bytes(quota.used)} used of ${quota.limit ? bytes(quota.limit) : 'as much as there is'}` : '…'}</p>
+        <p class="soft">${quota ? `${bytes(quota.used)} used of ${quota.limit ? bytes(quota.limit) : 'unlimited storage'}` : '…'}</p>
         <div class="line">${commands(address, quota).map((command) => commandButton(command))}</div>
       </details>`;
     })}</div>
-    ${found.length > MOST ? html`<p class="soft small">The first ${MOST}; search for the others.</p>` : ''}
+    ${found.length > MOST ? html`<p class="soft small">Showing the first ${MOST} accounts. Use search to find others.</p>` : ''}
     <section class="head line"><h1 class="grow">Aliases</h1>${commandButton(alias)}</section>
     ${aliases?.length
       ? html`<div class="card">${aliases.map((/** @type {any} */ each) => html`<p class="line"><span class="grow"><b>${each.address}</b> <span class="soft">to ${each.targets.join(', ')}</span></span>
           ${commandButton(removeAlias(each.address))}</p>`)}</div>`
-      : html`<p class="soft">None yet.</p>`}`;
+      : html`<p class="soft">No aliases.</p>`}`;
 }

@@ -56,7 +56,7 @@ export async function ask(request, body) {
     }
     throw isQuestion
       ? failure
-      : new Refused(`${failure.message}, so nobody can say whether this was done. ${isAnyThere ? 'Look at how things are now, and do it again if it was not' : 'No other node answers here, either'}.`);
+      : new Refused(`${failure.message}, so the change may or may not have been applied. ${isAnyThere ? 'Check the current state and retry if needed' : 'No other node is reachable either'}.`);
   }
 }
 
@@ -73,16 +73,16 @@ async function send(/** @type {string} */ node, /** @type {string} */ request, /
     signal: method === 'GET' ? AbortSignal.timeout(PATIENCE) : undefined,
     body: body === undefined ? undefined : typeof body === 'string' ? body : JSON.stringify(body),
   }).catch(() => {
-    throw new Silent(`${name} does not answer`);
+    throw new Silent(`${name} is not responding`);
   });
   const text = await response.text().catch(() => {
-    throw new Silent(`${name} stopped in the middle of its answer`);
+    throw new Silent(`${name} sent an incomplete response`);
   });
   if (response.status === 401) {
     forgetToken();
   }
   if (!response.ok) {
-    throw new Refused(messageOf(text) ?? `it answered ${response.status}`);
+    throw new Refused(messageOf(text) ?? `the request failed with HTTP status ${response.status}`);
   }
   return response.headers.get('Content-Type')?.startsWith('application/json') ? JSON.parse(text) : text;
 }

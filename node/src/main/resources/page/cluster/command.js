@@ -4,7 +4,7 @@ import {html} from '../parts/html.js';
 /** @typedef {import('../parts/dialog.js').Question & {line: (values: any) => string}} Command */
 
 /** What the dialogs' own buttons say. */
-export const WORDS = {cancel: 'Cancel', copy: 'Copy', copied: 'Copied', show: 'Show the password'};
+export const WORDS = {cancel: 'Cancel', copy: 'Copy', copied: 'Copied', show: 'Show password'};
 
 /** A word of a command line, whatever a stranger wrote. */
 export function word(/** @type {string} */ text) {

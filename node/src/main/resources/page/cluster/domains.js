@@ -20,8 +20,8 @@ async function loadDomain(/** @type {string} */ name) {
 const add = {
   title: 'Add a domain',
   button: 'Add domain',
-  text: 'Mail for it is taken from now on.',
-  fields: [{name: 'name', label: 'Domain', hint: 'Such as example.com.'}],
+  text: 'The cluster starts accepting mail for this domain immediately.',
+  fields: [{name: 'name', label: 'Domain', hint: 'For example example.com.'}],
   line: (/** @type {any} */ {name}) => `staffetta domain add ${word(name || 'NAME')}`,
   run: (/** @type {any} */ {name}) => ask(`PUT /v1/domains/${part(name)}`),
 };
@@ -29,27 +29,27 @@ const add = {
 const remove = (/** @type {string} */ domain) => ({
   title: `Remove ${domain}`,
   button: 'Remove',
-  text: 'No more mail is taken for it. Its accounts must be removed first.',
+  text: 'Mail for this domain will no longer be accepted. Remove its accounts first.',
   isDanger: true,
   line: () => `staffetta domain remove ${word(domain)}`,
   run: () => ask(`DELETE /v1/domains/${part(domain)}`),
 });
 
 const postmaster = (/** @type {string} */ domain, /** @type {any} */ known) => ({
-  title: `Postmaster of ${domain}`,
+  title: `Postmaster for ${domain}`,
   button: 'Postmaster',
-  fields: [{name: 'targets', label: 'Who gets the mail', value: known?.targets.join(', ') ?? ''}],
+  fields: [{name: 'targets', label: 'Recipients', value: known?.targets.join(', ') ?? ''}],
   line: (/** @type {any} */ {targets}) => `staffetta domain postmaster ${word(domain)} ${words(targets).map(word).join(' ')}`,
   run: (/** @type {any} */ {targets}) => ask(`PUT /v1/aliases/${part(`postmaster@${domain}`)}`, {targets: words(targets)}),
 });
 
 const makeKey = (/** @type {string} */ domain) => ({
-  title: `A new key for ${domain}`,
-  button: 'New key',
-  text: 'The domain’s mail is signed with it (DKIM). Publish its DNS record; the first key of its kind signs at once, a later one when you say so.',
+  title: `New DKIM key for ${domain}`,
+  button: 'New DKIM key',
+  text: 'The key signs the domain’s mail. Publish its DNS record. The first key for each algorithm is active immediately; later keys must be activated.',
   fields: [
-    {name: 'algorithm', label: 'Kind', value: 'rsa', options: /** @type {[string, string][]} */ ([['rsa', 'RSA, which all know'], ['ed25519', 'Ed25519, which is short']])},
-    {name: 'selector', label: 'Name', hint: 'Nothing: its kind and the day.', isOptional: true},
+    {name: 'algorithm', label: 'Algorithm', value: 'rsa', options: /** @type {[string, string][]} */ ([['rsa', 'RSA (widely supported)'], ['ed25519', 'Ed25519 (shorter keys)']])},
+    {name: 'selector', label: 'Selector', hint: 'Leave empty to use the algorithm and date.', isOptional: true},
   ],
   line: (/** @type {any} */ {algorithm, selector}) => `staffetta domain dkim ${word(domain)} --algorithm ${algorithm}${selector ? ` --selector ${word(selector)}` : ''}`,
   run: async (/** @type {any} */ {algorithm, selector}) => {
@@ -58,9 +58,9 @@ const makeKey = (/** @type {string} */ domain) => ({
 });
 
 const changeKey = (/** @type {string} */ domain, /** @type {string} */ selector, isRemoval = false) => ({
-  title: `${isRemoval ? 'Forget' : 'Sign with'} the key ${selector}`,
-  button: isRemoval ? 'Forget' : 'Sign with it',
-  text: isRemoval ? '' : 'Only when its DNS record can be read everywhere.',
+  title: `${isRemoval ? 'Remove' : 'Activate'} DKIM key ${selector}`,
+  button: isRemoval ? 'Remove' : 'Activate',
+  text: isRemoval ? '' : 'Activate the key only after its DNS record has propagated.',
   isDanger: isRemoval,
   line: () => `staffetta domain dkim ${word(domain)} --${isRemoval ? 'remove' : 'activate'} ${word(selector)}`,
   run: () => ask(isRemoval ? `DELETE /v1/domains/${part(domain)}/dkim/${part(selector)}` : `POST /v1/domains/${part(domain)}/dkim/${part(selector)}/activate`),
@@ -76,10 +76,10 @@ export const domainsView = (/** @type {any} */ {domains, domain}) => html`
     </details>`)}</div>`;
 
 const detailsView = (/** @type {string} */ name, /** @type {any} */ {keys, postmaster: known}) => html`
-  <p>Mail for its postmaster goes to ${known.targets.length ? known.targets.join(', ') : 'nobody yet'}.</p>
-  ${keys.length ? '' : html`<p class="soft">Its mail is not signed yet: make a key.</p>`}
+  <p>Postmaster mail goes to ${known.targets.length ? known.targets.join(', ') : 'nobody yet'}.</p>
+  ${keys.length ? '' : html`<p class="soft">Mail from this domain is not signed yet. Create a DKIM key.</p>`}
   ${keys.map((/** @type {any} */ key) => html`<div class="key">
-    <div class="line"><b class="grow">${key.selector}</b><span class="pill ${key.active ? 'good' : ''}">${key.active ? 'signs' : 'waits'}</span>
+    <div class="line"><b class="grow">${key.selector}</b><span class="pill ${key.active ? 'good' : ''}">${key.active ? 'active' : 'inactive'}</span>
       ${key.active ? '' : commandButton(changeKey(name, key.selector))}${commandButton(changeKey(name, key.selector, true))}</div>
     ${lineView(`${key.name}. IN TXT "${key.record}"`, WORDS)}
   </div>`)}

@@ -4,7 +4,7 @@ const MISSING = ['down', 'unreachable', 'silent'];
 /** Whether nothing is heard of a node: what else is said of it then is not known. */
 export const isMissing = (/** @type {any} */ node) => MISSING.includes(node.state);
 
-const since = (/** @type {any} */ node) => (isMissing(node) && node.lastHeard ? ` (last heard of at ${node.lastHeard})` : '');
+const since = (/** @type {any} */ node) => (isMissing(node) && node.lastHeard ? ` (last seen at ${node.lastHeard})` : '');
 
 /**
  * What is not as it should be, in a sentence each. What can be done about it, `staffetta status` says.
@@ -16,7 +16,7 @@ export function troubles(/** @type {any} */ {nodes, partitions}) {
   return [
     ...nodes.filter((/** @type {any} */ node) => !GOOD.includes(node.state)).map((/** @type {any} */ node) => `${node.name} is ${node.state}${since(node)}`),
     ...alike(partitions.filter((/** @type {any} */ each) => !hasMajority(each)).map((/** @type {any} */ each) => (
-      {...each, state: 'no majority of replicas, so no mail is taken or read there until enough of the missing nodes are back'}))),
+      {...each, state: 'no quorum; mail there cannot be delivered or read until a majority of replicas is back'}))),
     ...alike(partitions.filter((/** @type {any} */ each) => each.state !== 'ready' && hasMajority(each))),
     ...partitions.flatMap((/** @type {any} */ each) =>
       each.replicas

@@ -59,9 +59,9 @@ const door = () => html`<main class="door">
   <form @submit=${enter}>
     <h1 class="mark">${mark} Staffetta</h1>
     <label>Admin token<input name="token" type="password" autocomplete="current-password" required autofocus>
-      <small>It stands in the file <code>admin-token</code> of the cluster's data.</small></label>
+      <small>Find it in the <code>admin-token</code> file in the cluster's data directory.</small></label>
     ${state.silence ? html`<p class="wrong" role="alert">${state.silence}</p>` : ''}
-    <button class="first">Open</button>
+    <button class="first">Log in</button>
   </form>
 </main>`;
 
@@ -71,15 +71,15 @@ function house() {
   return html`
     <header class="top">
       <a class="mark" href="#/nodes">${mark} <span>Staffetta</span></a>
-      <nav aria-label="Rooms">${Object.entries(ROOMS).map(
+      <nav aria-label="Sections">${Object.entries(ROOMS).map(
         ([key, each]) => html`<a href="#/${key}" aria-current=${key === here ? 'page' : nothing}>${each.name}</a>`)}</nav>
-      <span class="pill ${state.silence || state.node || wrong.length ? 'bad' : 'good'}">${state.silence ? 'no answer' : state.node || wrong.length ? 'needs a look' : 'all well'}</span>
-      <button class="plain" @click=${forgetToken}>Leave</button>
+      <span class="pill ${state.silence || state.node || wrong.length ? 'bad' : 'good'}">${state.silence ? 'unreachable' : state.node || wrong.length ? 'needs attention' : 'healthy'}</span>
+      <button class="plain" @click=${forgetToken}>Log out</button>
     </header>
     <main class="room">
-      ${state.silence ? html`<p class="card wrong" role="alert">${state.silence}; it is asked again every few seconds.
-        ${state.status ? `What is shown here is how things stood at ${state.heardAt}. ` : ''}Another node's page tells of the cluster meanwhile.</p>`
-        : state.node ? html`<p class="card" role="status">The node that this page is from, at ${location.host}, does not answer. The one at ${new URL(state.node).host} does: what is shown here is from there, and commands go there.</p>` : ''}
+      ${state.silence ? html`<p class="card wrong" role="alert">${state.silence}; retrying every few seconds.
+        ${state.status ? `Showing data as of ${state.heardAt}. ` : ''}Meanwhile, you can use the admin console of another node.</p>`
+        : state.node ? html`<p class="card" role="status">The node at ${location.host} is not responding. Now using ${new URL(state.node).host} for data and commands.</p>` : ''}
       ${state.status ? ROOMS[here].view(state) : html`<p class="soft">…</p>`}
     </main>`;
 }

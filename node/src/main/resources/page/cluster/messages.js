@@ -5,11 +5,11 @@ import {commandButton} from './command.js';
 
 /** @type {[string, string, string][]} the API's word, the button, what it does */
 const CHANGES = [
-  ['retry', 'Retry', 'It is tried now.'],
-  ['hold', 'Hold', 'It waits until it is released.'],
-  ['release', 'Release', 'It is held no more.'],
-  ['bounce', 'Return', 'It leaves the queue, and its sender hears that it failed.'],
-  ['cancel', 'Drop', 'It leaves the queue, and its sender does not hear of it.'],
+  ['retry', 'Retry', 'Attempts delivery now.'],
+  ['hold', 'Hold', 'Suspends delivery until the message is released.'],
+  ['release', 'Release', 'Resumes delivery of the held message.'],
+  ['bounce', 'Bounce', 'Removes the message from the queue and sends a bounce to the sender.'],
+  ['cancel', 'Delete', 'Removes the message from the queue without notifying the sender.'],
 ];
 
 /** What can be done with a message. */
@@ -21,7 +21,7 @@ function commands(/** @type {any} */ message) {
     text,
     isDanger: change === 'bounce' || change === 'cancel',
     line: () => `staffetta queue ${change === 'bounce' ? 'cancel' : change} ${message.id}${change === 'bounce' ? ' --bounce' : ''}`,
-    run: async () => ((await ask(`POST /v1/queue/${message.id}/${change}`)).busy ? 'It is being sent just now, and was left alone' : 'Done'),
+    run: async () => ((await ask(`POST /v1/queue/${message.id}/${change}`)).busy ? 'Skipped: delivery is in progress' : 'Done'),
   }));
 }
 
@@ -36,7 +36,7 @@ export const messagesView = (/** @type {any[]} */ messages) => html`<div class="
     </summary>
     <dl>
       <dt>Message-ID</dt><dd>${each.messageId ?? '–'}</dd>
-      <dt>ID</dt><dd><code>${each.id}</code></dd>
+      <dt>Queue ID</dt><dd><code>${each.id}</code></dd>
       <dt>submitted by</dt><dd>${each.submitter ?? 'another server'}</dd>
       <dt>size</dt><dd>${bytes(each.size)}</dd>
       <dt>next attempt</dt><dd>${each.nextAttempt ?? '–'}</dd>

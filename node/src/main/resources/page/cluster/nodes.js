@@ -13,21 +13,21 @@ const change = (/** @type {string} */ name, /** @type {string} */ verb, /** @typ
 });
 
 const drain = (/** @type {string} */ name) =>
-  change(name, 'drain', `Drain ${name}`, 'Others lead what it leads, and its sessions are told to go there. Its replicas stay.');
-const resume = (/** @type {string} */ name) => change(name, 'resume', `Resume ${name}`, 'It takes part again.');
+  change(name, 'drain', `Drain ${name}`, 'Transfers leadership to other nodes and tells clients to reconnect there. The node keeps its replicas.');
+const resume = (/** @type {string} */ name) => change(name, 'resume', `Resume ${name}`, 'Returns the node to service.');
 const remove = (/** @type {string} */ name) => ({
   title: `Remove ${name}`,
   button: 'Remove',
-  text: 'Its replicas are rebuilt on the other nodes, then it leaves the cluster.',
+  text: 'Rebuilds the node’s replicas on the other nodes, then removes it from the cluster.',
   isDanger: true,
-  fields: [{name: 'force', label: 'Where too few replicas would be left', options: /** @type {[string, string][]} */ ([['', 'do not'], ['force', 'do it all the same']])}],
+  fields: [{name: 'force', label: 'If too few replicas would remain', options: /** @type {[string, string][]} */ ([['', 'Do not remove'], ['force', 'Remove anyway']])}],
   line: (/** @type {any} */ {force}) => `staffetta node remove ${word(name)}${force ? ' --force' : ''}`,
   run: async (/** @type {any} */ {force}) => (await ask(`DELETE /v1/nodes/${part(name)}${force ? '?force=true' : ''}`)).message,
 });
 const reload = {
-  title: 'Read the certificate again',
+  title: 'Reload the TLS certificate',
   button: 'Reload certificate',
-  text: 'New connections to this node get the new one.',
+  text: 'New connections to this node will use the reloaded certificate.',
   line: () => 'staffetta tls reload',
   run: async () => (await ask('POST /v1/tls-reload')).tls,
 };
@@ -37,16 +37,16 @@ export function nodesView(/** @type {any} */ {status}) {
   const wrong = troubles(status);
   return html`
     <section class="head">
-      <h1>${wrong.length ? 'Not all is well' : `${count(status.nodes.length, 'node')}, all well`}</h1>
+      <h1>${wrong.length ? 'The cluster needs attention' : `${count(status.nodes.length, 'node')}, all healthy`}</h1>
       ${wrong.length ? html`<ul class="troubles">${wrong.map((each) => html`<li>${each}</li>`)}</ul>` : ''}
       <p class="soft">${queueSentence(status.queue)}</p>
     </section>
     <section class="cards">${status.nodes.map(nodeView)}</section>
-    ${status.moves.length ? html`<section class="card"><h2>On its way</h2>${status.moves.map(moveView)}</section>` : ''}
+    ${status.moves.length ? html`<section class="card"><h2>Operations in progress</h2>${status.moves.map(moveView)}</section>` : ''}
     <section class="card"><h2>Partitions</h2>
-      <div class="scrolls"><table><thead><tr><th>No.</th><th>Leader</th><th>Replicas</th><th>Behind</th><th>Size</th><th>State</th></tr></thead>
+      <div class="scrolls"><table><thead><tr><th>No.</th><th>Leader</th><th>Replicas</th><th>Lag</th><th>Size</th><th>State</th></tr></thead>
         <tbody>${status.partitions.map(partitionView)}</tbody></table></div></section>
-    <section class="card"><div class="line"><h2 class="grow">Listeners of this node</h2>${commandButton(reload)}</div>
+    <section class="card"><div class="line"><h2 class="grow">Listeners on this node</h2>${commandButton(reload)}</div>
       <div class="scrolls"><table><thead><tr><th>Name</th><th>Address</th><th>TLS</th><th>Connections</th></tr></thead>
         <tbody>${status.listeners.map((/** @type {any} */ each) =>
           html`<tr><td>${each.name}</td><td>${each.host}:${each.port}</td><td>${each.tls}</td><td>${each.connections}</td></tr>`)}</tbody></table></div></section>`;
@@ -54,10 +54,10 @@ export function nodesView(/** @type {any} */ {status}) {
 
 const queueSentence = (/** @type {any} */ queue) =>
   !queue
-    ? 'Nobody can tell now what waits for other servers.'
+    ? 'The outbound queue status is unavailable.'
     : queue.messages
-      ? html`<a href="#/queue">${count(queue.messages, 'message')}</a> for ${count(queue.destinations, 'destination')}, the oldest since ${duration(queue.oldestSeconds)}.`
-      : 'No mail waits for other servers.';
+      ? html`<a href="#/queue">${count(queue.messages, 'message')}</a> for ${count(queue.destinations, 'destination')}; the oldest has been queued for ${duration(queue.oldestSeconds)}.`
+      : 'The outbound queue is empty.';
 
 function nodeView(/** @type {any} */ node) {
   const used = node.totalBytes ? 1 - node.freeBytes / node.totalBytes : 0;
@@ -65,14 +65,14 @@ function nodeView(/** @type {any} */ node) {
     <div class="line"><h2 class="grow cut">${node.name}</h2><span class="pill ${node.state === 'up' ? 'good' : 'bad'}">${node.state}</span></div>
     ${isMissing(node)
       ? html`<dl>
-          <dt>is to have</dt><dd>${count(node.replicas, 'replica')}</dd>
-          <dt>last heard of</dt><dd>${node.lastHeard ?? 'not since this node started'}</dd>
+          <dt>assigned</dt><dd>${count(node.replicas, 'replica')}</dd>
+          <dt>last seen</dt><dd>${node.lastHeard ?? 'not since this node started'}</dd>
         </dl>`
       : html`<dl>
-          <dt>leads</dt><dd>${node.leads} of ${count(node.replicas, 'replica')}</dd>
-          <dt>mail</dt><dd>${bytes(node.bytes)}</dd>
-          <dt>up for</dt><dd>${duration(node.uptimeSeconds)}</dd>
-          <dt>runs</dt><dd>${node.version}, pid ${node.pid}</dd>
+          <dt>leader for</dt><dd>${node.leads} of ${count(node.replicas, 'replica')}</dd>
+          <dt>mail stored</dt><dd>${bytes(node.bytes)}</dd>
+          <dt>uptime</dt><dd>${duration(node.uptimeSeconds)}</dd>
+          <dt>version</dt><dd>${node.version}, pid ${node.pid}</dd>
         </dl>`}
     ${node.totalBytes ? html`<label class="disk small soft">${bytes(node.freeBytes)} free<meter min="0" max="1" high="0.9" .value=${used}></meter></label>` : ''}
     <div class="line">

@@ -18,12 +18,12 @@ export async function loadQueue() {
 }
 
 const said = (/** @type {{changed: number, busy: number}} */ {changed, busy}) =>
-  count(changed, 'message') + (busy ? `; ${busy} being sent just now were left alone` : '');
+  count(changed, 'message') + (busy ? `; ${busy} skipped (delivery in progress)` : '');
 
 const flush = {
-  title: 'Try all mail now',
-  button: 'Try all now',
-  text: 'All messages that are not held.',
+  title: 'Flush the queue',
+  button: 'Flush queue',
+  text: 'Retries delivery now for all messages that are not on hold.',
   line: () => 'staffetta queue flush',
   run: async () => said(await untilDone('POST /v1/queue/retry')),
 };
@@ -33,8 +33,8 @@ const ALL = [
   ['retry', 'Retry all', 'retry', ''],
   ['hold', 'Hold all', 'hold', ''],
   ['release', 'Release all', 'release', ''],
-  ['bounce', 'Return all', 'cancel', ' --bounce'],
-  ['cancel', 'Drop all', 'cancel', ''],
+  ['bounce', 'Bounce all', 'cancel', ' --bounce'],
+  ['cancel', 'Delete all', 'cancel', ''],
 ];
 
 const ofDestination = (/** @type {string} */ name) =>
@@ -52,17 +52,17 @@ export function queueView(/** @type {any} */ {status, queue}) {
   const top = status.queue?.top ?? [];
   return html`
     <section class="head line">
-      <h1 class="grow">${name || (status.queue?.messages ? `${count(status.queue.messages, 'message')} on the way` : 'Nothing waits')}</h1>
+      <h1 class="grow">${name || (status.queue?.messages ? `${count(status.queue.messages, 'message')} queued` : 'The queue is empty')}</h1>
       ${name ? html`<a class="button" href="#/queue">All destinations</a>` : status.queue?.messages ? commandButton(flush) : ''}
     </section>
     ${name
       ? html`<div class="line">${ofDestination(name).map((command) => commandButton(command))}</div>`
       : top.length
-        ? html`<section class="card"><h2>Busiest destinations</h2><div class="scrolls"><table>
+        ? html`<section class="card"><h2>Top destinations</h2><div class="scrolls"><table>
             <thead><tr><th>Destination</th><th>Messages</th><th>Held</th><th>Oldest</th></tr></thead>
             <tbody>${top.map((/** @type {any} */ each) => html`<tr><td><a href="#/queue/${part(each.destination)}">${each.destination}</a></td>
               <td>${each.messages}</td><td>${each.held}</td><td>${duration(each.oldestSeconds)}</td></tr>`)}</tbody></table></div></section>`
         : ''}
-    ${queue?.messages.length ? messagesView(queue.messages) : html`<p class="soft">No mail waits ${name ? `for ${name}` : 'for other servers'}.</p>`}
-    ${queue?.next ? html`<p class="soft small">The first ${MOST} messages. <code>staffetta queue list</code> has more.</p>` : ''}`;
+    ${queue?.messages.length ? messagesView(queue.messages) : html`<p class="soft">No outbound messages are queued${name ? ` for ${name}` : ''}.</p>`}
+    ${queue?.next ? html`<p class="soft small">Showing the first ${MOST} messages. Run <code>staffetta queue list</code> to see more.</p>` : ''}`;
 }

@@ -19,11 +19,11 @@ function search(/** @type {SubmitEvent} */ event) {
 
 /** A message's way to other servers. */
 export const traceView = (/** @type {any} */ {trace}) => html`
-  <section class="head"><h1>Where did a message go?</h1>
-    <p class="soft">By its Message-ID, the id that its sender was told, or an ID of the queue.</p></section>
+  <section class="head"><h1>Trace a message</h1>
+    <p class="soft">Search by Message-ID, the ID returned to the sender on submission, or queue ID.</p></section>
   <form class="line" role="search" @submit=${search}>
     <input class="grow" name="message" type="search" aria-label="Message" placeholder="<4711@example.com>" .value=${asked()} required spellcheck="false">
     <button class="first">Trace</button>
   </form>
   ${asked() ? html`<p class="soft small"><code>staffetta trace ${word(asked())}</code></p>` : ''}
-  ${trace?.length ? messagesView(trace) : trace ? html`<p class="soft">No message by this name went to other servers in the last days.</p>` : ''}`;
+  ${trace?.length ? messagesView(trace) : trace ? html`<p class="soft">No recent outbound message has this ID.</p>` : ''}`;

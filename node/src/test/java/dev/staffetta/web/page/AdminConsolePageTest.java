@@ -72,7 +72,7 @@ class AdminConsolePageTest {
     browser.run("location.hash = '#/queue/100%'");
     browser.see("h1", "100%");
     browser.run("location.hash = '#/trace/100%'");
-    browser.see("main p", "No message by this name");
+    browser.see("main p", "No recent outbound message has this ID");
   }
 
   /** What a node of three says when the second has died, and then does not answer itself. */
@@ -100,19 +100,19 @@ class AdminConsolePageTest {
         };
         """);
     try {
-      browser.see(".troubles li", "node2 is down (last heard of at 2026-01-02T03:04:05Z)");
-      browser.see(".troubles li", "no majority of replicas");
-      browser.see(".top .pill", "needs a look");
+      browser.see(".troubles li", "node2 is down (last seen at 2026-01-02T03:04:05Z)");
+      browser.see(".troubles li", "no quorum");
+      browser.see(".top .pill", "needs attention");
       String dead = browser.see(".node", "node2").getText();
-      assertThat(dead).contains("16 replicas", "2026-01-02").doesNotContain("up for", "pid");
+      assertThat(dead).contains("16 replicas", "2026-01-02").doesNotContain("uptime", "pid");
       assertThat(dead).doesNotContain("Resume", "Drain");
       browser.run("window.fetch = () => Promise.reject(new TypeError())");
-      browser.see("[role=alert]", "this node does not answer");
-      browser.see("[role=alert]", "how things stood at");
+      browser.see("[role=alert]", "this node is not responding");
+      browser.see("[role=alert]", "Showing data as of");
     } finally {
       browser.run("window.fetch = window.ask");
     }
-    browser.see(".top .pill", "all well");
+    browser.see(".top .pill", "healthy");
     assertThat(browser.all("[role=alert]")).isEmpty();
   }
 
@@ -135,13 +135,13 @@ class AdminConsolePageTest {
       browser.click("button", "Add domain");
       browser.write("dialog input", "fourth.example");
       browser.click("dialog .first");
-      browser.see("dialog [role=alert]", "nobody can say whether this was done");
+      browser.see("dialog [role=alert]", "may or may not have been applied");
       browser.run("window.isDead = () => true");
-      browser.see("main [role=status]", "does not answer. The one at 127.0.0.1");
+      browser.see("main [role=status]", "is not responding. Now using 127.0.0.1");
       browser.click("dialog .first");
       browser.see("summary", "fourth.example");
       browser.run("window.isDead = () => false");
-      browser.seeNo("main [role=status]", "does not answer");
+      browser.seeNo("main [role=status]", "is not responding");
     } finally {
       browser.open(node);
       browser.see("main h1");
@@ -155,11 +155,11 @@ class AdminConsolePageTest {
   @Test
   void eachRoomHasSomethingToSay() {
     goTo("Queue");
-    browser.see("h1", "Nothing waits");
+    browser.see("h1", "The queue is empty");
     goTo("Trace");
     browser.write("main input", "<nobody@example.com>");
     browser.click("main button.first");
-    browser.see("main p", "No message by this name");
+    browser.see("main p", "No recent outbound message has this ID");
     goTo("Metrics");
     browser.see("td", "staffetta_build");
     goTo("Nodes");

@@ -124,7 +124,7 @@ class ComposePageTest {
     browser().see(".attached progress");
     pressControlEnterInTheEditor();
     assertThat(isComposing()).isTrue();
-    browser().see(".compose [role=alert]", "A file is still on its way.");
+    browser().see(".compose [role=alert]", "An attachment is still uploading.");
     browser().run("release()");
     browser().see(".attached button");
     pressControlEnterInTheEditor();

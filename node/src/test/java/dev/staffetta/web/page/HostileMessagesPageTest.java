@@ -74,7 +74,7 @@ class HostileMessagesPageTest {
     PAGES.browser().inFrame(".letter", () -> PAGES.browser().see("body", "Hello"));
     settle();
     assertThat(elsewhere.visits()).isZero();
-    PAGES.browser().click(".ask button", "Show them");
+    PAGES.browser().click(".ask button", "Show images");
     PAGES.browser().waitUntil("the first picture", () -> elsewhere.asked().contains("/0"));
   }
 

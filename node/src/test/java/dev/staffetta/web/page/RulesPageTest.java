@@ -23,7 +23,7 @@ class RulesPageTest {
     browser().click(".mail .menu button", "Filter messages like this");
     browser().see("dialog.rule .test input");
     browser().click("dialog .first");
-    browser().see("dialog [role=alert]", "What is to happen with such mail?");
+    browser().see("dialog [role=alert]", "Choose at least one action.");
     browser()
         .run(
             """
@@ -99,7 +99,7 @@ class RulesPageTest {
     browser().click(".filters button", "Use simple filters instead");
     browser().click("dialog .first");
     browser().see(".filters p", "mine");
-    browser().click(".filters button", "Use this");
+    browser().click(".filters button", "Activate");
     browser().see(".script textarea");
   }
 

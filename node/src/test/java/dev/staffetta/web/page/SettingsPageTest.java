@@ -31,13 +31,13 @@ class SettingsPageTest {
     browser().see("dialog input:invalid");
     browser().write("dialog input[autocomplete=new-password]", NEXT);
     browser().click("dialog .first");
-    browser().see("dialog [role=alert]", "This is not your password.");
+    browser().see("dialog [role=alert]", "Incorrect password.");
     browser().click("dialog button[aria-pressed=false]");
     assertThat(browser().see("dialog input[type=text]").getDomProperty("value"))
         .isEqualTo("not-this-one");
     browser().write("dialog input[autocomplete=current-password]", BrowserClusterFixture.PASSWORD);
     browser().click("dialog .first");
-    browser().see(".notice", "Changed.");
+    browser().see(".notice", "Password changed.");
     browser().run("location.reload()");
     browser().see(".settings h1", "Settings");
   }
@@ -48,7 +48,7 @@ class SettingsPageTest {
     PAGES.logIn(1, writer);
     PAGES.write("somebody@posta.example", "Half a letter", "And then");
     TestNode.await(PAGES.node(1).directory().setPassword(new AccountId(writer), NEXT));
-    browser().see(".door [role=alert]", "Log in again to go on.");
+    browser().see(".door [role=alert]", "Log in again to continue.");
     browser().write("input[name=address]", writer);
     browser().write("input[name=password]", NEXT);
     browser().click("button.first");
@@ -65,16 +65,16 @@ class SettingsPageTest {
     browser().click("dialog .first");
     browser().see(".settings .card p", "tablet");
     addProgram();
-    browser().see("dialog [role=alert]", "There is a program of this name already.");
+    browser().see("dialog [role=alert]", "An app password with this name already exists.");
     browser().click("dialog button", "Cancel");
     browser().click(".settings .card p button", "Remove");
-    browser().see("dialog h2", "Remove the password of tablet?");
+    browser().see("dialog h2", "Remove the app password for tablet?");
     browser().click("dialog .first");
     browser().seeNo(".settings .card p", "tablet");
   }
 
   private static void addProgram() {
-    browser().click(".settings .card button", "Make");
+    browser().click(".settings .card button", "Create");
     browser().write("dialog input[type=text]", "tablet");
     browser().write("dialog input[type=password]", BrowserClusterFixture.PASSWORD);
     browser().click("dialog .first");

@@ -43,14 +43,14 @@ class TwoFactorPageTest {
     String secret = browser().see("dialog p code").getText();
     browser().write("dialog input", "000000");
     browser().click("dialog .first");
-    browser().see("dialog [role=alert]", "wrong");
+    browser().see("dialog [role=alert]", "incorrect");
     browser().write("dialog input", code(secret));
     browser().click("dialog .first");
     browser().see("dialog h2", "Recovery codes");
     List<String> recovery =
         Splitter.on('\n').splitToList(browser().see("dialog .to-copy code").getText());
     browser().click("dialog .first");
-    browser().see(".settings p", "On: a login needs your phone");
+    browser().see(".settings p", "On: logging in requires a code");
 
     PAGES.arrive(1);
     browser().write("input[name=address]", reader);
@@ -58,14 +58,14 @@ class TwoFactorPageTest {
     browser().click("button.first");
     browser().write("input[name=code]", "not this one");
     browser().click("button.first");
-    browser().see("[role=alert]", "This code is wrong");
-    browser().click("button.link", "I do not have my phone");
+    browser().see("[role=alert]", "This code is incorrect");
+    browser().click("button.link", "Use a recovery code");
     browser().write("input[name=code]", recovery.get(0));
     browser().click("button.first");
     browser().see(".list h1", "Inbox");
 
     browser().click(".user");
-    browser().see(".settings p", "On: a login needs your phone");
+    browser().see(".settings p", "On: logging in requires a code");
     browser().click(".settings .card button", "Change");
     browser().write("dialog input[autocomplete=current-password]", BrowserClusterFixture.PASSWORD);
     browser().write("dialog input[autocomplete=new-password]", "another-horse-battery");

@@ -48,7 +48,7 @@ class WebmailPageTest {
     PAGES.logIn(1, reader);
     browser().click(".row a", "The wall");
     browser().see(".text", "The gate is open.");
-    browser().see(".pill", "Sent from here");
+    browser().see(".pill", "Sent from this server");
     String link = browser().see(".attached a", "drawing <of> it.txt").getDomAttribute("href");
     assertThat(
             browser().runLong("fetch(arguments[0]).then(r => r.text()).then(arguments[1])", link))
@@ -70,14 +70,14 @@ class WebmailPageTest {
     browser().click(".folders a", "Drafts");
     browser().see(".row", "Too soon");
     browser().click(".folders a", "Sent");
-    browser().see(".empty", "Nothing here.");
+    browser().see(".empty", "This folder is empty.");
   }
 
   @Test
   void newMailIsThereAtOnceAndWhatIsDeletedComesBack() throws Exception {
     String reader = PAGES.account("waiting");
     PAGES.logIn(1, reader);
-    browser().see(".empty", "All read, all done.");
+    browser().see(".empty", "Your inbox is empty.");
     PAGES.deliver(reader, "Subject: Just now", "Did you see it?");
     browser().click(".row a", "Just now");
     browser().see(".text", "Did you see it?");
@@ -134,7 +134,7 @@ class WebmailPageTest {
     browser().write("input[name=address]", reader);
     browser().write("input[name=password]", "not-this-one");
     browser().click("button.first");
-    browser().see("[role=alert]", "Address or password is wrong.");
+    browser().see("[role=alert]", "Incorrect email address or password.");
     browser().write("input[name=password]", BrowserClusterFixture.PASSWORD);
     browser().click("button.first");
     browser().see(".list h1", "Inbox");
@@ -152,7 +152,7 @@ class WebmailPageTest {
     PAGES.deliver(reader, "Subject: To and fro", "and back");
     PAGES.logIn(1, reader);
     browser().run("location.hash = '#/search/subject:fro'");
-    browser().see(".list h1", "Found");
+    browser().see(".list h1", "Search results");
     browser().click(".row [role=checkbox]");
     browser().press("e");
     browser().see(".notice", "Archived");
@@ -201,14 +201,14 @@ class WebmailPageTest {
     browser().seeNo(".row", "One");
     browser().write(".search input", "-from:tomas has:attachment");
     browser().press(Keys.ENTER);
-    browser().see(".empty", "Nothing found.");
+    browser().see(".empty", "No messages match your search.");
   }
 
   @Test
   void anAddressThatNobodyEncodedIsTakenAsItStands() {
     PAGES.logIn(1, PAGES.account("typing"));
     browser().run("location.hash = '#/search/100%'");
-    browser().see(".empty", "Nothing found.");
+    browser().see(".empty", "No messages match your search.");
     assertThat(browser().see(".search input").getDomProperty("value")).isEqualTo("100%");
   }
 
