@@ -212,7 +212,8 @@ public final class Account
         batch.state().maildropLease().filter(lease -> !lease.equals(command.lease())).isPresent();
     if (isAnothers && maildropHolder.isMissing()) {
       command.refuse(
-          Refusal.Code.UNAVAILABLE, "a session that had the maildrop may come back, wait a little");
+          Refusal.Code.UNAVAILABLE,
+          "the maildrop is still reserved for an earlier session, try again shortly");
     } else if (batch.take(command).isEmpty()) {
       batch.afterWrite(
           () -> {

@@ -48,7 +48,8 @@ public final class AccountAddressValidator {
     if (!isDomain(name)) {
       throw new Refusal(
           Refusal.Code.CANNOT,
-          "'%s' is no domain: labels of letters, digits and hyphens, such as example.com"
+          ("'%s' is not a valid domain: use labels of letters, digits and hyphens, such"
+                  + " as example.com")
               .formatted(domain));
     }
     return name;
@@ -77,7 +78,8 @@ public final class AccountAddressValidator {
     if (!isLocalPart(localPart)) {
       throw new Refusal(
           Refusal.Code.CANNOT,
-          "'%s' can be no name of an account: letters, digits, and in between . _ - and the like"
+          ("'%s' is not a valid account name: use letters and digits, with characters"
+                  + " such as . _ - between them")
               .formatted(localPart));
     }
   }

@@ -72,7 +72,7 @@ final class AccountCodec {
               new Mailbox(
                   chore.getDeleteMailbox().getNumber(), chore.getDeleteMailbox().getUidValidity()));
       case WHAT_NOT_SET ->
-          throw new IllegalArgumentException("a chore of a later version: " + chore);
+          throw new IllegalArgumentException("unknown task from a later version: " + chore);
     };
   }
 

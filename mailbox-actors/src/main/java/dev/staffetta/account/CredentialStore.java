@@ -88,7 +88,7 @@ public final class CredentialStore {
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    system.log().debug("{} does not remember a login", account, failure);
+                    system.log().debug("{}: cannot record the login", account, failure);
                   }
                 });
   }
@@ -108,7 +108,7 @@ public final class CredentialStore {
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    system.log().debug("the password of {} is not hashed anew", account, failure);
+                    system.log().debug("cannot rehash the password of {}", account, failure);
                   }
                 });
   }

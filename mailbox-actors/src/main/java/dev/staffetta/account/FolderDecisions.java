@@ -197,7 +197,7 @@ final class FolderDecisions {
         || other.equals(AccountDecisions.INBOX)
         || one.equals(other)
         || isWithin) {
-      throw new Refusal(Refusal.Code.CANNOT, "these folders cannot have each other's name");
+      throw new Refusal(Refusal.Code.CANNOT, "these folders cannot swap names");
     }
     for (String below : state.inferiors(one).keySet()) {
       FolderNameValidator.requireWellFormed(
@@ -244,7 +244,8 @@ final class FolderDecisions {
     if (command.use().isPresent()
         && (name.equals(AccountDecisions.INBOX) || folder.mailbox().isEmpty())) {
       throw new Refusal(
-          Refusal.Code.CANNOT, "INBOX, or a name without a mailbox, cannot be for something else");
+          Refusal.Code.CANNOT,
+          "the special use of INBOX, or of a name without a mailbox, cannot be changed");
     }
     boolean isSo =
         state.arranged(name, command.use(), command.sortOrder()).folders().equals(state.folders());

@@ -68,7 +68,7 @@ final class FolderNameValidator {
             name.charAt(i), i + 1 < name.length() ? name.charAt(i + 1) : ' ')) {
           i++;
         } else {
-          throw cannot("half a character cannot be in a name");
+          throw cannot("a name cannot contain an unpaired surrogate");
         }
       }
     }

@@ -210,7 +210,8 @@ public sealed interface LoginCommand<R>
     @Override
     public LoginState changed(LoginState logins, Instant now) {
       if (logins.requiresSecondFactor()) {
-        throw new Refusal(Refusal.Code.ALREADYEXISTS, "the account has a second factor already");
+        throw new Refusal(
+            Refusal.Code.ALREADYEXISTS, "two-factor authentication is already enabled");
       }
       return logins.with(Optional.of(TotpEnrollment.enrolled(secret)));
     }
@@ -234,12 +235,16 @@ public sealed interface LoginCommand<R>
           logins
               .secondFactor()
               .orElseThrow(
-                  () -> new Refusal(Refusal.Code.NONEXISTENT, "no second factor was begun with"));
+                  () ->
+                      new Refusal(
+                          Refusal.Code.NONEXISTENT,
+                          "two-factor authentication setup has not been started"));
       if (factor.isOn() && factor.recovery().equals(recovery)) {
         return logins;
       }
       if (factor.isOn()) {
-        throw new Refusal(Refusal.Code.ALREADYEXISTS, "the account has a second factor already");
+        throw new Refusal(
+            Refusal.Code.ALREADYEXISTS, "two-factor authentication is already enabled");
       }
       LoginState closed =
           logins.pages().stream()

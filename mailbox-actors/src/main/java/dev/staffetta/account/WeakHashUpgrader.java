@@ -111,7 +111,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
     thread.shutdownNow();
     try {
       if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("The thread that wraps passwords does not end");
+        log.warn("The password rehashing thread did not stop");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -123,14 +123,14 @@ public final class WeakHashUpgrader implements AutoCloseable {
       long before = left;
       left = count();
       if (before == 0 && left > 0) {
-        log.info("{} imported passwords are to be hashed better, in the background", left);
+        log.info("Upgrading the hashes of {} imported passwords in the background", left);
       }
       while (left > 0 && left <= before + IMPORT_THRESHOLD) {
         long wrapped = wrapForAWhile();
         before = left - wrapped;
         left = count();
         if (left == 0) {
-          log.info("All imported passwords are hashed as well as others now");
+          log.info("All imported password hashes have been upgraded");
         } else if (wrapped == 0) {
           return;
         }
@@ -138,7 +138,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      log.warn("Imported passwords could not be hashed better, trying again later", e);
+      log.warn("Cannot upgrade imported password hashes, retrying later", e);
     }
   }
 
@@ -220,7 +220,7 @@ public final class WeakHashUpgrader implements AutoCloseable {
       pace.pauseAfter(took);
       return true;
     } catch (Refusal refusal) {
-      log.debug("the password of {} is not hashed better now", address, refusal);
+      log.debug("cannot upgrade the password hash of {} now", address, refusal);
       return false;
     }
   }

@@ -181,7 +181,8 @@ public final class ClusterDeliveryService implements DeliveryService {
         .thenCompose(
             all -> {
               if (all.isEmpty()) {
-                throw new Refusal(Refusal.Code.UNAVAILABLE, "no recipient is here any more");
+                throw new Refusal(
+                    Refusal.Code.UNAVAILABLE, "none of the recipients exists any more");
               }
               return bring(
                   new DeliveryProgress(envelope, message, message, now, Set.of()), all, () -> DONE);
@@ -382,7 +383,7 @@ public final class ClusterDeliveryService implements DeliveryService {
         .thenCompose(
             found -> {
               if (found.isEmpty()) {
-                throw new Refusal(Refusal.Code.NONEXISTENT, "nobody is at " + targets);
+                throw new Refusal(Refusal.Code.NONEXISTENT, "no such recipient: " + targets);
               }
               return bring(
                       further,
@@ -392,7 +393,7 @@ public final class ClusterDeliveryService implements DeliveryService {
                       () -> {
                         if (!found.nowhere().isEmpty()) {
                           throw new Refusal(
-                              Refusal.Code.NONEXISTENT, "nobody is at " + found.nowhere());
+                              Refusal.Code.NONEXISTENT, "no such recipient: " + found.nowhere());
                         }
                       });
             });

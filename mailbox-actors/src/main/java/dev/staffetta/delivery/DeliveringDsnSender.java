@@ -102,7 +102,7 @@ public final class DeliveringDsnSender implements DsnSender {
       return DONE;
     }
     log.warn(
-        "{} from <{}> could not be delivered to {} and its sender cannot be told: {}",
+        "{} from <{}> could not be delivered to {} and its sender cannot be notified: {}",
         report.content(),
         report.mail().reversePath().map(MailAddress::toString).orElse(""),
         recipients.stream().map(r -> r.recipient().toString()).toList(),
@@ -153,7 +153,11 @@ public final class DeliveringDsnSender implements DsnSender {
         .thenAccept(
             sent ->
                 log.info(
-                    "{}: report of {} on {} to {}", content, report.kind(), report.content(), to));
+                    "{}: DSN ({}) for {} sent to {}",
+                    content,
+                    report.kind(),
+                    report.content(),
+                    to));
   }
 
   /** The same for the same report, so that a repeat is known. */

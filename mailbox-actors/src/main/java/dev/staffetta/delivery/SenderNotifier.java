@@ -63,7 +63,7 @@ final class SenderNotifier {
         .runWithRetries(() -> reports.send(report))
         .exceptionally(
             failure -> {
-              log.error("{}: its sender cannot be told of {}", message.content(), failed, failure);
+              log.error("{}: cannot notify the sender of {}", message.content(), failed, failure);
               return null;
             });
   }
@@ -147,7 +147,7 @@ final class SenderNotifier {
         .handle(
             (sent, failure) -> {
               if (failure != null) {
-                log.warn("No report on {} could be sent", message.content(), failure);
+                log.warn("Cannot send a DSN for {}", message.content(), failure);
               }
               return null;
             });

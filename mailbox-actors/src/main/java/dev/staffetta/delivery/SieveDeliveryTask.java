@@ -64,7 +64,9 @@ final class SieveDeliveryTask {
                       });
               if (rules.actions().isEmpty()) {
                 log.info(
-                    "{}: the rules of {} discard it", mail.message().content(), mail.account());
+                    "{}: discarded by the Sieve script of {}",
+                    mail.message().content(),
+                    mail.account());
               }
               return with.distribution()
                   .deliverAll(places(rules.actions()))
@@ -148,7 +150,7 @@ final class SieveDeliveryTask {
                         return CompletableFuture.failedStage(refusal);
                       }
                       log.info(
-                          "{}: in the INBOX of {}, not where its rules want it: {}",
+                          "{}: delivered to the INBOX of {} instead of the Sieve target: {}",
                           mail.message().content(),
                           mail.account(),
                           refusal.getMessage());
@@ -220,7 +222,7 @@ final class SieveDeliveryTask {
             .exceptionally(
                 failure -> {
                   log.warn(
-                      "{}: {} gets no answer: {}",
+                      "{}: no vacation auto-reply to {}: {}",
                       mail.account(),
                       answer.get().to(),
                       failure.toString());

@@ -88,7 +88,7 @@ final class SpoolFile {
               try {
                 Files.deleteIfExists(path);
               } catch (IOException e) {
-                log.warn("Cannot delete {}; it goes with the next start", path, e);
+                log.warn("Cannot delete {}; it will be removed at the next start", path, e);
               }
             },
             blocking);

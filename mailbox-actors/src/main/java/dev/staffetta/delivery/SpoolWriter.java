@@ -46,7 +46,7 @@ final class SpoolWriter implements Spool.Writer {
   public synchronized CompletionStage<Void> append(ByteString chunk) {
     if (isDiscarded || finished.isPresent()) {
       return CompletableFuture.failedStage(
-          new Refusal(Refusal.Code.UNAVAILABLE, "the message was given up or is finished"));
+          new Refusal(Refusal.Code.UNAVAILABLE, "the message is already aborted or finished"));
     }
     if (size == 0 && !spool.hasRoom()) {
       return CompletableFuture.failedStage(
@@ -95,7 +95,7 @@ final class SpoolWriter implements Spool.Writer {
   public synchronized CompletionStage<SpooledMessage> finish() {
     if (isDiscarded || finished.isPresent()) {
       return CompletableFuture.failedStage(
-          new Refusal(Refusal.Code.UNAVAILABLE, "the message was given up or is finished"));
+          new Refusal(Refusal.Code.UNAVAILABLE, "the message is already aborted or finished"));
     }
     SpooledMessage message =
         file.isPresent()

@@ -203,7 +203,7 @@ final class ShardedAliases implements Aliases {
             wasThere -> {
               if (!wasThere) {
                 throw new Refusal(
-                    Refusal.Code.NONEXISTENT, "the mail of " + account + " goes nowhere else");
+                    Refusal.Code.NONEXISTENT, "the mail of " + account + " is not forwarded");
               }
             });
   }

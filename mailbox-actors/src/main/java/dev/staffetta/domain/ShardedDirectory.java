@@ -176,9 +176,8 @@ public final class ShardedDirectory implements Directory {
                       () ->
                           new Refusal(
                               Refusal.Code.CANNOT,
-                              "the hash of the password is of no kind that is known, or takes too"
-                                  + " long to verify; 'staffetta account import --help' lists the"
-                                  + " kinds"));
+                              "the password hash has an unknown scheme, or takes too long to verify;"
+                                  + " 'staffetta account import --help' lists the schemes"));
             })
         .thenCompose(hash -> addAccount(account, () -> newAccounts.create(account, hash)));
   }

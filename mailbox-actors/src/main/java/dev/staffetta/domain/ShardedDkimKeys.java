@@ -78,7 +78,8 @@ final class ShardedDkimKeys {
     if (lower.length() > MAX_SELECTOR_LENGTH || !AccountAddressValidator.isDomain(lower)) {
       throw new Refusal(
           Refusal.Code.CANNOT,
-          "'%s' is no selector: letters, digits and hyphens, such as mail2026".formatted(selector));
+          "'%s' is not a valid selector: use letters, digits and hyphens, such as mail2026"
+              .formatted(selector));
     }
     return lower;
   }

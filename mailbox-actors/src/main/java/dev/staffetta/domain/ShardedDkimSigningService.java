@@ -104,7 +104,7 @@ public final class ShardedDkimSigningService implements DkimSigningService {
               new DkimSigningKey(
                   domain, key.selector(), key.algorithm(), key.algorithm().privateKey(pkcs8)));
         } catch (GeneralSecurityException e) {
-          LOG.error("the key {} of {} cannot be read, nothing is signed with it", key, domain, e);
+          LOG.error("cannot read DKIM key {} of {}; nothing is signed with it", key, domain, e);
         }
       }
     }

@@ -124,14 +124,14 @@ final class ClientBehaviorTracker {
   }
 
   private static Rejection comeAgain(String offence) {
-    return new Rejection("4.7.1", "come again in some minutes, and this is taken: " + offence);
+    return new Rejection("4.7.1", "greylisted, try again in a few minutes: " + offence);
   }
 
   /** What a client does that others do not, in words. */
   private CompletionStage<Optional<String>> misconduct(InetAddress client) {
     if (hasty.getIfPresent(network(client)) != null) {
       return CompletableFuture.completedStage(
-          Optional.of("your server talks before it is greeted"));
+          Optional.of("your server sent data before the greeting"));
     } else if (!pause(client).isZero()) {
       return CompletableFuture.completedStage(
           Optional.of("your server tries many recipients that do not exist"));
@@ -140,7 +140,7 @@ final class ClientBehaviorTracker {
         .thenApply(
             isNameless ->
                 isNameless
-                    ? Optional.of("your server's address has no name in DNS")
+                    ? Optional.of("your server's address has no reverse DNS name")
                     : Optional.empty());
   }
 
@@ -198,7 +198,7 @@ final class ClientBehaviorTracker {
     try {
       return InetAddress.getByAddress(address);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("16 octets are no address", e);
+      throw new IllegalStateException("invalid 16-octet address", e);
     }
   }
 }

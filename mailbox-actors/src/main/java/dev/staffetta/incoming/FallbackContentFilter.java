@@ -34,9 +34,9 @@ record FallbackContentFilter(ContentFilter filter, boolean isNeeded) implements 
             failure -> {
               Throwable why = failure.getCause() == null ? failure : failure.getCause();
               log.warn(
-                  "{}: {} without the filter's word, which does not come: {}",
+                  "{}: message {} without content filtering, the filter is unavailable: {}",
                   arrival.id(),
-                  isNeeded ? "not taken" : "taken",
+                  isNeeded ? "deferred" : "accepted",
                   why.toString());
               return isNeeded ? TEMPORARY_FAILURE : FilterResult.NONE;
             });

@@ -19,7 +19,7 @@ record InboundPolicy(IncomingSettings settings) {
   Rejection dmarcRefusal(InboundCheckResults findings) {
     return new Rejection(
         "5.7.26",
-        "%s does not vouch for this message, and wants such mail refused: %s"
+        "the message fails DMARC for %s, whose policy is to reject it: %s"
             .formatted(
                 findings.author().authorDomain().orElse("its author's domain"),
                 findings.author().reason()));

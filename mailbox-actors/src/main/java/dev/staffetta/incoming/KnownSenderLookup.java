@@ -52,7 +52,7 @@ public record KnownSenderLookup(
               .thenCompose(found -> knowsAny(found, mail, asked))
               .exceptionally(
                   failure -> {
-                    log.info("{}: nobody can say whom it knows: {}", recipient, failure.toString());
+                    log.info("{}: cannot look up known senders: {}", recipient, failure.toString());
                     return false;
                   })
               .thenApply(knows -> knows ? Optional.of(recipient) : Optional.<MailAddress>empty())

@@ -124,7 +124,7 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
     if (response.status().intValue() != 200) {
       response.discardEntityBytes(system);
       return CompletableFuture.failedStage(
-          new IOException("Rspamd answers " + response.status().intValue()));
+          new IOException("Rspamd returned " + response.status().intValue()));
     }
     return response
         .entity()
@@ -161,12 +161,12 @@ final class RspamdClient implements ContentFilter, SpamFilterService.ExternalTra
               response.discardEntityBytes(system);
               int status = response.status().intValue();
               if (status >= 300) {
-                log.info("Rspamd does not learn by {}: it answers {}", lesson, status);
+                log.info("Rspamd training with {} failed: status {}", lesson, status);
               }
             })
         .exceptionally(
             failure -> {
-              log.info("Rspamd does not learn by {}: {}", lesson, failure.toString());
+              log.info("Rspamd training with {} failed: {}", lesson, failure.toString());
               return null;
             });
   }

@@ -38,14 +38,16 @@ final class RspamdResponseParser {
             answer.path("score").asDouble(),
             answer.path("required_score").asDouble());
     return switch (action) {
-      case "reject", "discard" -> refused("5.7.1", text, "taken for junk", fields);
+      case "reject", "discard" -> refused("5.7.1", text, "rejected as spam", fields);
       case "soft reject" -> refused("4.7.1", text, "try again later", fields);
       case "add header", "rewrite subject", "quarantine" ->
           new FilterResult(Optional.empty(), Optional.of(score), fields);
       // "greylist" is only a range of scores. When Rspamd's module does greylist, it says "soft
       // reject".
       case "no action", "greylist" -> new FilterResult(Optional.empty(), Optional.empty(), fields);
-      default -> throw new IOException("Rspamd wants '" + action + "', which nobody here knows");
+      default ->
+          throw new IOException(
+              "Rspamd returned the action '" + action + "', which is not supported");
     };
   }
 

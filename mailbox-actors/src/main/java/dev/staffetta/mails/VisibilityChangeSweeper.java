@@ -54,7 +54,10 @@ final class VisibilityChangeSweeper {
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    log.info("Partition {}: old passages stay for now: {}", partition, failure);
+                    log.info(
+                        "Partition {}: cannot sweep old visibility changes now: {}",
+                        partition,
+                        failure);
                   }
                 });
       }

@@ -205,7 +205,7 @@ public final class ClusterNodeService {
             failure ->
                 new EntityReply.Refused<>(
                     Refusal.Code.UNAVAILABLE,
-                    "partition 0, which knows the nodes, does not answer"))
+                    "partition 0, which holds the node list, does not answer"))
         .thenCompose(
             answer ->
                 answer.isTemporary() && System.nanoTime() < deadline

@@ -27,7 +27,7 @@ final class NodeRemovalCheck {
    */
   static String check(ClusterView view, NodeRecord node, ChangeNode command) {
     return switch (command.state()) {
-      case JOINED -> node.node() + " takes its share of replicas and leads again";
+      case JOINED -> node.node() + " takes its share of replicas and leadership again";
       case DRAINING -> drain(view, node);
       case REMOVING, REMOVED -> remove(view, node, command.force());
     };
@@ -39,7 +39,7 @@ final class NodeRemovalCheck {
     }
     requireOther(view, node, "drained");
     return node.node()
-        + " hands over what it leads and takes no new connections; its replicas stay";
+        + " transfers its leadership and accepts no new connections; its replicas stay";
   }
 
   private static String remove(ClusterView view, NodeRecord node, boolean isForced) {
@@ -75,13 +75,13 @@ final class NodeRemovalCheck {
               .filter(n -> n.takesReplicas() && !n.name().equals(node.node()))
               .count();
       return others >= RaftMembershipPlanner.REPLICAS || replicas == 0
-          ? node.node() + " goes: " + replicas + " replicas are rebuilt elsewhere first"
+          ? node.node() + " is being removed: " + replicas + " replicas are rebuilt elsewhere first"
           : node.node()
-              + " goes, and there is no node to rebuild its "
+              + " is being removed, and there is no node to rebuild its "
               + replicas
               + " replicas on: "
               + others
-              + " will be left of each partition, so that no further node may die; add one soon";
+              + " will be left of each partition, so no further node may fail; add one soon";
     }
     String down =
         view.nodes().values().stream()
@@ -99,7 +99,7 @@ final class NodeRemovalCheck {
               + "; bring back what is down, add a node, or use --force");
     }
     return node.node()
-        + " goes by force: "
+        + " is being removed by force: "
         + (stuck.isEmpty()
             ? ""
             : "partitions "
@@ -110,7 +110,7 @@ final class NodeRemovalCheck {
                 + RaftMembershipPlanner.REPLICAS
                 + " nodes; ")
         + (leaderless.isEmpty()
-            ? "no mail is lost that a living replica has"
+            ? "no mail is lost that a surviving replica has"
             : "partitions "
                 + numbers(leaderless)
                 + " have no majority and stay unavailable until enough of their nodes are back");

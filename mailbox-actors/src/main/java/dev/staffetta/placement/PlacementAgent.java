@@ -165,7 +165,7 @@ final class PlacementAgent {
   }
 
   private Behavior<AgentCommand> onUnread(ReportFailed unread) {
-    log.warn("Cannot see how the store stands", unread.failure());
+    log.warn("Cannot read the store status", unread.failure());
     return readAgain();
   }
 
@@ -209,7 +209,7 @@ final class PlacementAgent {
     }
     heard = orders.number();
     if (state != orders.state()) {
-      log.info("this node is to be {}", orders.state());
+      log.info("target state of this node: {}", orders.state());
       state = orders.state();
       onState.accept(state);
     }
@@ -249,13 +249,13 @@ final class PlacementAgent {
   }
 
   private void begin(PlacementStep step, Map<String, StorePeer> peers) {
-    log.info("begun: {}", step);
+    log.info("placement step started: {}", step);
     running.add(step);
     context.pipeToSelf(
         work(step, peers),
         (done, failure) -> {
           if (failure != null) {
-            log.info("not done: {}: {}", step, failure.getMessage());
+            log.info("placement step failed: {}: {}", step, failure.getMessage());
           }
           return new StepFinished(step, failure == null);
         });
@@ -285,7 +285,7 @@ final class PlacementAgent {
       doomed.remove(finished.step().partition());
     }
     if (finished.isDone()) {
-      log.info("done: {}", finished.step());
+      log.info("placement step done: {}", finished.step());
       read();
     }
     return Behaviors.same();

@@ -109,7 +109,7 @@ public final class PlacementCoordinator
           .persist(new NodeJoined(report.peer(), report.directory()))
           .thenRun(
               after -> {
-                log.info("{} takes part, its replicas at {}", report.node(), report.peer());
+                log.info("{} registered, Raft address {}", report.node(), report.peer());
                 order(after, Optional.of(report.node()));
               });
     }
@@ -163,7 +163,7 @@ public final class PlacementCoordinator
     asking.ifPresent(node -> byNode.put(node, new ArrayList<>()));
     if (reports.isReadyToPlan(nodes, now)) {
       for (PlacementStep step : PlacementPlanner.plan(reports.view(nodes, now))) {
-        log.debug("to do: {}", step);
+        log.debug("placement step planned: {}", step);
         byNode.computeIfAbsent(step.node(), node -> new ArrayList<>()).add(step);
       }
     }
@@ -211,7 +211,7 @@ public final class PlacementCoordinator
           .persist(new NodeStateChanged(command.node(), command.state(), command.force()))
           .thenRun(
               after -> {
-                log.info("{} is to be {}: {}", command.node(), command.state(), text);
+                log.info("target state of {} is {}: {}", command.node(), command.state(), text);
                 command.replyTo().tell(answer);
                 order(after, Optional.of(command.node()));
               });

@@ -38,7 +38,7 @@ public sealed interface PlacementStep {
   record TransferLeadership(int partition, String node, String to) implements PlacementStep {
     @Override
     public String toString() {
-      return "the lead of partition " + partition + " from " + node + " to " + to;
+      return "leadership of partition " + partition + " from " + node + " to " + to;
     }
   }
 
@@ -46,7 +46,7 @@ public sealed interface PlacementStep {
   record DropReplica(int partition, String node) implements PlacementStep {
     @Override
     public String toString() {
-      return "no more replica of partition " + partition + " on " + node;
+      return "removal of the replica of partition " + partition + " on " + node;
     }
   }
 }

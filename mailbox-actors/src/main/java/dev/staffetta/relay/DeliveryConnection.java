@@ -166,7 +166,7 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
                 failure == null
                     ? route
                     : new Route.None(
-                        new RemoteReply(0, "4.4.3", "no way could be found: " + failure))));
+                        new RemoteReply(0, "4.4.3", "route lookup failed: " + failure))));
   }
 
   @Override

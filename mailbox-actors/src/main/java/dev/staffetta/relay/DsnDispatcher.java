@@ -100,7 +100,7 @@ final class DsnDispatcher {
             && item.recipients().stream()
                 .anyMatch(r -> r.due() == PendingDsn.FAILURE || r.due() == PendingDsn.SUCCESS);
     log.warn(
-        "{}: a report could not be sent, and {} be: {}",
+        "{}: cannot send a DSN, it {} be retried: {}",
         item.content(),
         isWorthAnother ? "will" : "will not",
         failure.toString());

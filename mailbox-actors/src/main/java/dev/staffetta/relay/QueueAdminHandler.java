@@ -135,7 +135,7 @@ final class QueueAdminHandler {
       case "CANCEL" -> work.progress().cancelled(item, now);
       case "BOUNCE" -> work.progress().bounced(item, now);
       case "RETRY" -> item.withNext(item.failures(), now, item.isWarned(), false);
-      default -> throw new IllegalArgumentException("no operation of a queue: " + operation);
+      default -> throw new IllegalArgumentException("unknown queue operation: " + operation);
     };
   }
 }

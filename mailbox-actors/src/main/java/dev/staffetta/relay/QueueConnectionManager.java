@@ -184,7 +184,7 @@ final class QueueConnectionManager {
     if (attempt.isConnectionAtFault()) {
       to.failed(now.toEpochMilli(), work.progress());
     } else if (to.markWorking(sent.connection())) {
-      log.info("{}: {} works", work.id(), to.name);
+      log.info("{}: {} is reachable", work.id(), to.name);
     }
     QueueItem after = work.progress().after(attempt, now);
     Runnable then =
@@ -238,7 +238,7 @@ final class QueueConnectionManager {
   void onConnectFailed(ConnectFailed no) {
     DestinationState to = destinations.get(no.destination());
     String by = no.host().isEmpty() ? "" : " by " + no.host();
-    log.info("{}: no way to {}{}: {}", work.id(), to.name, by, no.reply());
+    log.info("{}: cannot deliver to {}{}: {}", work.id(), to.name, by, no.reply());
     if (no.demand() == TlsRequirement.VERIFIED) {
       List<QueueItem> those =
           to.ready.stream().filter(item -> item.mail().tls() == TlsRequirement.VERIFIED).toList();

@@ -125,7 +125,7 @@ final class QueueGauges {
                       if (failure == null) {
                         found.put(partition, read);
                       } else {
-                        log.debug("how much waits in {} is not known now", partition, failure);
+                        log.debug("cannot read the queue size of {} now", partition, failure);
                       }
                       return null;
                     });

@@ -20,7 +20,7 @@ import java.util.function.DoubleSupplier;
 final class QueueItemTransitions {
   /** What stands for a server's answer when an administrator wants no more attempts. */
   static final RemoteReply REMOVED_BY_ADMIN =
-      new RemoteReply(0, "5.7.0", "taken out of the queue by an administrator");
+      new RemoteReply(0, "5.7.0", "removed from the queue by an administrator");
 
   private final RetrySchedule schedule;
   private final RelayScheduleSettings settings;

@@ -56,7 +56,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
       String id = written.substring(dash + 1);
       boolean isId = id.isEmpty() || RelayQueueCommand.id(id).isPresent();
       if (!queue.matches("[0-9]{1,6}") || !isId) {
-        throw new IllegalArgumentException("'" + written + "' is not where a page ended");
+        throw new IllegalArgumentException("'" + written + "' is not a valid page cursor");
       }
       return new PageCursor(Integer.parseInt(queue), id);
     }

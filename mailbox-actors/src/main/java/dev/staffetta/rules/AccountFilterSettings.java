@@ -60,7 +60,7 @@ record AccountFilterSettings(SieveScripts scripts, VacationSettings absence, lon
           absence(rules.getAbsence()),
           rules.getTime());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the rules of an account cannot be read", e);
+      throw new IllegalStateException("cannot read the filter settings of an account", e);
     }
   }
 

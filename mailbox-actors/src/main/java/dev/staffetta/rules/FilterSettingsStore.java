@@ -157,7 +157,7 @@ public final class FilterSettingsStore {
         .handle(
             (done, failure) -> {
               if (failure != null) {
-                log.info("{}: its domain still takes it for one with rules", account, failure);
+                log.info("{}: its domain still lists it as having filters", account, failure);
               }
               return rules;
             });

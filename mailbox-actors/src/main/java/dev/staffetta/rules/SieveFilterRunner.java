@@ -164,7 +164,7 @@ public final class SieveFilterRunner {
 
   private void logOnce(AccountId account, String fault) {
     if (logged.asMap().putIfAbsent(account + " " + fault, true) == null) {
-      log.warn("{}: its script cannot be carried out, its mail is in INBOX: {}", account, fault);
+      log.warn("{}: cannot run the Sieve script, delivering to INBOX: {}", account, fault);
     }
   }
 }

@@ -44,7 +44,7 @@ record VacationReplyLog(RulesProto.Answers stored) {
               ? RulesProto.Answers.parseFrom(note.get().toArrayUnsafe())
               : RulesProto.Answers.getDefaultInstance());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the answers of an account cannot be read", e);
+      throw new IllegalStateException("cannot read the vacation auto-reply log of an account", e);
     }
   }
 

@@ -116,13 +116,17 @@ public final class VacationReplySender {
             decision -> {
               switch (decision) {
                 case SENT ->
-                    log.info("{}: answer {} to {}", account, answer.content(), answer.to());
+                    log.info(
+                        "{}: vacation auto-reply {} to {}", account, answer.content(), answer.to());
                 case GIVEN_BEFORE -> {}
                 case TOO_MANY_GIVEN ->
-                    log.info("{}: no answer to {}, too many had one", account, answer.to());
+                    log.info(
+                        "{}: no vacation auto-reply to {}, recipient limit reached",
+                        account,
+                        answer.to());
                 case TOO_MUCH_WAITING ->
                     throw new Refusal(
-                        Refusal.Code.UNAVAILABLE, "too many answers are on their way already");
+                        Refusal.Code.UNAVAILABLE, "too many vacation auto-replies are in progress");
               }
             });
   }
@@ -180,7 +184,11 @@ public final class VacationReplySender {
                 return CompletableFuture.failedStage(refusal);
               }
               log.info(
-                  "{}: answer {} to {} is refused: {}", account, content, to, refusal.getMessage());
+                  "{}: vacation auto-reply {} to {} refused: {}",
+                  account,
+                  content,
+                  to,
+                  refusal.getMessage());
               return DONE;
             });
   }

@@ -26,7 +26,7 @@ public final class EntityBacklogLimiter {
     boolean isAsked =
         message instanceof EntityRequest<?> && !(message instanceof EntityMessage.LocalOnly);
     if (isFull && isAsked) {
-      message.refuse(Refusal.Code.UNAVAILABLE, "too much waits to be written, try again later");
+      message.refuse(Refusal.Code.UNAVAILABLE, "too many pending writes, try again later");
       return false;
     }
     messages++;

@@ -84,7 +84,7 @@ public final class EntityMessageSerializer extends SerializerWithStringManifest 
       try {
         listed.add(Class.forName(name, false, classes));
       } catch (ClassNotFoundException e) {
-        throw new IllegalArgumentException("dev.staffetta.messages lists no class of ours", e);
+        throw new IllegalArgumentException("dev.staffetta.messages lists no Staffetta class", e);
       }
     }
     return new MessageTypeRegistry(listed);

@@ -180,7 +180,8 @@ final class EntityStartupGuard<M extends EntityMessage> {
   }
 
   private void refuse(EntityMessage message) {
-    message.refuse(Refusal.Code.UNAVAILABLE, "its partition is not led here, try again");
+    message.refuse(
+        Refusal.Code.UNAVAILABLE, "this node is not the leader of its partition, try again");
   }
 
   /** No word of its own can come to the entity: no timer runs, no stage is open. */

@@ -150,7 +150,7 @@ final class LeaderGossipActor {
         CompletableFuture.supplyAsync(store, blocking),
         (known, failure) -> {
           if (failure != null) {
-            log.warn("The store does not say who leads", failure);
+            log.warn("Cannot read partition leaders from the store", failure);
             return new LocalLeaderships(List.of());
           }
           return new LocalLeaderships(known);

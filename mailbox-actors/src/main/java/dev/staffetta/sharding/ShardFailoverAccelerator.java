@@ -39,7 +39,7 @@ final class ShardFailoverAccelerator {
       return Optional.of(
           Class.forName("org.apache.pekko.cluster.sharding." + name).getField("MODULE$").get(null));
     } catch (ReflectiveOperationException e) {
-      log.warn("Mailboxes of a dead node take longer to come back: Pekko has no {}", name);
+      log.warn("Mailbox failover will be slower: Pekko has no {}", name);
       return Optional.empty();
     }
   }

@@ -387,7 +387,7 @@ public final class Store implements AutoCloseable {
 
   private void fail(String reason) {
     if (failure.compareAndSet("", reason)) {
-      log.error("The store cannot go on: {}", reason);
+      log.error("Fatal store error: {}", reason);
     }
     partitions.forEach(p -> p.refuseWrites(reason));
     listener.failed(reason);

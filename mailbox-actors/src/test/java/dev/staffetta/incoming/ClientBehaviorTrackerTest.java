@@ -85,10 +85,10 @@ class ClientBehaviorTrackerTest {
     assertThat(asked).isEmpty();
     assertThat(deferral(conduct, "192.0.2.2"))
         .hasValueSatisfying(
-            told -> assertThat(told).startsWith("4.7.1 ").endsWith("has no name in DNS"));
+            told -> assertThat(told).startsWith("4.7.1 ").endsWith("has no reverse DNS name"));
     conduct.recordOffence(InetAddresses.forString("192.0.2.4"), Offence.TALKS_BEFORE_GREETING);
     assertThat(deferral(conduct, "192.0.2.4"))
-        .hasValueSatisfying(told -> assertThat(told).endsWith("talks before it is greeted"));
+        .hasValueSatisfying(told -> assertThat(told).endsWith("sent data before the greeting"));
     for (int i = 0; i <= ClientBehaviorTracker.TOLERATED_OFFENCES; i++) {
       assertThat(conduct.recordOffence(InetAddresses.forString("192.0.2.5"))).isZero();
     }

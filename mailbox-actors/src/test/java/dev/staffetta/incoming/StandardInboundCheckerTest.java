@@ -119,7 +119,10 @@ class StandardInboundCheckerTest {
         .satisfies(
             told -> {
               assertThat(told).first().isEqualTo("5.7.26");
-              assertThat(told).last().asString().startsWith("bank.example does not vouch for");
+              assertThat(told)
+                  .last()
+                  .asString()
+                  .startsWith("the message fails DMARC for bank.example");
             });
   }
 

@@ -61,7 +61,7 @@ final class AcmeAccount {
     settings.contact().ifPresent(account::addEmail);
     Login login = account.createLogin(session);
     papers.write(paper, login.getAccountLocation() + text);
-    log.info("the cluster has an account at {} now", directory.getHost());
+    log.info("registered an ACME account at {}", directory.getHost());
     return login;
   }
 

@@ -105,7 +105,7 @@ public final class AcmeCertificateManager implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      log.error("certificates cannot be looked after", e);
+      log.error("cannot run certificate maintenance", e);
     }
   }
 
@@ -120,9 +120,9 @@ public final class AcmeCertificateManager implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
-      log.debug("the common certificates cannot be read now", e);
+      log.debug("cannot read the cluster's shared certificates now", e);
     } catch (RuntimeException e) {
-      log.error("the common certificates are no good", e);
+      log.error("the cluster's shared certificates are invalid", e);
     }
   }
 

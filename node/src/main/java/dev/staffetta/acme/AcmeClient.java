@@ -113,7 +113,7 @@ final class AcmeClient {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "%s does not look for %s by %s; choose another tls.acme.challenge"
+                        "%s does not offer to validate %s by %s; choose another tls.acme.challenge"
                             .formatted(
                                 settings.directory().orElseThrow().getHost(),
                                 name,
@@ -124,7 +124,7 @@ final class AcmeClient {
       challenge.trigger();
     }
     if (challenge.waitForCompletion(TIMEOUT) != Status.VALID) {
-      throw new IOException(name + " was not found to be here: " + reason(challenge.getError()));
+      throw new IOException(name + " failed ACME validation: " + reason(challenge.getError()));
     }
   }
 
@@ -140,7 +140,7 @@ final class AcmeClient {
           answers.withdraw(one.getIdentifier(), challenge.get());
         }
       } catch (IOException e) {
-        log.warn("the answer to a challenge stays where it is: {}", e.getMessage());
+        log.warn("cannot remove an ACME challenge response: {}", e.getMessage());
       }
     }
   }

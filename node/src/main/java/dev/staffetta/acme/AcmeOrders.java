@@ -68,7 +68,7 @@ final class AcmeOrders {
       if (note.filter(noted -> noted.names().containsAll(names)).isPresent()) {
         Order order = login.bindOrder(URI.create(note.get().place()).toURL());
         if (isOpen(order, note.get().names().size() == names.size(), before)) {
-          log.info("goes on with an order for {}", String.join(", ", note.get().names()));
+          log.info("resuming the ACME order for {}", String.join(", ", note.get().names()));
           return new PlacedOrder(paper, order, PemCodec.keys(note.get().keys()), true);
         }
       }
@@ -105,7 +105,7 @@ final class AcmeOrders {
       if (AcmeClient.isUnknownAccount(e)) {
         throw e;
       }
-      log.debug("the authority knows an order no more", e);
+      log.debug("the CA no longer knows an ACME order", e);
       return false;
     }
     return switch (order.getStatus()) {
@@ -133,7 +133,7 @@ final class AcmeOrders {
         throw e;
       } catch (AcmeServerException | IllegalArgumentException e) {
         // RFC 9773 7.4: it was replaced already; or it is another authority's.
-        log.debug("an order cannot say what it replaces", e);
+        log.debug("cannot name the replaced certificate in an ACME order", e);
       }
     }
     return login.newOrder().domains(names).create();

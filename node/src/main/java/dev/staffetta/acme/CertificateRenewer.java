@@ -75,7 +75,7 @@ final class CertificateRenewer {
         }
       }
     } catch (IOException e) {
-      log.debug("which certificates are wanted cannot be told now", e);
+      log.debug("cannot determine which certificates are needed now", e);
     }
   }
 
@@ -94,12 +94,12 @@ final class CertificateRenewer {
       if ((there.isPresent() && isGood(there.get(), names, now)) || !refused.mayRetry(first, now)) {
         return;
       }
-      log.info("asks for a certificate for {}", String.join(", ", names));
+      log.info("requesting a certificate for {}", String.join(", ", names));
       AcmeClient.IssuedCertificate issued = authority.issue(names, there);
       papers.write(AcmeEntryNames.CERTIFICATE + first, issued.text());
       authority.close(issued);
       refused.reset(first);
-      log.info("has a certificate for {}", String.join(", ", names));
+      log.info("obtained a certificate for {}", String.join(", ", names));
     } catch (BlockingCertificateStore.ClusterUnavailableException e) {
       // Partitions change their leaders: the next look goes on where this one stopped.
       log.info("the certificate for {} has to wait: {}", first, e.getMessage());
@@ -125,7 +125,7 @@ final class CertificateRenewer {
     try {
       refused.recordFailure(names.get(0), now, said);
     } catch (IOException e) {
-      log.debug("the other nodes do not hear of it", e);
+      log.debug("cannot notify the other nodes of the certificate", e);
     }
   }
 

@@ -66,7 +66,7 @@ final class PemCodec {
       }
     }
     if (own.isEmpty() || shown.isEmpty()) {
-      throw new IOException("there is no whole key in the text");
+      throw new IOException("the text contains no complete key");
     }
     return new KeyPair(shown.get(), own.get());
   }

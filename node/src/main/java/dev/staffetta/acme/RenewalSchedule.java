@@ -70,14 +70,14 @@ final class RenewalSchedule {
       if (window.isNegative()
           || window.isZero()
           || due.isAfter(certificate.getNotAfter().toInstant())) {
-        log.warn("the authority would have a certificate renewed at {}, which is no use", due);
+        log.warn("ignoring the CA's unusable renewal time {}", due);
         return Optional.empty();
       }
       Instant again = info.getRetryAfter().orElse(now.plus(DEFAULT_RETRY_AFTER));
       return Optional.of(
           new Renewal(due, within(now.plus(MIN_RETRY_AFTER), again, now.plus(MAX_RETRY_AFTER))));
     } catch (AcmeException | IOException | RuntimeException e) {
-      log.debug("the authority does not say when a certificate is to be renewed", e);
+      log.debug("the CA provides no renewal information for a certificate", e);
       return Optional.empty();
     }
   }

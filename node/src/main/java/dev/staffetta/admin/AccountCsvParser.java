@@ -123,7 +123,7 @@ public final class AccountCsvParser {
     Long before = lines.putIfAbsent(Unicode.toLowerCase(address), number);
     return before == null
         ? new Row.Account(address, password)
-        : new Row.Unreadable(address, "stands in line " + before + " already");
+        : new Row.Unreadable(address, "duplicate of line " + before);
   }
 
   private static String text(List<Field> fields, int column) {

@@ -108,7 +108,7 @@ final class AccountLoginRoutes extends AdminDirectives {
           .orElseThrow(
               () ->
                   new IllegalArgumentException(
-                      "'" + name + "' is no protocol; write imap, pop3, smtp or jmap"));
+                      "'" + name + "' is not a protocol; use imap, pop3, smtp or jmap"));
     }
   }
 

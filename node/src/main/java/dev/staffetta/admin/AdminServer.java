@@ -104,8 +104,8 @@ public final class AdminServer {
         .exceptionally(
             failure -> {
               LOG.warn(
-                  "browsers cannot open the cluster's page: port {} is not to be had, and they"
-                      + " refuse the admin port",
+                  "the admin console is unavailable to browsers: cannot bind port {}, and"
+                      + " browsers block the admin port",
                   AdminConsolePort.alternatePort());
               return Optional.empty();
             });

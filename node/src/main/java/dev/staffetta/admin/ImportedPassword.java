@@ -50,8 +50,8 @@ sealed interface ImportedPassword {
     }
     if (FOREIGN.matcher(field).matches()) {
       throw new IllegalArgumentException(
-          "looks like a hash that does not say of which kind it is; write its scheme before it, as"
-              + " {PLAIN-MD5}, {SHA} or {SHA256}, or have a new password"
+          "looks like a hash without a scheme; prefix its scheme, such as {PLAIN-MD5},"
+              + " {SHA} or {SHA256}, or set a new password"
               + BUT_PLAIN);
     }
     return HASHED.matcher(field).matches()

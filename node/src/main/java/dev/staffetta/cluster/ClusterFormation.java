@@ -115,7 +115,7 @@ record ClusterFormation(
     if (!mute.isEmpty()) {
       // It may be a living cluster, beside which an empty one would turn its mail away.
       return new Wait(
-          "for those who take connections and do not answer this node: " + inWords(mute));
+          "for nodes that accept connections but do not answer this node: " + inWords(mute));
     }
     boolean isAlone = others.isEmpty() && !discovery.isUsed();
     if (isAlone || (mayFound() && (silent().isEmpty() || !isPatient()))) {
@@ -123,7 +123,7 @@ record ClusterFormation(
     }
     return new Wait(
         mayFound()
-            ? "for an answer of " + inWords(silent())
+            ? "for an answer from " + inWords(silent())
             : "until a cluster is founded; " + founders());
   }
 

@@ -226,7 +226,7 @@ public final class ClusterJoiner {
             || !cluster.selfMember().status().equals(MemberStatus.removed()))) {
       pause(up, Duration.ofSeconds(1));
       if (System.nanoTime() >= deadline) {
-        sayNowAndThen("it has joined and waits until all members know");
+        sayNowAndThen("it has joined and is waiting for membership to converge");
       }
     }
   }
@@ -316,10 +316,10 @@ public final class ClusterJoiner {
       throw new IllegalStateException("cannot wait for the cluster", e);
     }
     if (stopAsked.isDone()) {
-      throw new CannotJoinException("asked to stop before it was in its cluster");
+      throw new CannotJoinException("asked to stop before it joined its cluster");
     }
     if (terminated.isDone()) {
-      throw new CannotJoinException("its cluster has given it up while it joined", true);
+      throw new CannotJoinException("its cluster marked it down while it was joining", true);
     }
   }
 

@@ -42,7 +42,7 @@ record ConnectionProbe(Optional<PeerTls> tls) {
       return new JoinResponse.Unresponsive(
           tls.isPresent()
               ? introduce(socket, node, tls.get().certificates().current())
-              : "it only starts, or speaks TLS, which this node does not (cluster.tls)");
+              : "it is still starting, or uses TLS, which this node does not (cluster.tls)");
     } catch (UnknownHostException e) {
       return new JoinResponse.Unreachable("the name has no address");
     } catch (ConnectException e) {
@@ -75,7 +75,7 @@ record ConnectionProbe(Optional<PeerTls> tls) {
         return introduce(secured, own, judgement);
       }
     } catch (IOException e) {
-      return "it ends the connection";
+      return "it closed the connection";
     } catch (InvalidCertificateException e) {
       return e.getMessage();
     }
@@ -87,12 +87,12 @@ record ConnectionProbe(Optional<PeerTls> tls) {
       secured.startHandshake();
       // What becomes of a client's certificate it hears after the handshake (RFC 8446 4.4.2.4).
       secured.getInputStream().read();
-      return judgement.objection.orElse("it ends the connection");
+      return judgement.objection.orElse("it closed the connection");
     } catch (SocketTimeoutException e) {
       return judgement.objection.orElse(
           judgement.isMade
-              ? "it only starts, or hangs"
-              : "it hangs, speaks without TLS, or is another program");
+              ? "it is still starting, or is hung"
+              : "it is hung, does not use TLS, or is another program");
     } catch (IOException e) {
       String said = String.valueOf(e.getMessage());
       if (said.startsWith(ALERT)) {
@@ -101,7 +101,7 @@ record ConnectionProbe(Optional<PeerTls> tls) {
       // The reset of a connection may overtake the alert that was sent before it.
       return judgement.isMade
           ? judgement.objection.orElse(refusal(own, "it gives no reason"))
-          : "it speaks without TLS, as earlier versions do, and nodes with cluster.allow-plaintext";
+          : "it does not use TLS, like earlier versions and nodes with cluster.allow-plaintext";
     }
   }
 

@@ -200,7 +200,7 @@ final class FastNodeDowner {
     context
         .getLog()
         .warn(
-            "{} is given up: it is {}, and others lead what it led",
+            "{} is marked down: it is {}, and its partitions have new leaders",
             NodeNames.of(member),
             gone.contains(member.uniqueAddress()) ? "gone" : "unreachable");
     cluster.manager().tell(new Down(member.address()));

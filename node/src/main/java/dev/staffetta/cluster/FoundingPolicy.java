@@ -69,7 +69,7 @@ public final class FoundingPolicy {
     if (prohibition().isEmpty()
         && mayHaveUnlistedPeers
         && waited.compareTo(cluster.foundingPatience().multipliedBy(LISTENING_FACTOR)) < 0) {
-      return Optional.of("for a call from an existing cluster, before it founds a new one");
+      return Optional.of("to be contacted by an existing cluster, before it founds a new one");
     }
     return prohibition();
   }

@@ -26,7 +26,8 @@ record JoinPolicy(
   JoinResponse decide(JoinCandidate applicant) {
     if (!self.isCompatibleWith(applicant)) {
       return new JoinResponse.Refused(
-          "%s at %s runs Staffetta %s, which does not fit this node's %s (protocol %d and %d); a cluster"
+          ("%s at %s runs Staffetta %s, which is incompatible with this node's %s"
+                      + " (protocol %d and %d); a cluster")
                   .formatted(
                       self.node(),
                       self.address(),
@@ -34,7 +35,8 @@ record JoinPolicy(
                       applicant.version(),
                       self.protocol(),
                       applicant.protocol())
-              + " goes from each release to the next: install one between them first, or the same",
+              + " is upgraded one release at a time: install an intermediate release first,"
+              + " or the same one",
           false);
     }
     Optional<JoinResponse> apart = DivergedHistoryCheck.answer(self, applicant);

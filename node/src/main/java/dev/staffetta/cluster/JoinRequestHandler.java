@@ -85,7 +85,7 @@ final class JoinRequestHandler {
   private static void tell(JoinCandidate applicant, JoinResponse.Refused refused) {
     String who = applicant.node() + " at " + applicant.address();
     if (LOG_LIMITER.tryAcquire(who, System.nanoTime())) {
-      LOG.warn("{} is not let in, and is told: {}", who, refused.why());
+      LOG.warn("join request of {} refused: {}", who, refused.why());
     }
   }
 

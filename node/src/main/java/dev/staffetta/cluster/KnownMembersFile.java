@@ -63,7 +63,7 @@ public final class KnownMembersFile {
     try {
       members.put(line.substring(0, space), NodeAddress.parse(line.substring(space + 1).strip()));
     } catch (IllegalArgumentException e) {
-      LOG.warn("{}: '{}' is passed over: {}", file, line, e.getMessage());
+      LOG.warn("{}: ignoring '{}': {}", file, line, e.getMessage());
     }
   }
 

@@ -34,7 +34,7 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
     } catch (CertificateException e) {
       String why = reason(chain, e, Instant.now());
       if (told.tryAcquire(why, System.nanoTime())) {
-        LOG.warn("somebody who connects as a node is refused: {}", why);
+        LOG.warn("refused a connection to a cluster port: {}", why);
       }
       // The cause decides what TLS tells the other side.
       throw new CertificateException(why, e.getCause() == null ? e : e.getCause());
@@ -44,15 +44,15 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
   /** What is wrong with a certificate that was refused. */
   static String reason(X509Certificate[] chain, CertificateException refusal, Instant now) {
     if (chain.length == 0) {
-      return "it shows no certificate";
+      return "it presented no certificate";
     }
     for (X509Certificate each : chain) {
       if (each.getNotAfter().toInstant().isBefore(now)) {
-        return "the certificate of %s ended on %s"
+        return "the certificate of %s expired on %s"
             .formatted(each.getSubjectX500Principal(), each.getNotAfter().toInstant());
       }
       if (each.getNotBefore().toInstant().isAfter(now)) {
-        return "the certificate of %s begins on %s only: one of the clocks is wrong"
+        return "the certificate of %s is not valid before %s: one of the clocks is wrong"
             .formatted(each.getSubjectX500Principal(), each.getNotBefore().toInstant());
       }
     }
@@ -60,7 +60,7 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
     return refusal.getCause() == null
         ? "the certificate of %s: %s"
             .formatted(chain[0].getSubjectX500Principal(), refusal.getMessage())
-        : "the certificate of %s was issued by %s, another authority than this node's: %s"
+        : "the certificate of %s was issued by %s, a different CA from this node's: %s"
             .formatted(
                 chain[0].getSubjectX500Principal(),
                 chain[0].getIssuerX500Principal(),

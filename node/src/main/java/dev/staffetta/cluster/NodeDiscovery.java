@@ -75,7 +75,7 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
     return switch (method) {
       case DNS -> "pekko-dns";
       case KUBERNETES -> "kubernetes-api";
-      case NONE -> throw new IllegalArgumentException("nothing discovers nobody");
+      case NONE -> throw new IllegalArgumentException("node discovery is not configured");
     };
   }
 
@@ -119,7 +119,7 @@ final class NodeDiscovery implements Supplier<Collection<NodeAddress>> {
     String why = failure.toString();
     if (!why.equals(lastFailure)) {
       lastFailure = why;
-      LOG.warn("nobody is found under {}: {}", lookup.serviceName(), why);
+      LOG.warn("discovery found no nodes under {}: {}", lookup.serviceName(), why);
     }
     return List.of();
   }

@@ -116,7 +116,7 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
         current = Current.of(now);
         last = current;
       } catch (InvalidCertificateException e) {
-        LOG.warn("TLS between nodes goes on with the old certificate: {}", e.getMessage());
+        LOG.warn("TLS between nodes keeps using the old certificate: {}", e.getMessage());
       }
     }
     return current;

@@ -17,7 +17,8 @@ public final class BindErrorFormatter {
       return "this name has no address; give it one in DNS or in the hosts file";
     }
     if (String.valueOf(root.getMessage()).contains("Permission denied")) {
-      return "ports below 1024 are for root, or who has CAP_NET_BIND_SERVICE; start it so";
+      return "ports below 1024 require root or CAP_NET_BIND_SERVICE; start the node with"
+          + " one of them";
     }
     return (root.getMessage() == null ? root : root.getMessage()) + "; free the port";
   }

@@ -48,15 +48,16 @@ final class CertificateExpiryWarner {
     nextLine = now.plus(REPEAT_INTERVAL);
     if (end.isBefore(now)) {
       log.error(
-          "the certificate of {} in {} ended on {}: {}; renew it, the file is read again by itself",
+          "the certificate of {} in {} expired on {}: {}; renew it, the file is"
+              + " reloaded automatically",
           certificate.getSubjectX500Principal(),
           file,
           end,
           consequence);
     } else {
       log.warn(
-          "the certificate of {} in {} ends on {}, in {} days; renew it, the file is read again by"
-              + " itself",
+          "the certificate of {} in {} expires on {}, in {} days; renew it, the file is"
+              + " reloaded automatically",
           certificate.getSubjectX500Principal(),
           file,
           end,

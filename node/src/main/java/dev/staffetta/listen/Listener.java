@@ -176,7 +176,9 @@ final class Listener {
         "{}: {} refused: {}",
         connection.id(),
         text(connection.remote()),
-        connections.isStopping() ? "the node takes none any more" : "too many connections");
+        connections.isStopping()
+            ? "the node is no longer accepting connections"
+            : "too many connections");
     return flow.refusal(connection, protocols.tooManyConnections())
         .mapMaterializedValue(
             refusal -> {

@@ -143,7 +143,7 @@ public final class Listeners {
       throw new CompletionException(failure);
     }
     LOG.warn(
-        "{}; the node goes on without it",
+        "{}; the node continues without it",
         Optional.ofNullable(failure.getCause()).orElse(failure).getMessage());
     return null;
   }

@@ -48,8 +48,8 @@ final class LocalCertificateAuthority {
     } catch (InvalidCertificateException e) {
       throw new InvalidCertificateException(
           e.getMessage()
-              + "; it is what the nodes know each other by: copy it from a backup, or stop all of"
-              + " them, remove the file and start them again",
+              + "; the nodes authenticate each other with it: copy it from a backup, or stop"
+              + " all of them, remove the file and start them again",
           e);
     }
   }

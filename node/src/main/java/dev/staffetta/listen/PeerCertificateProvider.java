@@ -25,7 +25,7 @@ public final class PeerCertificateProvider {
 
   private final Optional<CertificateFiles> watched;
   private final CertificateExpiryWarner notice =
-      new CertificateExpiryWarner(LOG, InstantSource.system(), "no other node lets this one in");
+      new CertificateExpiryWarner(LOG, InstantSource.system(), "other nodes will refuse this node");
   private volatile PeerCertificate current;
 
   private PeerCertificateProvider(Optional<CertificateFiles> watched, PeerCertificate current) {
@@ -99,7 +99,7 @@ public final class PeerCertificateProvider {
         reload();
       } catch (InvalidCertificateException e) {
         LOG.warn(
-            "the changed certificate is no good, TLS between nodes goes on with the {}: {}",
+            "the changed certificate is invalid, TLS between nodes keeps using the {}: {}",
             current,
             e.getMessage());
       }

@@ -47,8 +47,8 @@ final class SelfSignedCertificate {
     }
     ServerCertificate made = ServerCertificate.read(certificateFile, keyFile);
     LOG.warn(
-        "no certificate is configured (staffetta.tls.certificate): made {} in {}; clients warn of"
-            + " it until they are told to trust it",
+        "no certificate is configured (staffetta.tls.certificate): generated {} in"
+            + " {}; clients will warn until they are configured to trust it",
         made,
         certificateFile);
     return made;

@@ -47,7 +47,8 @@ public final class ServerCertificateProvider {
   private final Optional<CertificateFiles> watched;
   private final Optional<String> hostName;
   private final CertificateExpiryWarner notice =
-      new CertificateExpiryWarner(LOG, InstantSource.system(), "clients warn of it, or refuse it");
+      new CertificateExpiryWarner(
+          LOG, InstantSource.system(), "clients will warn about it or refuse it");
   private volatile Current current;
 
   private ServerCertificateProvider(
@@ -110,7 +111,7 @@ public final class ServerCertificateProvider {
       }
       current = new Current(all.get(0), context, !answers.isEmpty());
     } catch (InvalidCertificateException e) {
-      LOG.error("the common certificates are no good: {}", e.getMessage());
+      LOG.error("the cluster's shared certificates are invalid: {}", e.getMessage());
     }
   }
 
@@ -125,7 +126,7 @@ public final class ServerCertificateProvider {
           try {
             parsed.put(name, ServerCertificate.parse(name, text));
           } catch (InvalidCertificateException e) {
-            LOG.error("a common certificate is no good: {}", e.getMessage());
+            LOG.error("a shared certificate is invalid: {}", e.getMessage());
           }
         });
     return parsed;
@@ -189,7 +190,7 @@ public final class ServerCertificateProvider {
         reload();
       } catch (InvalidCertificateException e) {
         LOG.warn(
-            "the changed certificate is no good, TLS goes on with the {}: {}",
+            "the changed certificate is invalid, TLS keeps using the {}: {}",
             current.certificate(),
             e.getMessage());
       }

@@ -40,7 +40,7 @@ final class AdminConsoleFactory {
           .map(url -> AdminConsolePort.url(url.toString()))
           .toList();
     } catch (IOException | IllegalArgumentException e) {
-      LOG.debug("the page does not know of other nodes here: {}", e.toString());
+      LOG.debug("the admin console cannot list the other nodes: {}", e.toString());
       return List.of();
     }
   }

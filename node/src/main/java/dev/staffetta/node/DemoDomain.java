@@ -64,9 +64,9 @@ public final class DemoDomain {
         }
         if (refusal.code() != Refusal.Code.UNAVAILABLE) {
           throw new NodeStartException(
-              "cannot make the domain " + NAME + ": " + refusal.getMessage(), refusal);
+              "cannot create the domain " + NAME + ": " + refusal.getMessage(), refusal);
         }
-        LOG.debug("{} cannot be made yet", NAME, refusal);
+        LOG.debug("cannot create {} yet", NAME, refusal);
       }
       pause(over);
     }
@@ -76,7 +76,7 @@ public final class DemoDomain {
     try {
       over.get(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      LOG.trace("Once more", e);
+      LOG.trace("Retrying", e);
     }
   }
 }

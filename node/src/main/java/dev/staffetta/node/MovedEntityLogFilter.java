@@ -28,7 +28,7 @@ public final class MovedEntityLogFilter extends TurboFilter {
     }
     for (Throwable cause = thrown.getCause(); cause != null; cause = cause.getCause()) {
       if (isMove(cause)) {
-        logger.info("An entity stops here: {}", cause.getMessage());
+        logger.info("Entity stopped on this node: {}", cause.getMessage());
         return FilterReply.DENY;
       }
     }

@@ -147,7 +147,7 @@ public final class Node {
     try {
       directory.close();
     } catch (IOException e) {
-      LOG.warn("{} was not left as it should be", directory.path(), e);
+      LOG.warn("{} was not shut down cleanly", directory.path(), e);
     }
   }
 
@@ -171,7 +171,7 @@ public final class Node {
       }
       cannotStart = Optional.of(e);
     } catch (RuntimeException | Error e) {
-      LOG.error("{} cannot go on", settings.node().name(), e);
+      LOG.error("{} cannot continue", settings.node().name(), e);
       reason = Optional.of("unexpected failure: " + e);
       cannotStart = Optional.of(e);
     } finally {

@@ -318,7 +318,7 @@ final class NodeAdminOperations implements AdminOperations {
             }
           } catch (InvalidCertificateException e) {
             throw new Refusal(
-                Refusal.Code.CANNOT, "TLS goes on with the old certificate: " + e.getMessage());
+                Refusal.Code.CANNOT, "TLS keeps using the old certificate: " + e.getMessage());
           }
           X509Certificate now = certificates.certificate();
           return now.getSubjectX500Principal().getName()

@@ -214,7 +214,7 @@ final class NodeIncarnation {
             });
     started
         .getWhenTerminated()
-        .thenRun(() -> ended.complete(new StopReason.Downed("its cluster has given it up")));
+        .thenRun(() -> ended.complete(new StopReason.Downed("its cluster marked it down")));
     return started;
   }
 

@@ -121,7 +121,7 @@ final class ShutdownSteps {
         LOG.warn("{}: not stopped within the deadline", step.what());
         if (step.isClosing()) {
           open.add(step.what());
-          LOG.warn("{}: it hangs here", step.what(), whereItHangs(step.what()));
+          LOG.warn("{}: stack trace of the hung step", step.what(), whereItHangs(step.what()));
         }
       } catch (ExecutionException e) {
         LOG.warn("{}: did not stop cleanly", step.what(), e.getCause());

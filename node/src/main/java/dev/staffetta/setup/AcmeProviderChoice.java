@@ -13,7 +13,7 @@ public record AcmeProviderChoice(String directory, String contact) {
   public static AcmeProviderChoice letsEncrypt(String contact) {
     if (!contact.matches("[^@\\s]+@[^@\\s]+\\.[^@\\s]+")) {
       throw new IllegalArgumentException(
-          "'" + contact + "' is no address such as admin@example.com, to which it could write");
+          "'" + contact + "' is not a contact address such as admin@example.com");
     }
     return new AcmeProviderChoice("https://acme-v02.api.letsencrypt.org/directory", contact);
   }

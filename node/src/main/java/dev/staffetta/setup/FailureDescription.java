@@ -14,7 +14,7 @@ public final class FailureDescription {
   /** A few words, without what was to be done. */
   public static String of(IOException failure) {
     if (failure instanceof AccessDeniedException) {
-      return "permission denied, try it as root or as who owns that";
+      return "permission denied, run it as root or as the owner";
     }
     if (failure instanceof NoSuchFileException) {
       return "there is no " + failure.getMessage();

@@ -111,9 +111,9 @@ public final class HostInspector {
       return NetworkInterface.getByInetAddress(InetAddress.getByName(place)) != null;
     } catch (UnknownHostException e) {
       throw new SetupException(
-          "DNS does not know "
+          "cannot resolve "
               + place
-              + "; give it an address there or in the hosts file, or say an address instead",
+              + "; add it to DNS or the hosts file, or give an IP address instead",
           e);
     } catch (SocketException e) {
       return false;
@@ -125,14 +125,14 @@ public final class HostInspector {
     Path there = nearestExisting(data);
     if (!Files.isDirectory(there)) {
       throw new SetupException(
-          there + " is no directory; move it away, or choose another place with --data");
+          there + " is not a directory; move it away, or choose another place with --data");
     }
     if (!Files.isWritable(there) || !Files.isExecutable(there)) {
       throw new SetupException(
           "cannot write to "
               + there
-              + "; type the same as root or as who owns it, or choose"
-              + " another place with --data");
+              + "; run the command again as root or as its owner, or choose another place"
+              + " with --data");
     }
     try {
       requireDiskSpace(data, Files.getFileStore(there).getUsableSpace());
@@ -159,8 +159,8 @@ public final class HostInspector {
   static void requireDiskSpace(Path data, long free) throws SetupException {
     if (free < MIN_FREE_BYTES) {
       throw new SetupException(
-          ("the disk of %s has %d MiB left, and a node wants %d; make room or choose another with"
-                  + " --data")
+          ("the disk of %s has %d MiB left, and a node needs %d; free some space or"
+                  + " choose another with --data")
               .formatted(data, free >> 20, MIN_FREE_BYTES >> 20));
     }
   }
@@ -170,8 +170,8 @@ public final class HostInspector {
     if (Files.exists(data.resolve(JoiningMachineId.FILE))) {
       throw new SetupException(
           data
-              + " is of a machine that joined another cluster, or was to; move it away, or choose"
-              + " another place with --data");
+              + " belongs to a machine that joined, or was set up to join, another cluster;"
+              + " move it away, or choose another place with --data");
     }
     if (Files.isDirectory(data.resolve("node1")) && Files.isDirectory(data.resolve("node2"))) {
       throw new SetupException(

@@ -24,7 +24,8 @@ public record Invitation(NodeAddress inviter, String secret) {
     throw new SetupException(
         "'"
             + text
-            + "' is no whole invitation; copy the line that 'staffetta node invite' printed");
+            + "' is not a complete invitation; copy the line that 'staffetta node invite'"
+            + " printed");
   }
 
   /** To be copied. */

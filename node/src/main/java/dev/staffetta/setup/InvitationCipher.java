@@ -70,7 +70,7 @@ record InvitationCipher(String secret) {
    */
   String decrypt(Direction way, byte[] letter) {
     if (letter.length <= NONCE_BYTES) {
-      throw new IllegalArgumentException("not a letter of this invitation");
+      throw new IllegalArgumentException("the message does not belong to this invitation");
     }
     try {
       byte[] nonce = Arrays.copyOf(letter, NONCE_BYTES);
@@ -79,7 +79,7 @@ record InvitationCipher(String secret) {
               .doFinal(letter, NONCE_BYTES, letter.length - NONCE_BYTES);
       return new String(text, StandardCharsets.UTF_8);
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("not a letter of this invitation", e);
+      throw new IllegalArgumentException("the message does not belong to this invitation", e);
     }
   }
 

@@ -59,7 +59,7 @@ public final class InvitationClient {
     InetSocketAddress there = new InetSocketAddress(inviter.host(), inviter.port());
     if (there.isUnresolved()) {
       throw new SetupException(
-          "DNS does not know " + inviter.host() + ", which invited this machine; add it there");
+          "cannot resolve " + inviter.host() + ", which invited this machine; add it to DNS");
     }
     try (Socket socket = new Socket()) {
       socket.connect(there, (int) TIMEOUT.toMillis());
@@ -85,7 +85,7 @@ public final class InvitationClient {
       return machine.withCluster(welcome);
     } catch (IOException e) {
       throw new SetupException(
-          "cannot join: " + FailureDescription.of(e) + "; mend it and type the same again", e);
+          "cannot join: " + FailureDescription.of(e) + "; fix it and run the command again", e);
     }
   }
 
@@ -157,12 +157,13 @@ public final class InvitationClient {
   private void requireWelcome(int status) throws SetupException {
     if (status == HttpURLConnection.HTTP_NOT_FOUND) {
       throw new SetupException(
-          "the invitation is not good any more: it is for one machine, for an hour, and until the"
-              + " node that gave it stops; make another with 'staffetta node invite'");
+          "the invitation is no longer valid: it is for one machine, for an hour, and"
+              + " until the node that issued it stops; create another with 'staffetta node"
+              + " invite'");
     }
     if (status != HttpURLConnection.HTTP_OK) {
       throw new SetupException(
-          "%s cannot answer now (HTTP status %d); look at its log, and type the same again"
+          "%s cannot answer now (HTTP status %d); check its log, and run the command again"
               .formatted(invitation.inviter(), status));
     }
   }
@@ -182,8 +183,8 @@ public final class InvitationClient {
     if (said.filter(time -> Duration.between(time, here).abs().compareTo(MAX_CLOCK_SKEW) > 0)
         .isPresent()) {
       throw new SetupException(
-          ("it is %s here and %s at the node that invited this machine; set the clock that is wrong"
-                  + " ('timedatectl set-ntp true') and type the same again")
+          ("it is %s here and %s at the node that invited this machine; set the clock"
+                  + " that is wrong ('timedatectl set-ntp true') and run the command again")
               .formatted(here.truncatedTo(ChronoUnit.SECONDS), said.get()));
     }
   }
@@ -192,8 +193,8 @@ public final class InvitationClient {
   private static void requireReachable(List<NodeAddress> seeds) throws SetupException {
     if (seeds.stream().noneMatch(InvitationClient::isReached)) {
       throw new SetupException(
-          ("cannot reach %s; open this port and the next one between the machines of the cluster,"
-                  + " and type the same again")
+          ("cannot reach %s; open this port and the next one between the machines of the"
+                  + " cluster, and run the command again")
               .formatted(String.join(" or ", seeds.stream().map(NodeAddress::toString).toList())));
     }
   }

@@ -60,12 +60,12 @@ public final class InvitationService {
     }
     if (!settings.cluster().hasSharedKey()) {
       return Optional.of(
-          "the nodes of this cluster do not know each other by a key that 'staffetta setup' made;"
-              + " docs/cluster.md says how a node is added by hand");
+          "the nodes of this cluster do not authenticate with a key from 'staffetta"
+              + " setup'; docs/cluster.md says how to add a node by hand");
     }
     return web().enabled()
         ? Optional.empty()
-        : Optional.of("new nodes ask at listeners.web, which is off here; set it to enabled");
+        : Optional.of("new nodes join through listeners.web, which is disabled here; enable it");
   }
 
   private ListenerSettings web() {

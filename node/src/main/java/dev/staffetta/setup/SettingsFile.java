@@ -50,15 +50,15 @@ public final class SettingsFile {
     OwnerOnlyFile.deleteStaleTempFiles(chosen());
     if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
       throw new SetupException(
-          "cannot look into "
+          "cannot read the directory "
               + directory
-              + "; type the same as root, or choose another place with --config");
+              + "; run the command again as root, or choose another place with --config");
     }
     try {
       if (Files.exists(file) && !INCLUDES.matcher(Files.readString(file)).find()) {
         throw new SetupException(
             file
-                + " is there and would not be heeded as it is: write the line 'include \""
+                + " exists and would ignore the new settings: add the line 'include \""
                 + SETUP_FILE
                 + "\"' at its beginning, or name another file with --config");
       }
@@ -88,7 +88,7 @@ public final class SettingsFile {
       OwnerOnlyFile.createIfMissing(chosen(), choices.text());
     } catch (IOException e) {
       throw new SetupException(
-          "cannot write to %s: %s; mend that or choose another place with --config"
+          "cannot write to %s: %s; fix that or choose another place with --config"
               .formatted(file.getParent(), FailureDescription.of(e)),
           e);
     }

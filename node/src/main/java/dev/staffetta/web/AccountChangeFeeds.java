@@ -146,7 +146,7 @@ public final class AccountChangeFeeds {
                   tell(states);
                   ask();
                 } else {
-                  LOG.debug("{} does not tell all its states: {}", account, failure.toString());
+                  LOG.debug("{}: cannot read all change states: {}", account, failure.toString());
                   askAgain(mails);
                 }
               });

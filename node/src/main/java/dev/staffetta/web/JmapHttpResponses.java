@@ -55,7 +55,7 @@ final class JmapHttpResponses {
         .exceptionally(
             failure -> {
               throw isLate(failure)
-                  ? new Refusal(Refusal.Code.UNAVAILABLE, "the request took too long to come")
+                  ? new Refusal(Refusal.Code.UNAVAILABLE, "timed out reading the request")
                   : tooLarge(most);
             })
         .thenApply(all -> JmapJson.read(all.orElseThrow(() -> tooLarge(most)).toArray()));

@@ -259,7 +259,8 @@ final class LoginRoute extends JmapRoute {
                 return context().access().pages().logOut(in.token());
               }
               return CompletableFuture.failedStage(
-                  new Refusal(Refusal.Code.NOPERM, "this needs a code of your device"));
+                  new Refusal(
+                      Refusal.Code.NOPERM, "this needs a code from your authenticator app"));
             });
   }
 

@@ -94,6 +94,7 @@ final class SocketMessageReader {
   }
 
   private static JmapRequestException notText() {
-    return JmapRequestException.limit("maxSizeRequest", "a text, and no larger than that");
+    return JmapRequestException.limit(
+        "maxSizeRequest", "expected a text message within the size limit");
   }
 }

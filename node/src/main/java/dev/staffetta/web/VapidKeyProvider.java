@@ -64,7 +64,7 @@ public final class VapidKeyProvider {
               if (failure == null && key.isPresent()) {
                 known.set(key);
               } else {
-                LOG.debug("The key for push services is not there yet", failure);
+                LOG.debug("The VAPID key for Web Push is not available yet", failure);
                 later(system, papers);
               }
             });
@@ -90,7 +90,7 @@ public final class VapidKeyProvider {
           .scheduler()
           .scheduleOnce(RETRY_DELAY, () -> look(system, papers), system.executionContext());
     } catch (IllegalStateException e) {
-      LOG.debug("The actors have ended", e);
+      LOG.debug("The actor system has stopped", e);
     }
   }
 }

@@ -83,7 +83,7 @@ final class WebPushDispatcher {
     try {
       system.scheduler().scheduleOnce(pause, next, system.executionContext());
     } catch (IllegalStateException e) {
-      LOG.debug("the actors have ended, and with them what devices are told");
+      LOG.debug("the actor system has stopped, and push notifications with it");
     }
   }
 
@@ -115,7 +115,7 @@ final class WebPushDispatcher {
                                 (status, failure) -> {
                                   if (failure != null || status >= 300) {
                                     LOG.info(
-                                        "{}: a device's push service did not take its code: {}",
+                                        "{}: a push service did not accept the verification code: {}",
                                         account,
                                         failure == null ? status : failure.getMessage());
                                   }
@@ -250,7 +250,8 @@ final class WebPushDispatcher {
           .handle(
               (status, failure) -> {
                 if (failure != null) {
-                  LOG.debug("{}: a device cannot be told now: {}", account, failure.toString());
+                  LOG.debug(
+                      "{}: cannot send a push notification now: {}", account, failure.toString());
                   rest(id);
                 } else if (status == 404 || status == 410) {
                   return forget(id); // RFC 8030 7.3: it is no more.

@@ -77,7 +77,7 @@ final class DnsRecordComparison {
             .toList();
     if (!rivals.isEmpty()) {
       return DnsRecordVerdict.wrong(
-          "its mail goes to " + names(rivals) + ", which is not of this cluster");
+          "its mail goes to " + names(rivals) + ", which is not part of this cluster");
     }
     return missing.isEmpty()
         ? DnsRecordVerdict.RIGHT
@@ -98,7 +98,7 @@ final class DnsRecordComparison {
     boolean isAnyOwn = strange.stream().anyMatch(own::contains);
     strange.removeAll(own);
     if (!isAnyOwn || (isWhole && !strange.isEmpty())) {
-      return DnsRecordVerdict.wrong("leads to " + names(strange));
+      return DnsRecordVerdict.wrong("points to " + names(strange));
     }
     return DnsRecordVerdict.RIGHT;
   }
@@ -115,7 +115,7 @@ final class DnsRecordComparison {
     }
     return found.stream().anyMatch(wanted.get(0)::equalsIgnoreCase)
         ? DnsRecordVerdict.RIGHT
-        : DnsRecordVerdict.wrong("leads to " + names(found));
+        : DnsRecordVerdict.wrong("points to " + names(found));
   }
 
   /** RFC 6376 3.6.1: it is the key that counts, whatever else its record says. */
@@ -126,7 +126,7 @@ final class DnsRecordComparison {
     }
     return keys.get(0).equals(tag(wanted.get(0), "p").orElseThrow())
         ? DnsRecordVerdict.RIGHT
-        : DnsRecordVerdict.wrong("it has another key, so that no signature holds");
+        : DnsRecordVerdict.wrong("it has a different key, so DKIM signatures fail");
   }
 
   /** RFC 9989 4.7: of two records none counts. */
@@ -135,7 +135,7 @@ final class DnsRecordComparison {
     return form.equals(DnsRecordVerdict.RIGHT)
             && ofVersion(found, "v=DMARC1").stream()
                 .allMatch(text -> tag(text, "p").flatMap(DmarcPolicy::of).isEmpty())
-        ? DnsRecordVerdict.wrong("its policy (p=) is none, quarantine or reject, and nothing else")
+        ? DnsRecordVerdict.wrong("its policy (p=) must be none, quarantine or reject")
         : form;
   }
 
@@ -147,8 +147,7 @@ final class DnsRecordComparison {
     }
     return tag(ofVersion(found, "v=STSv1").get(0), "id").equals(tag(wanted.get(0), "id"))
         ? DnsRecordVerdict.RIGHT
-        : DnsRecordVerdict.wrong(
-            "the policy is another one since; senders notice when the id changes");
+        : DnsRecordVerdict.wrong("the policy has changed; senders notice only when the id changes");
   }
 
   private static DnsRecordVerdict versioned(List<String> found, String version, String tag) {
@@ -157,8 +156,7 @@ final class DnsRecordComparison {
       return DnsRecordVerdict.missing();
     }
     if (records.size() > 1) {
-      return DnsRecordVerdict.wrong(
-          "there are " + records.size() + " of them, so that none counts");
+      return DnsRecordVerdict.wrong("there are " + records.size() + " of them, so all are ignored");
     }
     return tag(records.get(0), tag).isPresent()
         ? DnsRecordVerdict.RIGHT
@@ -175,8 +173,8 @@ final class DnsRecordComparison {
   private static DnsRecordVerdict certificateKey(List<String> wanted, List<String> found) {
     if (wanted.isEmpty()) {
       return found.isEmpty()
-          ? DnsRecordVerdict.right("is for later: the certificate is on its way")
-          : DnsRecordVerdict.wrong("it has another key than the certificate that is on its way");
+          ? DnsRecordVerdict.right("not needed yet: the certificate is still being issued")
+          : DnsRecordVerdict.wrong("its key differs from that of the certificate being issued");
     }
     if (found.isEmpty()) {
       return DnsRecordVerdict.missing();
@@ -186,14 +184,15 @@ final class DnsRecordComparison {
     }
     if (found.stream().anyMatch(data -> data.startsWith("2 "))) {
       return DnsRecordVerdict.right(
-          "it names an authority; whether that issued the certificate is not checked");
+          "it names a CA; whether that CA issued the certificate is not checked");
     }
     // RFC 7672 3.1: the whole certificate, or another digest, may fit too; nodes tell of one digest
     // only.
     return found.stream()
             .anyMatch(data -> data.matches("3 [01] [012] .*") && !data.startsWith("3 1 1 "))
         ? DnsRecordVerdict.unknown("only records that begin with 3 1 1 can be checked")
-        : DnsRecordVerdict.wrong("it has another key: those who check it (DANE) send nothing");
+        : DnsRecordVerdict.wrong(
+            "it has a different key: senders that check DANE will not deliver");
   }
 
   /** Priorities and weights are the domain's own affair. */
@@ -204,7 +203,7 @@ final class DnsRecordComparison {
     return found.stream().anyMatch(data -> place(data).equals(place(wanted.get(0))))
         ? DnsRecordVerdict.RIGHT
         : DnsRecordVerdict.wrong(
-            "leads to " + names(found.stream().map(DnsRecordComparison::place).toList()));
+            "points to " + names(found.stream().map(DnsRecordComparison::place).toList()));
   }
 
   private static String place(String service) {

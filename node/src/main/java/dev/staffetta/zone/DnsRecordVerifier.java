@@ -198,7 +198,7 @@ final class DnsRecordVerifier {
     if (targets.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    String remark = "leads to " + String.join(", ", targets) + " which has no address";
+    String remark = "points to " + String.join(", ", targets) + " which has no address";
     return targets.stream().anyMatch(wanted.data().get(0)::equalsIgnoreCase)
         ? DnsRecordVerdict.right(remark)
         : DnsRecordVerdict.wrong(remark);
@@ -217,7 +217,7 @@ final class DnsRecordVerifier {
         new Answer.Found<>(there),
         found.stream().anyMatch(own::contains)
             ? DnsRecordVerdict.RIGHT
-            : DnsRecordVerdict.wrong("leads to " + String.join(", ", there)));
+            : DnsRecordVerdict.wrong("points to " + String.join(", ", there)));
   }
 
   static <T> CompletionStage<List<T>> all(List<? extends CompletionStage<T>> stages) {

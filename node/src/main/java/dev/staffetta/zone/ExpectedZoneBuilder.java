@@ -62,7 +62,7 @@ final class ExpectedZoneBuilder {
   private void mailHosts() {
     List<String> data =
         facts.hosts().stream().map(host -> PREFERENCE + " " + host.name() + ".").toList();
-    add(facts.domain(), "MX", data, DnsRecordPurpose.MAIL_HOSTS, true, "where its mail goes");
+    add(facts.domain(), "MX", data, DnsRecordPurpose.MAIL_HOSTS, true, "inbound mail servers");
   }
 
   private void senders() {
@@ -71,7 +71,7 @@ final class ExpectedZoneBuilder {
         "TXT",
         "v=spf1 mx -all",
         DnsRecordPurpose.SENDERS,
-        "who may send for it (SPF): add 'include:…' for others who do");
+        "allowed senders (SPF): add 'include:…' for other services");
   }
 
   private void keys() {
@@ -91,7 +91,7 @@ final class ExpectedZoneBuilder {
           List.of(key.record()),
           DnsRecordPurpose.SIGNING_KEY,
           key.isActive(),
-          key.isActive() ? "its mail is signed by it (DKIM)" : "a key that does not sign yet");
+          key.isActive() ? "signing key (DKIM)" : "a key that does not sign yet");
     }
   }
 
@@ -103,7 +103,7 @@ final class ExpectedZoneBuilder {
         "TXT",
         "v=DMARC1; p=" + policy + reports("; rua=mailto:"),
         DnsRecordPurpose.DMARC,
-        "what others do with mail that only claims to be from it");
+        "policy for mail that fails authentication (DMARC)");
     reportsElsewhere();
     if (facts.settings().reports().isPresent()) {
       likes(
@@ -111,7 +111,7 @@ final class ExpectedZoneBuilder {
           "TXT",
           "v=TLSRPTv1" + reports("; rua=mailto:"),
           DnsRecordPurpose.TLS_REPORTS,
-          "who hears how TLS went");
+          "address for TLS reports");
     }
     if (facts.hasWeb() && facts.settings().mtaSts() != MtaSts.NONE) {
       likes(
@@ -119,8 +119,8 @@ final class ExpectedZoneBuilder {
           "TXT",
           "v=STSv1; id=" + policyText().id(),
           DnsRecordPurpose.TLS_POLICY,
-          "mail to it is encrypted (MTA-STS)");
-      webHost("mta-sts." + domain, "has the policy for that");
+          "TLS policy for inbound mail (MTA-STS)");
+      webHost("mta-sts." + domain, "serves the MTA-STS policy");
     }
   }
 
@@ -147,7 +147,7 @@ final class ExpectedZoneBuilder {
                     "TXT",
                     "v=DMARC1",
                     DnsRecordPurpose.REPORTS_WANTED,
-                    "it takes the reports on " + facts.domain()));
+                    "accepts the reports for " + facts.domain()));
   }
 
   private MtaStsPolicyText policyText() {
@@ -166,7 +166,7 @@ final class ExpectedZoneBuilder {
                 "SRV",
                 port.map(open -> "0 1 " + open + " " + facts.clientHost() + ".").orElse("0 0 0 ."),
                 DnsRecordPurpose.SERVICE,
-                port.isPresent() ? "for mail programs" : "is not offered"));
+                port.isPresent() ? "for mail clients" : "is not offered"));
   }
 
   private void web() {
@@ -193,7 +193,7 @@ final class ExpectedZoneBuilder {
           facts.settings().authorities().stream().map(one -> "0 issue \"" + one + "\"").toList(),
           DnsRecordPurpose.AUTHORITIES,
           false,
-          "who may issue certificates");
+          "CAs that may issue certificates");
     }
   }
 
@@ -206,7 +206,7 @@ final class ExpectedZoneBuilder {
             "TXT",
             "v=spf1 a -all",
             DnsRecordPurpose.SENDERS,
-            "it sends reports in its own name");
+            "for reports sent from the node's own name");
       }
       certificate(host);
       for (String address : host.addresses()) {
@@ -215,7 +215,7 @@ final class ExpectedZoneBuilder {
             "PTR",
             host.name() + ".",
             DnsRecordPurpose.REVERSE,
-            "ask for it who gave you the address " + address);
+            "request it from the provider of the address " + address);
       }
     }
     boolean isNode =
@@ -223,7 +223,7 @@ final class ExpectedZoneBuilder {
     if (!isNode) {
       List<String> everywhere =
           facts.hosts().stream().flatMap(host -> host.addresses().stream()).distinct().toList();
-      addresses(facts.clientHost(), everywhere, "all nodes, for mail programs");
+      addresses(facts.clientHost(), everywhere, "all nodes, for mail clients");
     }
   }
 
@@ -237,7 +237,8 @@ final class ExpectedZoneBuilder {
         false,
         isKnown
             ? "its certificate (DANE); only where the zone is signed"
-            : "its certificate is on its way; 'staffetta domain records' has this record then");
+            : "its certificate is still being issued; 'staffetta domain records' will then"
+                + " show this record");
   }
 
   private void addresses(String name, List<String> addresses, String why) {

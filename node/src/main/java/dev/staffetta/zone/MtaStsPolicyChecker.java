@@ -48,7 +48,8 @@ final class MtaStsPolicyChecker {
             answer ->
                 answer instanceof Answer.Failed<InetAddress> silent
                     ? finding(State.UNKNOWN, false, silent.why())
-                    : finding(State.MISSING, false, "senders get none: " + why(failure)));
+                    : finding(
+                        State.MISSING, false, "senders cannot fetch the policy: " + why(failure)));
   }
 
   private String host() {
@@ -63,7 +64,7 @@ final class MtaStsPolicyChecker {
     boolean isOfTls =
         Throwables.getCausalChain(failure).stream()
             .anyMatch(one -> one instanceof SSLException || one instanceof CertificateException);
-    return isOfTls ? "they do not believe its certificate: " + said : said;
+    return isOfTls ? "its certificate is not trusted: " + said : said;
   }
 
   /** What its text means for mail to the nodes. */
@@ -74,7 +75,7 @@ final class MtaStsPolicyChecker {
   private DomainCheckFinding judged(String text) {
     Optional<MtaStsPolicy> policy = MtaStsPolicy.parse(text);
     if (policy.isEmpty()) {
-      return finding(State.WRONG, false, "what is there is no policy (RFC 8461 3.2)");
+      return finding(State.WRONG, false, "the response is not a valid policy (RFC 8461 3.2)");
     }
     MtaStsPolicy.Mode mode = policy.get().mode();
     List<String> leftOut =
@@ -91,7 +92,7 @@ final class MtaStsPolicyChecker {
           "it leaves out "
               + String.join(", ", leftOut)
               + (mode == MtaStsPolicy.Mode.ENFORCE
-                  ? ": those who obey it bring no mail there"
+                  ? ": senders that enforce it will not deliver there"
                   : ""));
     }
     String wanted = facts.settings().mtaSts().name();

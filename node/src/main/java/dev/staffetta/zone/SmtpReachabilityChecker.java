@@ -83,7 +83,7 @@ final class SmtpReachabilityChecker {
   private CompletionStage<DomainCheckFinding> reached(MailHost host, InetAddress address) {
     if (!dns.mayReach(address)) {
       return CompletableFuture.completedStage(
-          reached(host, address, State.WRONG, "is no address that others reach"));
+          reached(host, address, State.WRONG, "is not a public address"));
     }
     return greeting(address)
         .handle(
@@ -101,7 +101,8 @@ final class SmtpReachabilityChecker {
               boolean isNamed = words.length > 1 && words[1].equalsIgnoreCase(host.name());
               return words[0].equals("220") && isNamed
                   ? reached(host, address, State.RIGHT, "")
-                  : reached(host, address, State.WRONG, "somebody else answers there: " + line);
+                  : reached(
+                      host, address, State.WRONG, "a different server answers there: " + line);
             });
   }
 
@@ -169,6 +170,6 @@ final class SmtpReachabilityChecker {
         true,
         List.of(),
         List.of(),
-        on.isEmpty() ? "" : "is on " + on + "; ask there what for");
+        on.isEmpty() ? "" : "is on " + on + "; ask the list's operator why");
   }
 }

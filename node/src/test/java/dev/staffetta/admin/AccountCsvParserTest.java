@@ -67,7 +67,7 @@ class AccountCsvParserTest {
             error -> assertThat(error).contains("more than two fields"),
             error -> assertThat(error).contains("not closed"),
             error -> assertThat(error).isEqualTo("read"),
-            error -> assertThat(error).isEqualTo("stands in line 6 already"));
+            error -> assertThat(error).isEqualTo("duplicate of line 6"));
   }
 
   private static List<Row> read(String file) {

@@ -48,7 +48,7 @@ class AccountLoginCommandsTest {
     assertThat(node.run("account", "app-password", "remove", ALICE)).isEqualTo(2);
     assertThat(node.run("account", "app-password", "remove", "--all", ALICE, "pop")).isEqualTo(2);
     assertThat(node.run("account", "app-password", "add", "--for", "ftp", ALICE, "x")).isEqualTo(1);
-    assertThat(node.err()).contains("'ftp' is no protocol; write imap, pop3, smtp or jmap");
+    assertThat(node.err()).contains("'ftp' is not a protocol; use imap, pop3, smtp or jmap");
   }
 
   @Test

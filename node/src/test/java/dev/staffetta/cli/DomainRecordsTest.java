@@ -160,11 +160,10 @@ class DomainRecordsTest {
     assertThat(run("check", DOMAIN)).isEqualTo(1);
     assertThat(complaints())
         .contains(
-            "wrong MX example.com its mail goes to old.example, which is not of this cluster",
-            "wrong TXT _dmarc.example.com its policy (p=) is none, quarantine or reject, and"
-                + " nothing else",
-            "wrong A imap.example.com leads to 127.0.0.9",
-            "wrong PTR 7.0.0.127.in-addr.arpa leads to host.provider.example")
+            "wrong MX example.com its mail goes to old.example, which is not part of this cluster",
+            "wrong TXT _dmarc.example.com its policy (p=) must be none, quarantine or reject",
+            "wrong A imap.example.com points to 127.0.0.9",
+            "wrong PTR 7.0.0.127.in-addr.arpa points to host.provider.example")
         .anyMatch(line -> line.startsWith("wrong TXT example.com not all nodes may send"));
     assertThat(out.toString()).contains("example.com. IN TXT \"v=spf1 mx a:x.example -all\"");
   }
@@ -189,8 +188,8 @@ class DomainRecordsTest {
     assertThat(complaints())
         .hasSize(3)
         .contains(
-            "wrong TLSA _25._tcp.mail.example.com it has another key: those who check it (DANE)"
-                + " send nothing",
+            "wrong TLSA _25._tcp.mail.example.com it has a different key: senders that check DANE"
+                + " will not deliver",
             "wrong CAA example.com ca.example may issue no certificate for it")
         .anyMatch(line -> line.startsWith("wrong TXT mail.example.com not all nodes may send"));
 
@@ -212,7 +211,7 @@ class DomainRecordsTest {
       assertThat(run("check", DOMAIN)).isEqualTo(1);
       assertThat(complaints())
           .hasSize(2)
-          .contains("wrong lists 127.0.0.7 is on bl.example; ask there what for")
+          .contains("wrong lists 127.0.0.7 is on bl.example; ask the list's operator why")
           .anyMatch(line -> line.startsWith("unknown TXT _dmarc.example.com "));
     } finally {
       zone.heal("_dmarc.example.com");

@@ -133,7 +133,7 @@ class InterruptedSetupTest {
       String invitation = inviter.invite();
       inviter.answer(way);
       assertThat(setUp(Path::of, config, data, "--join", invitation)).isEqualTo(1);
-      assertThat(out.toString()).contains("type the same again").hasLineCount(1);
+      assertThat(out.toString()).contains("run the command again").hasLineCount(1);
       inviter.answer(Way.ANSWERED);
       assertThat(setUp(Path::of, config, data, "--join", invitation)).as(out.toString()).isZero();
       assertThat(inviter.names()).containsExactlyInAnyOrder("node1", "node2");

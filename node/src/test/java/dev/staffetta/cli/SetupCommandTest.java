@@ -174,7 +174,7 @@ class SetupCommandTest {
       for (String useless : List.of(ticket, mistyped)) {
         assertThat(setUp("three", freeOffset(), "--join", useless)).isEqualTo(1);
         assertThat(out.toString())
-            .contains("the invitation is not good any more", "make another with");
+            .contains("the invitation is no longer valid", "create another with");
         assertThat(directory.resolve("three")).doesNotExist();
       }
 
@@ -263,7 +263,7 @@ class SetupCommandTest {
     assertThat(setUp("bad", 0, "example.com", "--host=1.2.3.4")).isEqualTo(1);
     assertThat(out.toString()).contains("'1.2.3.4' is not a machine's whole name");
     assertThat(setUp("bad", 0, "--join", "mail1.example.com")).isEqualTo(1);
-    assertThat(out.toString()).contains("is no whole invitation");
+    assertThat(out.toString()).contains("is not a complete invitation");
     assertThat(setUp("bad", 0)).isEqualTo(2);
 
     int offset = freeOffset();
@@ -277,7 +277,7 @@ class SetupCommandTest {
         .contains("--address must be an address such as 192.0.2.1", "'here'")
         .hasLineCount(1);
     assertThat(setUp("bad", offset, "example.com", "--certificates=yes")).isEqualTo(1);
-    assertThat(out.toString()).contains("'yes' is no address such as admin@example.com");
+    assertThat(out.toString()).contains("'yes' is not a contact address such as admin@example.com");
     assertThat(setUp("bad", offset, "example.com", "--account=a@elsewhere.example")).isEqualTo(1);
     assertThat(out.toString()).contains("is not an address of example.com");
     assertThat(setUp("bad", 60_000, "example.com")).isEqualTo(1);
@@ -288,7 +288,7 @@ class SetupCommandTest {
     Files.createDirectories(directory.resolve("own"));
     Files.writeString(config("own"), "staffetta.node.name = mine\n");
     assertThat(setUp("own", offset, "example.com", "--host=a.example.com")).isEqualTo(1);
-    assertThat(out.toString()).contains("write the line 'include \"setup.conf\"'");
+    assertThat(out.toString()).contains("add the line 'include \"setup.conf\"'");
     assertThat(config("own")).hasContent("staffetta.node.name = mine\n");
   }
 }

@@ -132,7 +132,9 @@ class SetupPromptsTest {
     assertThat(choices.authority()).isEmpty();
     assertThat(choices.addresses()).isEmpty();
     assertThat(out.toString())
-        .contains("'yes' is no address such as admin@example.com", "'admin@example' is no address");
+        .contains(
+            "'yes' is not a contact address such as admin@example.com",
+            "'admin@example' is not a contact address");
   }
 
   @Test
@@ -154,10 +156,10 @@ class SetupPromptsTest {
         "'' | is not a domain such as example.com",
         "example.com, --host, mail | is not a machine's whole name",
         "example.com, --address, mail.example.com | --address must be an address such as",
-        "example.com, --certificates, me | is no address such as admin@example.com",
+        "example.com, --certificates, me | is not a contact address such as admin@example.com",
         "example.com, --account, a@b.example | is not an address of example.com",
-        "--join, 192.0.2.1:443 | is no whole invitation",
-        "--join, 192.0.2.1:443/cut | is no whole invitation",
+        "--join, 192.0.2.1:443 | is not a complete invitation",
+        "--join, 192.0.2.1:443/cut | is not a complete invitation",
       })
   void whatIsRefusedLeavesNothingBehind(String words, String sentence) throws Exception {
     assertThat(setUp(Optional.empty(), words.split(", "))).as(out.toString()).isEqualTo(1);
@@ -176,7 +178,8 @@ class SetupPromptsTest {
     Files.delete(data.resolve("node2"));
     Files.createFile(data.resolve("joining"));
     assertThat(setUp(Optional.empty(), "example.com")).as(out.toString()).isEqualTo(1);
-    assertThat(out.toString()).contains("joined another cluster, or was to; move it away");
+    assertThat(out.toString())
+        .contains("joined, or was set up to join, another cluster; move it away");
     assertThat(directory.resolve("new/staffetta.conf")).doesNotExist();
   }
 
@@ -214,7 +217,8 @@ class SetupPromptsTest {
     Path file = Files.writeString(directory.resolve("file"), "mine");
     data = file.resolve("data");
     assertThat(setUp(Optional.empty(), "example.com")).as(out.toString()).isEqualTo(1);
-    assertThat(out.toString()).contains(file + " is no directory; move it away, or choose another");
+    assertThat(out.toString())
+        .contains(file + " is not a directory; move it away, or choose another");
     assertThat(files()).containsExactly(file);
   }
 }

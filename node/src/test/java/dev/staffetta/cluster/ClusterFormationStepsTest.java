@@ -100,7 +100,7 @@ class ClusterFormationStepsTest {
     assertThat(withoutData(A, LATE, Map.of(B, new JoinResponse.Unresponsive("it hangs"))))
         .isEqualTo(
             new ClusterFormation.Wait(
-                "for those who take connections and do not answer this node: "
+                "for nodes that accept connections but do not answer this node: "
                     + B
                     + " (it hangs)"));
   }

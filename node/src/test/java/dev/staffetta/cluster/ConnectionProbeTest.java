@@ -39,7 +39,7 @@ class ConnectionProbeTest {
   @Test
   void aNodeThatOnlyStartsSaysSo() throws Exception {
     NodeAddress node = start(directory("one"));
-    assertThat(why(directory("one"), node)).isEqualTo("it only starts, or hangs");
+    assertThat(why(directory("one"), node)).isEqualTo("it is still starting, or is hung");
   }
 
   @Test
@@ -53,7 +53,7 @@ class ConnectionProbeTest {
       NodeAddress node = start(directory("one"));
       assertThat(why(directory("two") + "\nstaffetta.node.name = node2", node))
           .startsWith("the certificate of CN=node1 was issued by")
-          .contains("another authority than this node's")
+          .contains("a different CA from this node's")
           .endsWith("the same cluster-key");
       await()
           .untilAsserted(
@@ -81,13 +81,13 @@ class ConnectionProbeTest {
     files.renew("late", Duration.ofDays(-2));
     NodeAddress node = start(tls(files));
     files.renew("good", Duration.ofDays(2));
-    assertThat(why(tls(files), node)).startsWith("the certificate of CN=late ended on ");
+    assertThat(why(tls(files), node)).startsWith("the certificate of CN=late expired on ");
   }
 
   @Test
   void aNodeWithoutTlsIsToldFromOneThatIsDown() throws Exception {
     NodeAddress plain = start("staffetta.cluster.allow-plaintext = true");
-    assertThat(why(directory("one"), plain)).startsWith("it speaks without TLS");
+    assertThat(why(directory("one"), plain)).startsWith("it does not use TLS");
     assertThat(at(directory("one"), new NodeAddress("127.0.0.1", FreePorts.take())))
         .isEqualTo(new JoinResponse.Unreachable("it is not up"));
   }

@@ -166,7 +166,7 @@ class SearchIT {
     for (int node : cluster.numbers()) {
       search(cluster, node);
       try (Stream<String> log = Files.lines(cluster.process(node).log())) {
-        assertThat(log.filter(line -> line.contains("made anew"))).hasSizeLessThan(10);
+        assertThat(log.filter(line -> line.contains("will be rebuilt"))).hasSizeLessThan(10);
       }
     }
   }

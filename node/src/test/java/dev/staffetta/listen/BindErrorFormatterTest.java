@@ -18,7 +18,8 @@ class BindErrorFormatterTest {
   @Test
   void whoMayNotOpenAPortHearsWhoMay() {
     assertThat(BindErrorFormatter.explain(new BindException("Permission denied")))
-        .isEqualTo("ports below 1024 are for root, or who has CAP_NET_BIND_SERVICE; start it so");
+        .isEqualTo(
+            "ports below 1024 require root or CAP_NET_BIND_SERVICE; start the node with one of them");
   }
 
   @Test

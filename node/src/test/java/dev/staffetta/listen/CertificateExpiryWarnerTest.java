@@ -48,12 +48,12 @@ class CertificateExpiryWarnerTest {
     assertThat(linesAt(Duration.ofDays(31))).isEmpty();
     assertThat(linesAt(Duration.ofDays(30))).singleElement().asString().startsWith("WARN");
     assertThat(lines.list.get(0).getFormattedMessage())
-        .contains("node.crt ends on " + end + ", in 30 days");
+        .contains("node.crt expires on " + end + ", in 30 days");
     assertThat(linesAt(Duration.ofDays(30).minusHours(23))).isEmpty();
     assertThat(linesAt(Duration.ofDays(29))).hasSize(1);
     assertThat(linesAt(Duration.ofHours(-1))).singleElement().asString().startsWith("ERROR");
     assertThat(lines.list.get(0).getFormattedMessage())
-        .contains("node.crt ended on " + end + ": nobody lets it in");
+        .contains("node.crt expired on " + end + ": nobody lets it in");
   }
 
   @Test

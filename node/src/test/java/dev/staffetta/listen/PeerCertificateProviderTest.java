@@ -55,7 +55,7 @@ class PeerCertificateProviderTest {
         .satisfies(
             line ->
                 assertThat(line.getFormattedMessage())
-                    .contains("CN=node1 in " + files.certificate() + " ended on " + end));
+                    .contains("CN=node1 in " + files.certificate() + " expired on " + end));
   }
 
   @Test

@@ -41,7 +41,7 @@ class ExpectedZoneBuilderTest {
     assertThat(ZoneFileFormatter.format("example.com", records))
         .contains("_25._tcp.b.example.com. IN TLSA 3 1 1 " + KEY)
         .noneMatch(line -> line.startsWith("_25._tcp.a."))
-        .anyMatch(line -> line.startsWith("; _25._tcp.a.example.com: its certificate is on its"));
+        .anyMatch(line -> line.startsWith("; _25._tcp.a.example.com: its certificate is still"));
     ExpectedRecordSet later =
         records.stream().filter(one -> one.name().startsWith("_25._tcp.a.")).findFirst().get();
     assertThat(DnsRecordComparison.compare(later, List.of(), true).state())

@@ -68,6 +68,6 @@ class MtaStsPolicyCheckerTest {
       assertThat(MtaStsPolicyChecker.evaluate(facts, own).state()).isEqualTo(State.RIGHT);
     }
     assertThat(MtaStsPolicyChecker.evaluate(facts("testing"), "<html>Welcome</html>").remark())
-        .contains("is no policy");
+        .contains("is not a valid policy");
   }
 }

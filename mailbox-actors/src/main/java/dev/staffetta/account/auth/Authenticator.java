@@ -300,7 +300,7 @@ public final class Authenticator {
    * browser goes on sending what its owner's new password has ended.
    */
   static Refusal loggedOutRefusal() {
-    return new Refusal(Refusal.Code.NOPERM, "the page is logged out");
+    return new Refusal(Refusal.Code.NOPERM, "the browser session is logged out");
   }
 
   /**

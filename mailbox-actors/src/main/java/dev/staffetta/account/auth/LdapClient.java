@@ -144,7 +144,7 @@ final class LdapClient {
                     LdapAccountStatus.ATTRIBUTES.toArray(String[]::new)))
             .getSearchEntries();
     if (found.size() > 1) {
-      log.warn("the LDAP directory has {} people for {}; none gets in", found.size(), account);
+      log.warn("the LDAP directory has {} entries for {}; login refused", found.size(), account);
       return Optional.empty();
     }
     return found.stream()
@@ -195,7 +195,7 @@ final class LdapClient {
           .createSSLContext();
     } catch (GeneralSecurityException e) {
       throw new LDAPException(
-          ResultCode.CONNECT_ERROR, "accounts.ldap.ca is of no use: " + e.getMessage(), e);
+          ResultCode.CONNECT_ERROR, "cannot use accounts.ldap.ca: " + e.getMessage(), e);
     }
   }
 }

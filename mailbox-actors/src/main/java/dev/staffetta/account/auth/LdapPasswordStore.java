@@ -106,7 +106,7 @@ final class LdapPasswordStore {
               if (failure != null && before.isEmpty()) {
                 throw Refusal.of(failure);
               } else if (failure != null) {
-                log.debug("{} does not remember what the directory took", account, failure);
+                log.debug("{}: cannot cache the password accepted by LDAP", account, failure);
               }
               return null;
             });

@@ -245,8 +245,8 @@ final class LdapPasswordVerifier {
     if (silentUntil.getAndSet(now + OUTAGE_BACKOFF.toNanos()) - now <= 0) {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       log.warn(
-          "the LDAP directory gives no answer, only who was here of late gets in: {}",
-          cause.getMessage() == null ? "none within " + timeout : cause.getMessage());
+          "LDAP directory unavailable, only users with a cached recent login can log in: {}",
+          cause.getMessage() == null ? "no response within " + timeout : cause.getMessage());
     }
   }
 }

@@ -132,10 +132,7 @@ public final class SessionRevoker {
             .filter(session -> revoked.ends(session.means))
             .toList();
     if (!ended.isEmpty()) {
-      log.info(
-          "{}: what it was logged in by counts no more: {} sessions end",
-          revoked.account(),
-          ended.size());
+      log.info("{}: credential revoked, closing {} sessions", revoked.account(), ended.size());
       ended.forEach(session -> session.end.run());
     }
   }

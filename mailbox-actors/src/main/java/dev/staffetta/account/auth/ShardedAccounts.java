@@ -101,15 +101,14 @@ public final class ShardedAccounts implements Accounts {
     Optional<AppPassword> used = who.appPassword();
     if (used.isPresent()) {
       if (!used.get().opens().contains(protocol)) {
-        throw new Refusal(
-            Refusal.Code.NOPERM, "this app password is for other protocols than " + protocol);
+        throw new Refusal(Refusal.Code.NOPERM, "this app password is not valid for " + protocol);
       }
       return CredentialTags.appPassword(used.get().name());
     }
     if (who.credentials().logins().requiresSecondFactor()) {
       throw new Refusal(
           Refusal.Code.NOPERM,
-          "the account has a second factor: " + protocol + " wants an app password");
+          "the account uses two-factor authentication: " + protocol + " requires an app password");
     }
     return CredentialTags.password();
   }

@@ -36,7 +36,7 @@ public final class ShardedAppPasswords implements AppPasswords {
     try {
       String valid = LoginState.validName(name);
       if (opens.isEmpty()) {
-        throw new Refusal(Refusal.Code.CANNOT, "an app password opens one protocol at least");
+        throw new Refusal(Refusal.Code.CANNOT, "an app password must allow at least one protocol");
       }
       return stored
           .change(account, replyTo -> new AddAppPassword(valid, opens, digest, replyTo))

@@ -95,7 +95,7 @@ public final class ShardedBrowserSessions implements BrowserSessions {
 
   private static VerifiedLogin requireOwnPassword(VerifiedLogin who) {
     if (who.appPassword().isPresent()) {
-      throw new Refusal(Refusal.Code.NOPERM, "app passwords open no page");
+      throw new Refusal(Refusal.Code.NOPERM, "app passwords cannot be used for browser login");
     }
     return who;
   }

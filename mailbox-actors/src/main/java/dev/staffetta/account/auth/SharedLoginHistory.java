@@ -73,9 +73,7 @@ final class SharedLoginHistory {
     boolean isTold = history.shouldReportAttack(account);
     if (isTold) {
       log.warn(
-          "somebody guesses the password of {}: who logs in as it from where it is not known has to"
-              + " wait a little",
-          account);
+          "possible brute-force attack on {}: logins from unknown addresses are delayed", account);
     }
     tell(account, client, isTold ? Outcome.TOLD : Outcome.WRONG);
   }

@@ -146,7 +146,7 @@ public final class ContactTracker {
       tell(owner, command).whenComplete((done, failure) -> open.decrementAndGet());
     } else {
       open.decrementAndGet();
-      log.info("{}: its contacts are not up to date, too much waits already", owner);
+      log.info("{}: contacts not updated, the backlog is full", owner);
     }
   }
 
@@ -157,7 +157,7 @@ public final class ContactTracker {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                log.info("{}: its contacts are not up to date: {}", owner, failure.toString());
+                log.info("{}: cannot update contacts: {}", owner, failure.toString());
               }
             });
   }
@@ -188,7 +188,7 @@ public final class ContactTracker {
         .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
-              log.info("{}: its contacts cannot be asked: {}", owner, failure.toString());
+              log.info("{}: cannot query contacts: {}", owner, failure.toString());
               return false;
             });
   }

@@ -69,7 +69,7 @@ public final class Greylist {
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             failure -> {
-              log.info("{}: nobody knows whether it came back: {}", network, failure.toString());
+              log.info("{}: greylist lookup failed: {}", network, failure.toString());
               return CompletableFuture.completedStage(false);
             });
   }

@@ -128,7 +128,7 @@ final class RemoteSpamModelCache {
       copy.lessons = lessons;
       copy.freshUntilNanos = copy.readNanos + MAX_STALENESS.toNanos();
     } else {
-      log.debug("{}: what was taught cannot be read from the replica here", memory, failure);
+      log.debug("{}: cannot read the spam model from the local replica", memory, failure);
     }
   }
 }

@@ -54,14 +54,14 @@ final class SpamFeedbackDispatcher {
   CompletionStage<Done> submit(AccountId reader, Supplier<CompletionStage<Done>> note) {
     if (open.incrementAndGet() > MAX_PENDING) {
       open.decrementAndGet();
-      log.info("{}: nothing is learnt from his mail, too much waits already", reader);
+      log.info("{}: spam training skipped, the backlog is full", reader);
       return DONE;
     }
     CompletableFuture<Done> noted =
         DONE.thenCompose(done -> note.get())
             .exceptionally(
                 failure -> {
-                  log.info("{}: nothing is learnt from his mail: {}", reader, failure.toString());
+                  log.info("{}: spam training failed: {}", reader, failure.toString());
                   return Done.getInstance();
                 })
             .whenComplete((done, never) -> open.decrementAndGet())

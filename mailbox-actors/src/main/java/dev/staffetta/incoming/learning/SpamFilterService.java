@@ -185,7 +185,10 @@ public final class SpamFilterService {
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
-              log.info("{}: mail is not judged by what was taught: {}", reader, failure.toString());
+              log.info(
+                  "{}: message not scored by the trained spam filter: {}",
+                  reader,
+                  failure.toString());
               knownEmpty.put(reader.address(), true);
               knownEmpty.put(reader.domain(), true);
               return SpamClassification.UNKNOWN;

@@ -184,7 +184,7 @@ final class SpamTrainingEntity
           TrainingSample.of(read.features().get(), isJunk.get(), LocalDate.now(clock));
       enqueue(new Train(content, lesson, start.context().getSystem().ignoreRef()));
     } else {
-      log.info("{}: nothing is learnt from {}, which cannot be read", account, content);
+      log.info("{}: spam training skipped, cannot read {}", account, content);
       enqueue(new SkipMessage(content, start.context().getSystem().ignoreRef()));
     }
   }

@@ -121,7 +121,8 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                log.info("{}: whom its reader answered is not known: {}", id, failure.toString());
+                log.info(
+                    "{}: cannot determine whom the user replied to: {}", id, failure.toString());
               }
             });
   }
@@ -195,7 +196,8 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
         ? DONE.thenCompose(done -> note.get())
             .exceptionally(
                 failure -> {
-                  log.info("{}: nothing is learnt from what its reader does: {}", mailbox, failure);
+                  log.info(
+                      "{}: cannot train the spam filter from user actions: {}", mailbox, failure);
                   return Done.getInstance();
                 })
             .toCompletableFuture()

@@ -70,7 +70,7 @@ final class DmarcReportProtoMapper {
     try {
       return day(ReportsProto.DayOfDomain.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("this is no day of a domain", e);
+      throw new IllegalArgumentException("invalid daily DMARC record", e);
     }
   }
 
@@ -82,7 +82,7 @@ final class DmarcReportProtoMapper {
     try {
       return report(ReportsProto.Report.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("this is no report", e);
+      throw new IllegalArgumentException("invalid DMARC report record", e);
     }
   }
 

@@ -81,7 +81,7 @@ public final class DmarcReportReceiver {
           .ifPresent(
               file -> {
                 if (!turns.submit(() -> look(account, content, message, file))) {
-                  log.info("{} is not looked at for a DMARC report: too many wait", content);
+                  log.info("{} not checked for a DMARC report: the backlog is full", content);
                 }
               });
     }
@@ -92,7 +92,7 @@ public final class DmarcReportReceiver {
     return take(account, content, message, file)
         .exceptionally(
             failure -> {
-              log.info("{} is no DMARC report: {}", content, failure.toString());
+              log.info("{} is not a DMARC report: {}", content, failure.toString());
               return Done.getInstance();
             });
   }

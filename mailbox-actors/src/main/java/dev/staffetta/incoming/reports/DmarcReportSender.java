@@ -122,7 +122,8 @@ public final class DmarcReportSender {
                     : send(due.get()).thenCompose(done -> sendDue(ledger, most - 1)))
         .exceptionally(
             failure -> {
-              log.info("DMARC reports are looked for again later: {}", failure.toString());
+              log.info(
+                  "Cannot check for due DMARC reports, retrying later: {}", failure.toString());
               return Done.getInstance();
             });
   }
@@ -167,7 +168,7 @@ public final class DmarcReportSender {
                         signature.orElse(ByteString.emptyByteString()).concat(text))))
         .thenApply(
             done -> {
-              log.info("DMARC report {} to {}: on its way", header.id(), to);
+              log.info("DMARC report {} to {}: submitted", header.id(), to);
               return Done.getInstance();
             });
   }
@@ -206,7 +207,7 @@ public final class DmarcReportSender {
         List.of(
             "This is a DMARC report on the mail of " + report.day() + " (UTC) in the name of",
             header.policy().domain() + ", by " + header.submitter() + ".",
-            "The attachment is made for programs (RFC 9990)."),
+            "The attachment is machine-readable (RFC 9990)."),
         new ReportMessage.ReportAttachment(
             "application/gzip",
             header.fileName(),

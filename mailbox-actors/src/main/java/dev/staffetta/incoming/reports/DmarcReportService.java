@@ -153,7 +153,7 @@ public final class DmarcReportService {
                   open.remove(ledger, batch);
                 }
               } else {
-                log.info("What was counted for reports is told again: {}", failure.toString());
+                log.info("Cannot record DMARC report counts, will retry: {}", failure.toString());
               }
               return Done.getInstance();
             });

@@ -40,7 +40,7 @@ final class SerialTaskQueue {
         .orTimeout(longest.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
-              log.info("What was begun is given up: {}", failure.toString());
+              log.info("Task abandoned: {}", failure.toString());
               return Done.getInstance();
             });
   }

@@ -45,7 +45,7 @@ record IndexBlockFile(Path path, long size) implements IndexBlockSource {
         int next = Math.min(MAX_READ_BYTES, length - done);
         int read = file.read(ByteBuffer.wrap(bytes, done, next), from + done);
         if (read < 0) {
-          throw new DamagedBlockException("its end is missing");
+          throw new DamagedBlockException("it is truncated");
         }
         done += read;
       }

@@ -120,7 +120,7 @@ final class IndexBlockStore {
           blocks.add(new StoredBlock(file, new SearchIndexBlock(IndexBlockFile.of(file))));
         } catch (DamagedBlockException e) {
           // All are, once, after another Java or another release was installed.
-          complaints.report(file + " is made anew", e);
+          complaints.report(file + " will be rebuilt", e);
           robbed.add(partitionOf.applyAsInt(account.address()));
           delete(file);
         }
@@ -175,7 +175,7 @@ final class IndexBlockStore {
   /** The file of a block turned out to be damaged. */
   void markDamaged(AccountId account, StoredBlock block, DamagedBlockException why) {
     if (Files.exists(block.file())) {
-      complaints.report(block.file() + " is made anew", why);
+      complaints.report(block.file() + " will be rebuilt", why);
     }
     robbed.add(partitionOf.applyAsInt(account.address()));
     remove(account, List.of(block));
@@ -205,7 +205,7 @@ final class IndexBlockStore {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
-      complaints.report(file + " stays", e);
+      complaints.report(file + " cannot be deleted", e);
     }
   }
 
@@ -234,7 +234,7 @@ final class IndexBlockStore {
     try {
       MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
     } catch (IOException e) {
-      complaints.report(folder + " stays", e);
+      complaints.report(folder + " cannot be deleted", e);
     }
   }
 }

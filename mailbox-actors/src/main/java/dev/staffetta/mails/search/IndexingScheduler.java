@@ -118,9 +118,7 @@ final class IndexingScheduler implements AutoCloseable {
           return;
         }
         setbacks.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
-        files
-            .errorLogger()
-            .report("The mails of partition " + partition + " are written down later", e);
+        files.errorLogger().report("Indexing of partition " + partition + " is postponed", e);
       }
     }
   }
@@ -195,7 +193,8 @@ final class IndexingScheduler implements AutoCloseable {
     thread.shutdownNow();
     try {
       if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("The index of mails still waits for the disk; what it was writing is made anew");
+        log.warn(
+            "The search index is still waiting for the disk; unfinished files will be rebuilt");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -137,7 +137,7 @@ final class MessageIndexer {
     try {
       return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("mails cannot be read now", e);
+      throw new IllegalStateException("messages cannot be read now", e);
     }
   }
 }

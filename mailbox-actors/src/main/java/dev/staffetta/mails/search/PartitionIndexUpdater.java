@@ -303,7 +303,7 @@ final class PartitionIndexUpdater {
     int done = 0;
     while (done < mails.size()) {
       if (!hasRoom.getAsBoolean()) {
-        throw new IllegalStateException("the disk runs full");
+        throw new IllegalStateException("the disk is nearly full");
       }
       SearchIndexBlockWriter block = new SearchIndexBlockWriter();
       done += maker.index(account, mails.subList(done, mails.size()), block);

@@ -93,7 +93,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                log.debug("That {} is searched is noted another time", account, failure);
+                log.debug("Cannot record that {} was searched, will retry", account, failure);
               }
             });
   }
@@ -128,7 +128,10 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
                 files
                     .errorLogger()
                     .report(
-                        "The mails of " + account + " are read, their index cannot be", failure);
+                        "Searching the messages of "
+                            + account
+                            + " directly: their index cannot be read",
+                        failure);
                 return otherwise.get();
               });
     } catch (RejectedExecutionException e) {

@@ -82,7 +82,7 @@ final class SearchIndexBlock {
     }
     this.head = ByteBuffer.wrap(file.read(0, HEAD_BYTES));
     if (head.getInt(0) != FORMAT_VERSION) {
-      throw new DamagedBlockException("it has another form");
+      throw new DamagedBlockException("it has an unknown format");
     }
     long length = HEAD_BYTES;
     for (Section section : Section.values()) {
@@ -92,7 +92,7 @@ final class SearchIndexBlock {
       throw new DamagedBlockException("it has " + file.size() + " bytes, not " + length);
     }
     if (sizeOf(Section.IDS) < IndexBlockIds.BYTES) {
-      throw new DamagedBlockException("it has no mail");
+      throw new DamagedBlockException("it contains no messages");
     }
     this.size = ids().size();
   }
@@ -114,7 +114,7 @@ final class SearchIndexBlock {
     CRC32 crc = new CRC32();
     crc.update(bytes);
     if ((int) crc.getValue() != head.getInt(Integer.BYTES * (2 + 2 * section.number))) {
-      throw new DamagedBlockException(section + " is not as it was written");
+      throw new DamagedBlockException(section + " is corrupt");
     }
     return ByteBuffer.wrap(bytes);
   }

@@ -188,7 +188,7 @@ final class CachingDnsClient {
 
   private static DnsAnswer tooManyAliases(Name name) {
     return new DnsAnswer.Failed(
-        "the CNAME records of " + name.toString(true) + " lead in a circle or too far");
+        "the CNAME records of " + name.toString(true) + " form a loop or too long a chain");
   }
 
   private static String why(Throwable failure) {

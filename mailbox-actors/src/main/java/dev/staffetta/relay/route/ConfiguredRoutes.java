@@ -37,8 +37,7 @@ final class ConfiguredRoutes {
       Function<InetAddress, Optional<InetAddress>> source) {
     if (requiresTls && configured.tls() == RelayRoutesSettings.Tls.NONE) {
       return new Route.None(
-          new RemoteReply(
-              0, "5.7.10", "the message may be sent over TLS only, its route is without"));
+          new RemoteReply(0, "5.7.10", "the message requires TLS, but its route does not use TLS"));
     }
     HopSecurity security = security(configured, requiresTls);
     return new Route.Hops(

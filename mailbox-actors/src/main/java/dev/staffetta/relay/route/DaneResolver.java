@@ -82,9 +82,7 @@ final class DaneResolver {
       results.failed(
           under,
           new TlsSessionFailure(
-              TlsResultType.TLSA_INVALID,
-              DnsNames.text(host),
-              "no TLSA record that mail servers may have"));
+              TlsResultType.TLSA_INVALID, DnsNames.text(host), "no TLSA record usable for SMTP"));
       // They show that there is TLS, though not with what certificate (RFC 7672 2.2).
       return new HopSecurity(
           Mode.REQUIRED,

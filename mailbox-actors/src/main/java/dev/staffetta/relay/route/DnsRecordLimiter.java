@@ -49,8 +49,7 @@ final class DnsRecordLimiter {
       boolean hasRoom = used.size() < most && (bytes <= mostBytes || used.isEmpty());
       if (!hasRoom && isWhole) {
         return new DnsAnswer.Failed(
-            "the %s records of %s are more than any host needs"
-                .formatted(Type.string(type), DnsNames.text(canonical)));
+            "too many %s records for %s".formatted(Type.string(type), DnsNames.text(canonical)));
       }
       if (!hasRoom) {
         break;

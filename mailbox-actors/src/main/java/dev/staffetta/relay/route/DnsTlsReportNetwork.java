@@ -73,7 +73,7 @@ final class DnsTlsReportNetwork implements TlsReportNetwork {
   public CompletionStage<Integer> post(URI address, ByteString report) {
     Name host =
         DnsNames.of(address.getHost())
-            .orElseThrow(() -> new IllegalArgumentException("no host's name: " + address));
+            .orElseThrow(() -> new IllegalArgumentException("invalid host name: " + address));
     String path = address.getRawPath().isEmpty() ? "/" : address.getRawPath();
     String query = address.getRawQuery() == null ? "" : "?" + address.getRawQuery();
     HttpRequest request =

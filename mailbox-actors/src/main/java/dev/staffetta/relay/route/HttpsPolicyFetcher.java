@@ -43,7 +43,7 @@ final class HttpsPolicyFetcher implements MtaStsPolicyFetcher {
   public CompletionStage<String> fetch(Name domain) {
     Name host =
         DnsNames.below("mta-sts", domain)
-            .orElseThrow(() -> new IllegalArgumentException("too long a name: " + domain));
+            .orElseThrow(() -> new IllegalArgumentException("name too long: " + domain));
     return web.send(
         host,
         port,

@@ -159,7 +159,7 @@ final class MtaStsPolicyCache {
               Optional<MtaStsPolicy> result =
                   policy.isPresent()
                       ? keep(domain, id, policy.get())
-                      : keepFailure(domain, id, failure == null ? "it is not one" : why(failure));
+                      : keepFailure(domain, id, failure == null ? "invalid policy" : why(failure));
               if (policy.isEmpty()) {
                 count(domain, Optional.ofNullable(failure));
               }
@@ -204,7 +204,7 @@ final class MtaStsPolicyCache {
         "the MTA-STS policy of {} cannot be fetched: {}; {}",
         DnsNames.text(domain),
         why,
-        policy.isPresent() ? "the one before holds" : "mail goes without one");
+        policy.isPresent() ? "using the cached policy" : "delivering without a policy");
     put(
         domain,
         new CachedPolicy(

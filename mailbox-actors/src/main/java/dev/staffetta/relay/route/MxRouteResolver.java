@@ -124,7 +124,7 @@ public final class MxRouteResolver implements RouteResolver {
     try {
       return SSLContext.getDefault();
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java trusts no authorities", e);
+      throw new IllegalStateException("this Java runtime has no trusted CA certificates", e);
     }
   }
 
@@ -166,7 +166,7 @@ public final class MxRouteResolver implements RouteResolver {
             .orElseThrow(
                 () ->
                     new NoUsableHostException(
-                        "4.3.5", "the route's host is no name: " + route.host()));
+                        "4.3.5", "the route has an invalid host name: " + route.host()));
     return addresses(host)
         .thenApply(
             found -> {
@@ -338,8 +338,8 @@ public final class MxRouteResolver implements RouteResolver {
       return none.reply();
     }
     if (!(cause instanceof TimeoutException)) {
-      LOG.error("no way to {} could be found", what, cause);
+      LOG.error("route lookup for {} failed", what, cause);
     }
-    return new RemoteReply(0, "4.4.3", "no way to " + what + " could be found in time");
+    return new RemoteReply(0, "4.4.3", "route lookup for " + what + " timed out");
   }
 }

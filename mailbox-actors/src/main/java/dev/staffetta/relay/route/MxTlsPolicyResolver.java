@@ -147,8 +147,8 @@ final class MxTlsPolicyResolver {
       }
       throw new NoUsableHostException(
           "5.7.10",
-          "the message may be sent over verified TLS only, and neither DNSSEC nor MTA-STS vouches"
-              + " for the MX hosts of "
+          "the message may be sent over verified TLS only, and neither DNSSEC nor"
+              + " MTA-STS authenticates the MX hosts of "
               + domain.text());
     }
     if (policy.isPresent() && !isNamed) {

@@ -152,10 +152,10 @@ final class NameServerClient {
   private static Optional<String> obstacle(Record question, Message answer) {
     int code = answer.getRcode();
     if (code != Rcode.NOERROR && code != Rcode.NXDOMAIN) {
-      return Optional.of("the name server says " + Rcode.string(code) + bogus(answer));
+      return Optional.of("the name server returned " + Rcode.string(code) + bogus(answer));
     }
     if (answer.getHeader().getFlag(Flags.TC)) {
-      return Optional.of("the name server's answer is cut off");
+      return Optional.of("the name server's response is truncated");
     }
     List<Record> answers = answer.getSection(Section.ANSWER);
     boolean isOfName =
@@ -169,17 +169,17 @@ final class NameServerClient {
       return Optional.empty();
     }
     if (!answers.isEmpty()) {
-      return Optional.of("the name server answers something else");
+      return Optional.of("the name server's response does not match the query");
     }
     // RFC 2308 2.2: NS records without one of SOA name those who may know.
     if (code == Rcode.NOERROR && has(answer, Type.NS)) {
-      return Optional.of("the name server does not know, and names others (a referral)");
+      return Optional.of("the name server returned a referral instead of an answer");
     }
     boolean isCompetent =
         answer.getHeader().getFlag(Flags.RA) || answer.getHeader().getFlag(Flags.AA);
     return isCompetent
         ? Optional.empty()
-        : Optional.of("the name server is not in charge of the name, and looks none up");
+        : Optional.of("the name server is neither authoritative for the name nor recursive");
   }
 
   private static boolean has(Message answer, int type) {

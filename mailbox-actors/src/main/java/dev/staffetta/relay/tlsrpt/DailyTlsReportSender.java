@@ -122,7 +122,7 @@ final class DailyTlsReportSender {
                 LOG.warn(
                     "the TLS report {} could not be sent, {}: {}",
                     report.id(),
-                    isTooLate ? "and is given up" : "and is tried again",
+                    isTooLate ? "giving up" : "will retry",
                     failure.toString());
               }
               if (failure == null || isTooLate) {
@@ -169,7 +169,7 @@ final class DailyTlsReportSender {
 
   private static void requireTaken(int status) {
     if (status < 200 || status > 299) {
-      throw new IllegalStateException("it was answered " + status);
+      throw new IllegalStateException("the server replied " + status);
     }
   }
 

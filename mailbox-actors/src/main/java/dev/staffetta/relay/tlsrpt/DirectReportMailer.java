@@ -86,7 +86,7 @@ final class DirectReportMailer {
   private static void requireTaken(List<RecipientOutcome> outcomes) {
     for (RecipientOutcome outcome : outcomes) {
       if (outcome.result() != Result.DELIVERED) {
-        throw new IllegalStateException("it was answered " + outcome.reply());
+        throw new IllegalStateException("the server replied " + outcome.reply());
       }
     }
   }

@@ -92,9 +92,9 @@ public record ReportMessage(ContentId content, MessageSummary summary, ByteStrin
             "TLS-Required: No"),
         "multipart/report; report-type=\"tlsrpt\"",
         List.of(
-            "This is a report on the TLS that mail for " + report.domain() + " had on",
+            "This is a report on the TLS sessions for mail to " + report.domain() + " on",
             report.day() + " (UTC), counted by " + report.submitter() + ". The attachment is",
-            "made for programs (RFC 8460)."),
+            "machine-readable (RFC 8460)."),
         new ReportAttachment("application/tlsrpt+gzip", report.fileName(), report.compressed()));
   }
 

@@ -81,7 +81,7 @@ record TlsReport(
     try {
       return JSON.writeValueAsString(report);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a report that is no JSON", e);
+      throw new IllegalStateException("the report is not valid JSON", e);
     }
   }
 

@@ -93,7 +93,7 @@ public final class TlsReporter {
     try {
       reporter.file.readInto(means.results());
     } catch (IOException e) {
-      LOG.warn("what was counted for TLS reports is lost, a new count begins", e);
+      LOG.warn("TLS report counts are lost, starting a new count", e);
     }
     system.systemActorOf(
         Behaviors.supervise(reporter.behavior()).onFailure(SupervisorStrategy.restart()),
@@ -159,7 +159,7 @@ public final class TlsReporter {
         file.write(results);
       } catch (IOException e) {
         results.markChanged();
-        LOG.warn("what was counted for TLS reports could not be written", e);
+        LOG.warn("cannot write TLS report counts", e);
       }
     }
   }

@@ -100,7 +100,7 @@ final class TlsResultsFile {
       results.reporter(root.path("reporter").asText());
       all.forEach((day, ofDay) -> ofDay.forEach(result -> results.add(day, result)));
     } catch (IllegalArgumentException | DateTimeException e) {
-      throw new IOException("not results of TLS: " + file, e);
+      throw new IOException("invalid TLS results: " + file, e);
     }
   }
 

@@ -72,7 +72,7 @@ public final class ContentSweeper implements AutoCloseable {
     thread.shutdownNow();
     try {
       if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("The sweep of contents does not end");
+        log.warn("The content sweep did not stop");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

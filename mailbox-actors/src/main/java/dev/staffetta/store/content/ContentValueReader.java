@@ -130,7 +130,7 @@ final class ContentValueReader {
 
     @Override
     public KeyValueScan scan(KeyRange range) {
-      throw new UnsupportedOperationException("only values of single keys came together");
+      throw new UnsupportedOperationException("only values of single keys were expected");
     }
   }
 }

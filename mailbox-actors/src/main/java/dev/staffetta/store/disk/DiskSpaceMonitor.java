@@ -43,7 +43,7 @@ public final class DiskSpaceMonitor {
     }
     state = now;
     switch (now) {
-      case ROOMY -> log.info("{} of disk space free: taking new mail again", mebibytes(free));
+      case ROOMY -> log.info("{} of disk space free: accepting new mail again", mebibytes(free));
       case NEARLY_FULL ->
           log.warn(
               "Only {} of disk space free, less than disk.refuse-below-bytes ({}): new mail is"

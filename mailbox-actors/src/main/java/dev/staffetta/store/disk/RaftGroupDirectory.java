@@ -52,7 +52,7 @@ public record RaftGroupDirectory(Path root, String partition) {
    */
   public Optional<String> inspectAndRepair(String node) throws IOException {
     if (Files.exists(removal())) {
-      log.warn("{} was being removed, going on with it", partition);
+      log.warn("{} was being removed, resuming the removal", partition);
       remove();
       return Optional.empty();
     }
@@ -67,7 +67,7 @@ public record RaftGroupDirectory(Path root, String partition) {
       if (hasLog()) {
         return Optional.of(partition + " has a log but no term: " + meta + " is missing");
       }
-      log.warn("{} was never finished, making it anew", partition);
+      log.warn("{} was not fully created, recreating it", partition);
       deleteAll();
       return Optional.empty();
     }
@@ -95,7 +95,7 @@ public record RaftGroupDirectory(Path root, String partition) {
         Files.writeString(damage(), how + System.lineSeparator());
       }
     } catch (IOException e) {
-      log.warn("{}: cannot note that it is damaged", partition, e);
+      log.warn("{}: cannot mark it as damaged", partition, e);
     }
   }
 
@@ -158,7 +158,10 @@ public record RaftGroupDirectory(Path root, String partition) {
               + " is empty, a full disk does that): this replica has to be replaced");
     }
     long term = configuration().getTerm() + TERMS_AHEAD;
-    log.warn("{} has lost its term, a full disk does that: going on in term {}", partition, term);
+    log.warn(
+        "{} has lost its term, which a full disk can cause: continuing in term {}",
+        partition,
+        term);
     Properties lines = new Properties();
     lines.setProperty("term", Long.toString(term));
     lines.setProperty("votedFor", node);
@@ -221,7 +224,7 @@ public record RaftGroupDirectory(Path root, String partition) {
       return files.mapToLong(file -> file.toFile().length()).sum();
     } catch (IOException | java.io.UncheckedIOException e) {
       // Files come and go while it is looked at.
-      log.debug("{} cannot be measured", root, e);
+      log.debug("Cannot measure the size of {}", root, e);
       return 0;
     }
   }

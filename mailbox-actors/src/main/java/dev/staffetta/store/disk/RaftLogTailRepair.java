@@ -68,7 +68,7 @@ public final class RaftLogTailRepair {
       if (!scan.isClean()) {
         requireUnconfirmed(open.get(), scan, applied, isAlone);
         log.warn(
-            "{} was being written when the node stopped: it is cut behind entry {}, at byte {}",
+            "{} was being written when the node stopped: truncated after entry {}, at byte {}",
             open.get().path(),
             scan.next() - 1,
             scan.end());

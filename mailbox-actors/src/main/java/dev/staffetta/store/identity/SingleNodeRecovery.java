@@ -113,7 +113,7 @@ public final class SingleNodeRecovery {
   /** Does the rest of what was begun, if something was. */
   public static void finish(Path directory) throws IOException {
     if (Files.exists(plan(directory))) {
-      log.warn("{} was being recovered: going on with it", directory);
+      log.warn("{} was being recovered: resuming the recovery", directory);
       carryOut(directory, StoreIdentity.existing(directory));
     }
   }

@@ -23,7 +23,7 @@ public final class KeyRange {
       last--;
     }
     if (last < 0) {
-      throw new IllegalArgumentException("no key lies behind a prefix of only 0xFF");
+      throw new IllegalArgumentException("a prefix of only 0xFF has no upper bound");
     }
     byte[] end = Arrays.copyOf(prefix, last + 1);
     end[last]++;

@@ -72,7 +72,7 @@ final class LevelDbLogRepair {
     if (walk.goodEnd == 0 || !isTorn(bytes, walk)) {
       throw new DamagedReplicaException(manifest + " is damaged at byte " + walk.badAt);
     }
-    log.warn("{} ends in a record that was not finished, cutting it off", manifest);
+    log.warn("{} ends in an incomplete record, truncating it", manifest);
     truncate(manifest, walk.goodEnd);
   }
 
@@ -91,8 +91,8 @@ final class LevelDbLogRepair {
       ScanResult walk = walk(Files.readAllBytes(file));
       if (!walk.isClean()) {
         log.warn(
-            "{} has a record at byte {} that is not whole: it is cut there, the Raft log has what"
-                + " came behind",
+            "{} has an incomplete record at byte {}: truncating there, later writes are"
+                + " in the Raft log",
             file,
             walk.badAt);
         truncate(file, walk.goodEnd);

@@ -135,7 +135,8 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     if (wanted == LevelDbLibrary.JAVA && !Files.exists(mark)) {
       Files.createFile(mark);
     } else if (wanted == LevelDbLibrary.NATIVE && Files.exists(mark)) {
-      log.warn("{} was written by the Java port of LevelDB: going on with it", directory);
+      log.warn(
+          "{} was written by the Java port of LevelDB: continuing with the Java port", directory);
       return LevelDbLibrary.JAVA;
     }
     return wanted;
@@ -336,7 +337,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       }
       closed.join();
     } catch (TimeoutException e) {
-      log.warn("{} is still being read: it is closed behind the last who reads", directory);
+      log.warn("{} is still being read: it will be closed after the last reader", directory);
     } catch (ExecutionException | CompletionException e) {
       throw new IOException(directory + " did not close cleanly", e.getCause());
     } finally {

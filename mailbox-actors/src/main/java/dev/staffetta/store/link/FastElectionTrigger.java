@@ -86,7 +86,7 @@ final class FastElectionTrigger {
         () -> {
           List<RaftServer.Division> orphans = ledBy(leader).toList();
           if (!orphans.isEmpty() && others.hasEnded(leader) && isDue(leader)) {
-            log.info("{} has ended: its partitions elect others at once", leader);
+            log.info("{} has exited: starting early elections for its partitions", leader);
             orphans.forEach(orphan -> execute(threads, () -> succeed(orphan, leader)));
           }
         });
@@ -109,7 +109,7 @@ final class FastElectionTrigger {
           led.add(replica);
         }
       } catch (IOException e) {
-        log.debug("{} is closed meanwhile", partition, e);
+        log.debug("{} is already closed", partition, e);
       }
     }
     return led.build();
@@ -202,7 +202,7 @@ final class FastElectionTrigger {
               .setLeaderLastEntry(last.toProto())
               .build());
     } catch (IOException | RuntimeException e) {
-      log.debug("{} does not stand for election early", self, e);
+      log.debug("{} cannot start an early election", self, e);
     }
   }
 }

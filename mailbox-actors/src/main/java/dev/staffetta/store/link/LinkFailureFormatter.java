@@ -30,8 +30,7 @@ final class LinkFailureFormatter {
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof NotSslRecordException) {
         return Optional.of(
-            "it speaks without TLS, as earlier versions do, and nodes with"
-                + " cluster.allow-plaintext");
+            "it does not use TLS, like earlier versions and nodes with cluster.allow-plaintext");
       }
       if (each instanceof SSLException && !isEndOfTls(each)) {
         String said = String.valueOf(verdict(each).getMessage());

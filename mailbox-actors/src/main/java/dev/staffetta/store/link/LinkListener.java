@@ -130,7 +130,7 @@ final class LinkListener {
             .awaitUninterruptibly();
     if (!binding.isSuccess()) {
       throw new IOException(
-          "cannot listen for other nodes' Raft at " + wanted + ": " + binding.cause().getMessage(),
+          "cannot listen for Raft connections at " + wanted + ": " + binding.cause().getMessage(),
           binding.cause());
     }
     bound = Optional.of(binding.channel());
@@ -265,13 +265,13 @@ final class LinkListener {
       LinkFrame frame = LinkFrame.decode(bytes);
       Optional<RaftRequestType> question = RaftRequestType.of(frame.code());
       if (question.isEmpty()) {
-        refuse(context, frame, "a question of an unknown kind, " + frame.code());
+        refuse(context, frame, "unknown request type " + frame.code());
         return;
       }
       try {
         threads.execute(() -> ask(context, frame, question.get()));
       } catch (RejectedExecutionException e) {
-        refuse(context, frame, "too many questions at once");
+        refuse(context, frame, "too many concurrent requests");
       }
     }
 
@@ -286,7 +286,7 @@ final class LinkListener {
           answer.whenComplete(
               (message, failure) -> {
                 if (failure != null) {
-                  log.debug("{} fails", question, failure);
+                  log.debug("{} failed", question, failure);
                   refuse(context, frame, reason(failure));
                 } else {
                   context.writeAndFlush(
@@ -311,7 +311,7 @@ final class LinkListener {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable why) {
-      log.debug("The connection of {} breaks", context.channel().remoteAddress(), why);
+      log.debug("Connection from {} failed", context.channel().remoteAddress(), why);
       LinkFailureFormatter.ofTls(why).ifPresent(reason -> tell(context, reason));
       context.close();
     }
@@ -337,7 +337,7 @@ final class LinkListener {
       tell(
           context,
           isNode
-              ? "it runs another version, which does not fit: install the same on all nodes"
+              ? "it runs an incompatible version: install the same version on all nodes"
               : "it is not a node");
     }
   }

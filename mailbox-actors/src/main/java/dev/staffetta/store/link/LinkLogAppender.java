@@ -348,7 +348,7 @@ final class LinkLogAppender extends LogAppenderBase {
         judge(request, reply);
       }
     } catch (RuntimeException e) {
-      log.error("{}: an answer cannot be taken in", this, e);
+      log.error("{}: cannot process a reply", this, e);
     } finally {
       if (isHeartbeat(request)) {
         isBeating = false;
@@ -409,7 +409,7 @@ final class LinkLogAppender extends LogAppenderBase {
         getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
         getLeaderState().onAppendEntriesReply(this, reply);
       }
-      default -> log.error("{}: an answer of an unknown kind, {}", this, reply.getResult());
+      default -> log.error("{}: unknown reply type {}", this, reply.getResult());
     }
   }
 
@@ -491,8 +491,8 @@ final class LinkLogAppender extends LogAppenderBase {
         pausedUntilNanos = System.nanoTime();
       }
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case IN_PROGRESS -> log.debug("{}: the follower is fetching", this);
-      default -> log.warn("{}: the follower cannot fetch: {}", this, reply.getResult());
+      case IN_PROGRESS -> log.debug("{}: the follower is fetching a snapshot", this);
+      default -> log.warn("{}: the follower cannot fetch a snapshot: {}", this, reply.getResult());
     }
   }
 }

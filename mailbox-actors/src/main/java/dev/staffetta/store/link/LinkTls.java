@@ -95,7 +95,7 @@ public final class LinkTls {
         contexts = Contexts.of(now);
         last = contexts;
       } catch (SSLException e) {
-        log.warn("TLS between stores goes on with the old certificate: {}", e.getMessage());
+        log.warn("Raft TLS keeps using the old certificate: {}", e.getMessage());
       }
     }
     return contexts;

@@ -196,7 +196,7 @@ final class PeerLink {
   private IOException notFound(Throwable why) {
     return new IOException(
         why instanceof TimeoutException
-            ? "no name server says in time where " + target.getHostString() + " is"
+            ? "DNS lookup of " + target.getHostString() + " timed out"
             : "the name " + target.getHostString() + " is not found",
         why);
   }
@@ -250,7 +250,7 @@ final class PeerLink {
       if (isWanted) {
         channel = Optional.of(over);
         if (!failure.isEmpty()) {
-          log.info("{} is reached again", address);
+          log.info("{} is reachable again", address);
         }
         failure = "";
       }
@@ -298,8 +298,8 @@ final class PeerLink {
             cannotReach(
                 begun -> begun.isOver(over),
                 new IOException(
-                    "it takes connections and does not say that it is a node: it only starts,"
-                        + " hangs, or wants TLS otherwise than this node"));
+                    "it accepts connections but does not complete the node handshake: it is"
+                        + " starting, is hung, or has different TLS settings"));
     try {
       // What went wrong in TLS is told only after the end.
       over.eventLoop().execute(unexplained);
@@ -328,7 +328,7 @@ final class PeerLink {
     pending.forEach(
         (call, asked) -> {
           if (nowNanos - asked.sentNanos >= asked.timeoutNanos) {
-            fail(call, new TimeoutException("no answer of " + address));
+            fail(call, new TimeoutException("no answer from " + address));
             if (heardNanos - asked.sentNanos < 0) {
               asked.over.close();
             }
@@ -378,7 +378,7 @@ final class PeerLink {
           begun -> begun.isOver(context.channel()),
           new IOException(
               isNode
-                  ? "it runs another version, which does not fit: install the same on all nodes"
+                  ? "it runs an incompatible version: install the same version on all nodes"
                   : "it is not a node"));
     }
   }
@@ -402,7 +402,7 @@ final class PeerLink {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable why) {
-      log.debug("The connection to {} breaks", address, why);
+      log.debug("Connection to {} failed", address, why);
       // The other side's word on a certificate comes after the handshake.
       cannotReach(begun -> begun.isOver(context.channel()), why);
       context.close();

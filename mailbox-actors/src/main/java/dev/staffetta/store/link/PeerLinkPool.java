@@ -129,7 +129,7 @@ public final class PeerLinkPool implements AutoCloseable {
     try {
       return ClientProtoUtils.toRaftClientReply(RaftClientReplyProto.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("an answer that is none", e);
+      throw new IllegalArgumentException("malformed reply", e);
     }
   }
 
@@ -137,7 +137,7 @@ public final class PeerLinkPool implements AutoCloseable {
     try {
       return ClientProtoUtils.toGroupInfoReply(GroupInfoReplyProto.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("an answer that is none", e);
+      throw new IllegalArgumentException("malformed reply", e);
     }
   }
 

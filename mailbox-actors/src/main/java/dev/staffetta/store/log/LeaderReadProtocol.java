@@ -72,7 +72,7 @@ public final class LeaderReadProtocol {
             .ifPresent(key -> value.setValue(UnsafeByteOperations.unsafeWrap(key)));
       }
     } catch (InvalidProtocolBufferException e) {
-      throw new StoreException("a question for keys cannot be read", e);
+      throw new StoreException("malformed key read request", e);
     }
     return message(answer.build().toByteArray());
   }

@@ -179,7 +179,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     List<String> peers = new RaftGroupDirectory(directory.root(), listener.toString()).peers();
     long applied = snapshot.map(TermIndex::getIndex).orElse(-1L);
     if (RaftLogTailRepair.truncateTornTail(files, applied, peers.equals(List.of(node)))) {
-      log.warn("{}: LevelDB has more than the log, which is thrown away", listener);
+      log.warn("{}: LevelDB is ahead of the Raft log, discarding the log", listener);
       level().sync(snapshot.orElseThrow());
       for (RaftLogSegment file : RaftLogSegment.in(files)) {
         file.delete();

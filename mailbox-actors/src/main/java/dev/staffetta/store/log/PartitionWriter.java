@@ -252,7 +252,7 @@ public final class PartitionWriter {
       QueuedWrite waiting = taken.get(i);
       if (i >= answers.getAnswersCount()) {
         // Applied before a restart, which did not keep what came of it.
-        waiting.done().completeExceptionally(unavailable("what became of it is not known"));
+        waiting.done().completeExceptionally(unavailable("the outcome of the write is unknown"));
         continue;
       }
       int unmet = answers.getAnswers(i).getUnmet();

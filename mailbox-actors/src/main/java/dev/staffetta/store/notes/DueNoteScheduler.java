@@ -62,7 +62,7 @@ final class DueNoteScheduler {
                 (done, failure) -> {
                   busy.remove(here);
                   if (failure != null) {
-                    log.debug("Partition {}: what is due waits: {}", here, failure.toString());
+                    log.debug("Partition {}: due tasks postponed: {}", here, failure.toString());
                   }
                 });
       }

@@ -60,7 +60,7 @@ final class NoteTaskSupervisor {
                     if (failure == null) {
                       compare(here, name, accounts);
                     } else {
-                      log.debug("Partition {} cannot be looked through now", here, failure);
+                      log.debug("Cannot scan partition {} for pending tasks now", here, failure);
                     }
                   });
         } else {

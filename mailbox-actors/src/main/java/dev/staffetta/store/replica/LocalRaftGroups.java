@@ -239,7 +239,7 @@ record LocalRaftGroups(
                 if (alone || partition.directory().peers().equals(List.of(self.node()))) {
                   throw new StoreException(ailment);
                 }
-                log.warn("{}; other nodes have replicas: going on without it", ailment);
+                log.warn("{}; other nodes have replicas: continuing without it", ailment);
               });
     }
   }
@@ -259,7 +259,7 @@ record LocalRaftGroups(
     try {
       made.forEach(CompletableFuture::join);
     } catch (CompletionException e) {
-      throw new StoreException("a partition cannot be made: " + innermost(e).getMessage(), e);
+      throw new StoreException("cannot create a partition: " + innermost(e).getMessage(), e);
     }
   }
 
@@ -300,7 +300,7 @@ record LocalRaftGroups(
           .forEach(CompletableFuture::join);
     } catch (CompletionException e) {
       throw new StoreException(
-          "the address of this node could not be noted: " + innermost(e).getMessage(), e);
+          "cannot record the address of this node: " + innermost(e).getMessage(), e);
     }
   }
 

@@ -106,7 +106,7 @@ final class RaftMembershipManager {
       try {
         make(partition, List.of()).join();
       } catch (RuntimeException e) {
-        partition.discard("its replica here could not be made");
+        partition.discard("its local replica could not be created");
         throw e;
       }
     }
@@ -145,7 +145,7 @@ final class RaftMembershipManager {
 
   /** Closes a group and leaves its files. Blocks; of the thread that changes groups. */
   void close(Partition partition) {
-    partition.detach("its replica here is being renewed");
+    partition.detach("its local replica is being rebuilt");
     shut(partition, false);
   }
 
@@ -217,7 +217,7 @@ final class RaftMembershipManager {
     }
     if (!after.contains(server.getId())) {
       throw new StoreException(
-          server.getId() + " leads " + partition + ": transfer its leadership before it goes");
+          server.getId() + " leads " + partition + ": transfer its leadership before removing it");
     }
     if (wanted.size() > 1 && wanted.stream().map(StorePeer::of).anyMatch(p -> p.port() == 0)) {
       throw new StoreException("the Raft port of a node that has peers must be fixed, not 0");

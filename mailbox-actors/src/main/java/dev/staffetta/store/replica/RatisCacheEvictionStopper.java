@@ -27,7 +27,7 @@ final class RatisCacheEvictionStopper {
       ((AwaitToRun) thread.get(raftLog)).close();
     } catch (IOException | ReflectiveOperationException | RuntimeException e) {
       // Where the log is not open there is none.
-      log.debug("{}: the thread of the log's cache is not ended", partition, e);
+      log.debug("{}: cannot stop the log cache eviction thread", partition, e);
     }
   }
 }

@@ -38,7 +38,7 @@ final class RatisLogWorkerStopper {
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
       // Then it looks by itself.
-      log.debug("{}: its thread is not ended", raftLog, e);
+      log.debug("{}: cannot stop the log worker thread", raftLog, e);
     }
   }
 

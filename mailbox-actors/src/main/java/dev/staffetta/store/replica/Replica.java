@@ -213,7 +213,7 @@ final class Replica implements PartitionStateMachine.Listener {
       return Optional.of(name + " has died (" + state.get() + ")");
     }
     return stateMachine.isStuck()
-        ? Optional.of(name + " was received and does not get its place")
+        ? Optional.of(name + " was received but cannot be moved into place")
         : Optional.empty();
   }
 
@@ -260,7 +260,7 @@ final class Replica implements PartitionStateMachine.Listener {
                   cutting.set(false);
                   if (failure != null || !reply.isSuccess()) {
                     log.warn(
-                        "{}: the log could not be cut, it grows on: {}",
+                        "{}: cannot truncate the Raft log, it keeps growing: {}",
                         name,
                         failure != null
                             ? failure.toString()

@@ -76,7 +76,7 @@ final class ReplicaMonitor {
       return;
     }
     if (partition.unhealthyReason().isEmpty()) {
-      log.warn("{}, other nodes have replicas: going on without it", ailment);
+      log.warn("{}, other nodes have replicas: continuing without it", ailment);
       partition.setUnhealthyReason(Optional.of(ailment));
       partition.failPendingWrites(ailment);
     }

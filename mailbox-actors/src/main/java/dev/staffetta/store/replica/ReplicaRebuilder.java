@@ -127,7 +127,7 @@ final class ReplicaRebuilder implements AutoCloseable {
         if (thread.isShutdown()) {
           return;
         }
-        tell(partition, "its replica here is not renewed yet: " + e);
+        tell(partition, "its local replica is not rebuilt yet: " + e);
       }
     }
   }
@@ -160,14 +160,14 @@ final class ReplicaRebuilder implements AutoCloseable {
     tell(
         partition,
         because
-            + ": the copy here is thrown away and fetched anew from "
+            + ": discarding the local replica and rebuilding it from "
             + String.join(", ", others.keySet().stream().map(RaftPeerId::toString).toList()));
     Optional<LeaderView> led = leader(partition);
     if (led.isPresent() || partition.leads()) {
       List<RaftPeer> rest =
           led.map(l -> l.without(self.node())).orElseGet(() -> otherPeers(partition));
       if (!canGoOnWithoutThisOne(partition, rest)) {
-        tell(partition, "its replica here is renewed when more of the others answer");
+        tell(partition, "its local replica will be rebuilt when more peers answer");
         return;
       }
     }
@@ -210,7 +210,7 @@ final class ReplicaRebuilder implements AutoCloseable {
       return;
     }
     if (looks < CHECKS_WITHOUT_LEADER || !partition.directory().exists()) {
-      tell(partition, "its replica here waits to be renewed: nobody leads it");
+      tell(partition, "its local replica is waiting to be rebuilt: the partition has no leader");
       return;
     }
     for (RaftPeer other : others.values()) {
@@ -220,11 +220,11 @@ final class ReplicaRebuilder implements AutoCloseable {
         inTurn(() -> membership.reopen(partition));
         looksWithoutLeader.remove(partition);
         told.remove(partition);
-        log.info("{}: the replica here is renewed from {}", partition, other);
+        log.info("{}: rebuilding the local replica from {}", partition, other);
         return;
       }
     }
-    tell(partition, "its replica here waits to be renewed: nobody leads it");
+    tell(partition, "its local replica is waiting to be rebuilt: the partition has no leader");
   }
 
   private boolean isWorthRefilling(Partition partition) {
@@ -254,13 +254,13 @@ final class ReplicaRebuilder implements AutoCloseable {
         setPeers(partition, led.get(), peers);
       } catch (IOException e) {
         // It takes as long as there is much to fetch: the next look sees whether it is done.
-        log.debug("{}: the replica here is not taken in yet", partition, e);
+        log.debug("{}: the local replica has not rejoined yet", partition, e);
         return;
       }
     }
     rejoining.remove(partition);
     told.remove(partition);
-    log.info("{}: the replica here is renewed", partition);
+    log.info("{}: the local replica is rebuilt", partition);
   }
 
   private void setPeers(Partition partition, LeaderView led, List<RaftPeer> peers)
@@ -285,7 +285,7 @@ final class ReplicaRebuilder implements AutoCloseable {
     try {
       return Optional.of(clients.info(partition.id(), peer));
     } catch (IOException e) {
-      log.debug("{}: {} says nothing of it", partition, peer, e);
+      log.debug("{}: no status from {}", partition, peer, e);
       return Optional.empty();
     }
   }

@@ -111,7 +111,7 @@ final class IncomingReplica {
       throw damaged(chunk, "came in place of chunk " + nextNumber);
     }
     if (SnapshotCursor.checksum(bytes) != chunk.getChecksum()) {
-      throw damaged(chunk, "has another checksum than it says");
+      throw damaged(chunk, "has a checksum mismatch");
     }
     TermIndex ofChunk = TermIndex.valueOf(chunk.getTerm(), chunk.getIndex());
     if (nextNumber > 0 && !ofChunk.equals(at)) {
@@ -132,7 +132,8 @@ final class IncomingReplica {
             chunk.getBytesSoFar(), Math.max(chunk.getBytesSoFar(), chunk.getBytesInAll()));
     if (chunk.getLast()) {
       if ((int) whole.getValue() != chunk.getWholeChecksum()) {
-        throw new IOException("all chunks together have another checksum than " + source + " says");
+        throw new IOException(
+            "the checksum of all chunks differs from the one that " + source + " sent");
       }
       isWhole = true;
     }
@@ -153,7 +154,7 @@ final class IncomingReplica {
       level.close();
       ReplicaDirectory.delete(directory);
     } catch (IOException e) {
-      log.warn("Cannot delete {}: the next start does", directory, e);
+      log.warn("Cannot delete {}; it will be removed at the next start", directory, e);
     }
   }
 

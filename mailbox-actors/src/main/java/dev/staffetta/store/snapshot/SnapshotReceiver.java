@@ -216,7 +216,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       throws IOException, InterruptedException {
     Optional<IncomingReplica> begun = begun(atLeast);
     if (begun.isPresent()) {
-      log.info("{}: going on to fetch it from {}", name, begun.get().source());
+      log.info("{}: resuming the snapshot transfer from {}", name, begun.get().source());
       try {
         if (fetch(result, begun.get())) {
           return finish(directory, begun.get());
@@ -227,11 +227,11 @@ public final class SnapshotReceiver implements AutoCloseable {
         if (result.isDone() || begun.get().source().getId().equals(source.getId())) {
           throw e;
         }
-        log.info("{}: {} does not go on: {}", name, begun.get().source(), e.toString());
+        log.info("{}: {} cannot resume the transfer: {}", name, begun.get().source(), e.toString());
       }
     }
     IncomingReplica anew = beginAnew(directory, source);
-    log.info("{}: fetching it from {}", name, source);
+    log.info("{}: fetching a snapshot from {}", name, source);
     if (!fetch(result, anew)) {
       dropIncoming();
       throw new IOException(source + " does not know the transfer it began");
@@ -292,7 +292,8 @@ public final class SnapshotReceiver implements AutoCloseable {
           }
           case BUSY -> {
             if (System.nanoTime() - lastChunk > QUEUE_TIMEOUT.toNanos()) {
-              throw new IOException("no turn within " + QUEUE_TIMEOUT.toMinutes() + " minutes");
+              throw new IOException(
+                  "no transfer slot within " + QUEUE_TIMEOUT.toMinutes() + " minutes");
             }
             Thread.sleep(RETRY_DELAY.toMillis());
           }
@@ -337,7 +338,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     try {
       connection.ask(into.cancelRequest());
     } catch (IOException e) {
-      log.debug("{}: {} forgets the transfer by itself", name, into.source(), e);
+      log.debug("{}: the transfer will expire on {}", name, into.source(), e);
     }
   }
 

@@ -126,7 +126,7 @@ public final class SnapshotSource {
           new ActiveTransfer(new SnapshotCursor(level.get(), transfers.chunkBytes()));
       running.put(id, transfer);
       transfers.after(transfers.cursorTimeout(), () -> endIfIdle(id));
-      log.info("{}: another node begins to fetch it from here", name);
+      log.info("{}: another node started fetching a snapshot from this node", name);
       return transfer;
     } catch (RuntimeException | Error e) {
       transfers.end();

@@ -266,7 +266,7 @@ class PeerLinkPoolTest {
       try (Socket taken = newer.accept()) {
         awaitGreeting(taken);
         taken.getOutputStream().write(other);
-        assertThatThrownBy(asked::get).hasMessageContaining("it runs another version");
+        assertThatThrownBy(asked::get).hasMessageContaining("it runs an incompatible version");
       }
     }
     try (Socket newer =
@@ -303,7 +303,7 @@ class PeerLinkPoolTest {
     }
     // Who asked does not wait for the name server to the end.
     for (CompletableFuture<ByteString> one : asked) {
-      assertThatThrownBy(one::get).hasMessageContaining("no name server says in time where gone");
+      assertThatThrownBy(one::get).hasMessageContaining("DNS lookup of gone");
     }
     assertThat(nameServer.getCount()).isEqualTo(1);
   }

@@ -162,7 +162,7 @@ class SnapshotReceiverTest {
                     .build()
                 : reply;
     assertThatThrownBy(() -> await(receiver.receive(directory, ONE, 500)))
-        .hasMessageContaining("all chunks together");
+        .hasMessageContaining("the checksum of all chunks");
     assertThat(directory.hasReceived()).isFalse();
   }
 

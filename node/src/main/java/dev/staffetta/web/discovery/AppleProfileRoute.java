@@ -36,7 +36,10 @@ public final class AppleProfileRoute extends WebRoute {
         .filter(address -> !servers.incoming().isEmpty() && !servers.outgoing().isEmpty())
         .map(address -> XmlResponses.response("x-apple-aspen-config", document(address, servers)))
         .orElseGet(
-            () -> text(StatusCodes.BAD_REQUEST, "say whose: /apple.mobileconfig?address=ADDRESS"));
+            () ->
+                text(
+                    StatusCodes.BAD_REQUEST,
+                    "an address is required: /apple.mobileconfig?address=ADDRESS"));
   }
 
   static String document(String address, MailClientEndpoints servers) {

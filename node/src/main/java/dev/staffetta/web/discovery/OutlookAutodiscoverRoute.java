@@ -63,7 +63,7 @@ public final class OutlookAutodiscoverRoute extends WebRoute {
             : Optional.empty();
     return address
         .map(known -> XmlResponses.response(document(known, servers)))
-        .orElseGet(() -> text(StatusCodes.BAD_REQUEST, "there is no address in the question"));
+        .orElseGet(() -> text(StatusCodes.BAD_REQUEST, "the request contains no address"));
   }
 
   static String document(String address, MailClientEndpoints servers) {
