@@ -16,7 +16,8 @@
     </fileSet>
     <fileSet>
       <directory>..</directory><outputDirectory>.</outputDirectory>
-      <includes><include>README.md</include><include>CONTRIBUTING.md</include><include>docs/**</include></includes>
+      <includes><include>README.md</include><include>CONTRIBUTING.md</include><include>SECURITY.md</include>
+        <include>LICENSE</include><include>THIRD-PARTY-NOTICES.md</include><include>docs/**</include></includes>
     </fileSet>
   </fileSets>
   <dependencySets>

@@ -35,7 +35,7 @@ export async function seek() {
 }
 
 /**
- * Asks the admin API; the paths are in docs/operating.md. What only asks goes on with the next node when one has died. What
+ * Asks the admin API; the paths are in docs/admin-api.md. What only asks goes on with the next node when one has died. What
  * changes something is never sent twice: nobody knows whether it was done.
  * @param {string} request method and path, as 'GET /v1/status'
  * @param {unknown=} body

@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 
 /**
- * The routes of the admin API. {@code docs/operating.md} lists them for its users.
+ * The routes of the admin API. {@code docs/admin-api.md} lists them for its users.
  *
  * <p>{@code /alive} and {@code /ready} need no authentication, {@code /metrics} also accepts a
  * token of its own, and everything else requires the admin token.

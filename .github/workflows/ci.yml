@@ -1,0 +1,40 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  ci:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      # The package test needs mounts and namespaces; the tests that kill nodes need an init to reap them.
+      options: --privileged --init
+      # The package test mounts an overlay, whose upper directory cannot be on the container's own overlay.
+      volumes:
+        - /tmp
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install the JDK
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless procps python3 unzip
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Run CI
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          .ci/run
