@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * range in turn, and never returns from U+1C80 to U+1C88, which the JDK knows and its own tables do
  * not.
  *
- * <p>Errs on the safe side: any hyphen between the first {@code [} and the last {@code ]} counts as
- * a range.
+ * <p>Errs on the safe side: any hyphen after the first {@code [} counts as a range. RE2/J folds a
+ * class before it notices that it is not closed.
  *
  * @param rangeWidth how many characters are folded for all ranges
  * @param isEndless whether compiling would never end
@@ -27,7 +27,7 @@ record CaseFolding(int rangeWidth, boolean isEndless) {
 
   static CaseFolding of(String expression) {
     int open = expression.indexOf('[');
-    int close = expression.lastIndexOf(']');
+
     List<MatchResult> characters = CHARACTER.matcher(expression).results().toList();
     int width = 0;
     boolean isEndless = false;
@@ -37,7 +37,7 @@ record CaseFolding(int rangeWidth, boolean isEndless) {
           character.group().equals("-")
               && open >= 0
               && character.start() > open
-              && character.start() < close;
+              && i + 1 < characters.size();
       int low = codePoint(isRange ? characters.get(i - 1) : character);
       int high = codePoint(isRange ? characters.get(i + 1) : character);
       width += Math.max(0, Math.min(high, LAST_FOLDED) - low);
