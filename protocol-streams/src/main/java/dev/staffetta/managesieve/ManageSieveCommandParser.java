@@ -1,9 +1,9 @@
 package dev.staffetta.managesieve;
 
+import dev.staffetta.config.Unicode;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
@@ -57,10 +57,10 @@ final class ManageSieveCommandParser {
   }
 
   private ManageSieveCommand command() throws MalformedCommandException {
-    String name = word().toUpperCase(Locale.ROOT);
+    String name = Unicode.toUpperCase(word());
     return switch (name) {
       case "AUTHENTICATE" ->
-          new ManageSieveCommand.Authenticate(string().toUpperCase(Locale.ROOT), perhapsString());
+          new ManageSieveCommand.Authenticate(Unicode.toUpperCase(string()), perhapsString());
       case "STARTTLS" -> new ManageSieveCommand.StartTls();
       case "LOGOUT" -> new ManageSieveCommand.Logout();
       case "CAPABILITY" -> new ManageSieveCommand.Capability();
