@@ -52,24 +52,29 @@ final class AccountIsolationTest {
 
   private static final Set<String> PROBED_ROUTES =
       Set.of(
-          "JmapSession", "JmapRequests", "JmapSocket", "JmapUpload", "JmapDownload", "JmapEvents");
+          "JmapSessionRoute",
+          "JmapApiRoute",
+          "JmapWebSocketRoute",
+          "JmapUploadRoute",
+          "JmapDownloadRoute",
+          "JmapEventSourceRoute");
 
   /**
    * These take no id of an account's object: they are public, or act on the login's own account.
    */
   private static final Set<String> ROUTES_WITHOUT_IDS =
       Set.of(
-          "WebRoot",
-          "JmapApi",
-          "LoginPath",
-          "MailPage",
-          "MtaStsFile",
-          "ThunderbirdSettings",
-          "OutlookSettings",
-          "AppleProfile",
-          "NewNodePath",
-          "ChallengeAnswer",
-          "ToHttps");
+          "RootRoute",
+          "JmapRoutes",
+          "LoginRoute",
+          "WebmailRoute",
+          "MtaStsPolicyRoute",
+          "ThunderbirdAutoconfigRoute",
+          "OutlookAutodiscoverRoute",
+          "AppleProfileRoute",
+          "InvitationRoute",
+          "AcmeChallengeRoute",
+          "HttpsRedirectRoute");
 
   @TempDir private static Path data;
   private static TestNode node;

@@ -107,7 +107,7 @@ class SmtpClientSessionTest {
             DATA\r
             """);
     assertThat(talk.hear("250 ok").hear("250 ok").hear("550 5.1.1 no").said).isEmpty();
-    assertThat(talk.hear("354 go").said).isEqualTo("<Dotted>");
+    assertThat(talk.hear("354 go").said).isEqualTo("<DataContent>");
     assertThat(talk.hear("250 2.0.0 taken").outcomes())
         .containsExactly(
             "b@example.net DELIVERED MESSAGE 250 2.0.0 taken",
@@ -202,7 +202,7 @@ class SmtpClientSessionTest {
       }
       talk.hear("250 ok");
       if (!extension.equals("CHUNKING")) {
-        assertThat(talk.hear("354 go").said).isEqualTo("<Dotted>");
+        assertThat(talk.hear("354 go").said).isEqualTo("<DataContent>");
       } else {
         assertThat(talk.said).isEqualTo("BDAT 32 LAST\r\n<Counted>");
       }
