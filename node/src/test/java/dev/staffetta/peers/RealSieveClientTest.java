@@ -71,7 +71,7 @@ class RealSieveClientTest {
               .start()
               .waitFor();
       assertThat(Files.readString(output))
-          .contains("line 2, column 10: ''' means nothing here")
+          .contains("line 2, column 10: ''' is not valid here")
           .contains("rules \"of\" mine active rules \"of\" mine\nthe same\n");
       assertThat(code).isZero();
       try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {

@@ -64,7 +64,7 @@ public final class AuthenticationResultsWriter {
   }
 
   private static IllegalArgumentException noServer(String server) {
-    return new IllegalArgumentException("'" + server + "' is no name for a server that checks");
+    return new IllegalArgumentException("'" + server + "' is not a valid authserv-id");
   }
 
   /** Puts a word behind a space or on a line of its own; returns where the line stands. */

@@ -13,7 +13,7 @@ abstract sealed class BodyHasher permits RelaxedBodyHasher, SimpleBodyHasher {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 

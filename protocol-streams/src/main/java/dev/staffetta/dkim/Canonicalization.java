@@ -18,8 +18,7 @@ enum Canonicalization {
         return form;
       }
     }
-    throw new DkimVerificationException(
-        DkimVerdict.NEUTRAL, "its canonicalization (c=) is unknown");
+    throw new DkimVerificationException(DkimVerdict.NEUTRAL, "unknown canonicalization (c=)");
   }
 
   /** A field in this form, without CRLF. */

@@ -51,7 +51,7 @@ public enum DkimAlgorithm {
     return Arrays.stream(values())
         .filter(algorithm -> algorithm.tag.equals(tag))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no algorithm is called '" + tag + "'"));
+        .orElseThrow(() -> new IllegalArgumentException("unknown DKIM algorithm '" + tag + "'"));
   }
 
   /** As it stands in a DNS record: {@code rsa}. */
@@ -68,7 +68,7 @@ public enum DkimAlgorithm {
       }
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + keyAlgorithm, e);
+      throw new IllegalStateException("this JDK does not support " + keyAlgorithm, e);
     }
   }
 
@@ -105,7 +105,7 @@ public enum DkimAlgorithm {
       signature.update(signed(data));
       return signature.sign();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot sign with a key of " + tag, e);
+      throw new IllegalStateException("cannot sign with a key for algorithm " + tag, e);
     }
   }
 

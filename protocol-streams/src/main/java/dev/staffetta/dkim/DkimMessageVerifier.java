@@ -146,13 +146,15 @@ public final class DkimMessageVerifier {
     try {
       PublicKey key = keys.key(signature, texts);
       if (!signature.bodyHash().equals(digest)) {
-        throw new DkimVerificationException(DkimVerdict.FAIL, "the body was changed");
+        throw new DkimVerificationException(
+            DkimVerdict.FAIL, "body hash did not verify: the body was changed");
       }
       if (!signature.algorithm().verify(key, signed, signature.signature().toArrayUnsafe())) {
         throw new DkimVerificationException(
-            DkimVerdict.FAIL, "the header was changed, or another key signed it");
+            DkimVerdict.FAIL,
+            "signature did not verify: the header was changed, or the key does not" + " match");
       }
-      return new DkimResult(DkimVerdict.PASS, "the signature is good", signer);
+      return new DkimResult(DkimVerdict.PASS, "signature verified", signer);
     } catch (DkimVerificationException fault) {
       return result(fault, signer);
     }

@@ -42,7 +42,7 @@ final class DkimPublicKeyCache {
         texts.orElseThrow(
             () ->
                 new DkimVerificationException(
-                    DkimVerdict.TEMPERROR, "DNS does not tell the key now"));
+                    DkimVerdict.TEMPERROR, "temporary DNS failure looking up the key"));
     // RFC 6376 3.6.2.2: which one counts of several is not defined; some have other texts there.
     DkimTagList tags =
         known.stream()
@@ -50,7 +50,7 @@ final class DkimPublicKeyCache {
             .flatMap(Optional::stream)
             .filter(record -> record.get("p").isPresent())
             .findFirst()
-            .orElseThrow(() -> permanent("there is no such key"));
+            .orElseThrow(() -> permanent("no key record in DNS"));
     check(tags, signature);
     String published = tags.compact("p");
     if (published.isEmpty()) {
@@ -83,7 +83,7 @@ final class DkimPublicKeyCache {
       throw permanent("the key is not for sha256 (h=)");
     }
     if (items(tags.get("s", "*")).noneMatch(service -> service.matches("\\*|email"))) {
-      throw permanent("the key is not for mail (s=)");
+      throw permanent("the key is not for email (s=)");
     }
     if (signature.isOfSubdomain() && items(tags.get("t", "")).anyMatch("s"::equals)) {
       throw permanent("the key is not for subdomains (t=s)");
@@ -100,7 +100,7 @@ final class DkimPublicKeyCache {
     try {
       key = algorithm.publicKey(Base64.getDecoder().decode(published));
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      throw permanent("the key cannot be read");
+      throw permanent("malformed key record");
     }
     if (key instanceof RSAPublicKey rsa) {
       BigInteger modulus = rsa.getModulus();
@@ -109,7 +109,7 @@ final class DkimPublicKeyCache {
             DkimVerdict.POLICY, "the key has " + modulus.bitLength() + " bits, not 1024 to 4096");
       }
       if (rsa.getPublicExponent().bitLength() > MAX_EXPONENT_BITS) {
-        throw permanent("the key's exponent is too long");
+        throw permanent("the key's exponent is too large");
       }
     }
     return key;

@@ -79,10 +79,12 @@ record DkimSignatureField(
   static DkimSignatureField read(DkimHeaderField field, Instant now)
       throws DkimVerificationException {
     DkimTagList tags =
-        tags(field).orElseThrow(() -> neutral("the signature is no list of tags, or too long"));
+        tags(field)
+            .orElseThrow(() -> neutral("the signature is not a valid tag list, or is too long"));
     Signer signer =
         signer(tags)
-            .orElseThrow(() -> neutral("the signature lacks a=, b=, d= or s=, or spoils it"));
+            .orElseThrow(
+                () -> neutral("the signature's a=, b=, d= or s= tag is missing or malformed"));
     if (!tags.get("v", "").equals("1")) {
       throw neutral("the signature's version (v=) is not 1");
     }
@@ -90,7 +92,7 @@ record DkimSignatureField(
     if (tags.get("l").isPresent()) {
       // RFC 6376 8.2: anybody could write on below what is signed.
       throw new DkimVerificationException(
-          DkimVerdict.POLICY, "only a part of the body is signed (l=)");
+          DkimVerdict.POLICY, "only part of the body is signed (l=)");
     }
     List<String> names =
         Arrays.stream(tags.get("h", "").split(":", -1))
@@ -101,7 +103,7 @@ record DkimSignatureField(
     }
     if (Arrays.stream(tags.get("q", "dns/txt").split(":", -1))
         .noneMatch(method -> method.strip().equals("dns/txt"))) {
-      throw neutral("the key is not in DNS (q=)");
+      throw neutral("unsupported key query method (q=)");
     }
     checkTime(tags, now);
     String[] forms = tags.get("c", "simple").split("/", 2);
@@ -121,7 +123,7 @@ record DkimSignatureField(
     if (tag.equals("rsa-sha1")) {
       // RFC 8301 3.1.
       throw new DkimVerificationException(
-          DkimVerdict.PERMERROR, "rsa-sha1 proves nothing any more");
+          DkimVerdict.PERMERROR, "rsa-sha1 is insecure and no longer accepted");
     }
     return Arrays.stream(DkimAlgorithm.values())
         .filter(algorithm -> algorithm.tag().equals(tag))
@@ -136,7 +138,7 @@ record DkimSignatureField(
     }
     String signed = tags.get("t", "0");
     if (!SECONDS.matcher(expiry.get()).matches() || !SECONDS.matcher(signed).matches()) {
-      throw neutral("the signature's times (t=, x=) are none");
+      throw neutral("invalid signature timestamps (t=, x=)");
     }
     long end = Long.parseLong(expiry.get());
     if (end < Long.parseLong(signed) || end < now.getEpochSecond()) {
@@ -148,7 +150,7 @@ record DkimSignatureField(
     try {
       return ByteString.fromArray(Base64.getDecoder().decode(tags.compact(name)));
     } catch (IllegalArgumentException e) {
-      throw neutral("the signature's " + name + "= is no Base64");
+      throw neutral("the signature's " + name + "= is not valid Base64");
     }
   }
 
@@ -161,7 +163,7 @@ record DkimSignatureField(
     }
     if (!of.endsWith("." + domain)) {
       throw new DkimVerificationException(
-          DkimVerdict.PERMERROR, "i= is not of the domain that signs (d=)");
+          DkimVerdict.PERMERROR, "i= is not within the signing domain (d=)");
     }
     return true;
   }

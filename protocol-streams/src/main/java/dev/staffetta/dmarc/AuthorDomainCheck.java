@@ -58,11 +58,12 @@ final class AuthorDomainCheck {
                     DmarcResult.temporaryError(
                         author,
                         vouchers.atStakeFor(author),
-                        "DNS does not tell the policy of " + author));
+                        "temporary DNS failure looking up the DMARC policy of " + author));
               }
               return published
                   .map(this::check)
-                  .orElseGet(() -> without(DmarcVerdict.NONE, author + " publishes no policy"));
+                  .orElseGet(
+                      () -> without(DmarcVerdict.NONE, author + " publishes no DMARC policy"));
             });
   }
 
@@ -79,7 +80,10 @@ final class AuthorDomainCheck {
                 switch (spf.or(dkim)) {
                   case YES -> done(passed(published, spf, dkim));
                   case UNKNOWN ->
-                      undecided(published, "DNS does not tell whose domain " + author + " is");
+                      undecided(
+                          published,
+                          "temporary DNS failure looking up the organizational domain of "
+                              + author);
                   case NO -> withoutPass(published);
                 })
         .thenCompose(result -> result);
@@ -95,7 +99,9 @@ final class AuthorDomainCheck {
                     ? failed(published)
                     : undecided(
                         published,
-                        "DNS does not answer for an SPF record or DKIM key of " + author));
+                        "temporary DNS failure looking up an SPF record or DKIM key"
+                            + " of "
+                            + author));
   }
 
   private CompletionStage<DmarcResult> undecided(PublishedRecord published, String reason) {
@@ -113,7 +119,9 @@ final class AuthorDomainCheck {
         Optional.of(published),
         isSpf,
         isDkim,
-        (isSpf && isDkim ? "SPF and DKIM vouch" : isSpf ? "SPF vouches" : "DKIM vouches")
+        (isSpf && isDkim
+                ? "aligned SPF and DKIM pass"
+                : isSpf ? "aligned SPF pass" : "aligned DKIM pass")
             + " for "
             + author);
   }
@@ -137,7 +145,7 @@ final class AuthorDomainCheck {
                 return DmarcResult.temporaryError(
                     author,
                     failed(published, stricter).policy(),
-                    "DNS does not tell whether " + author + " exists");
+                    "temporary DNS failure checking whether " + author + " exists");
               }
               boolean isMissing =
                   answer instanceof DnsResolver.Answer.NoRecords<String> nothing
@@ -155,8 +163,8 @@ final class AuthorDomainCheck {
         Optional.of(published),
         false,
         false,
-        "neither SPF nor DKIM vouches for %s, and %s wants such mail treated as %s%s"
-            .formatted(author, published.domain(), wanted.text(), isTest ? ", as a test" : ""));
+        "no aligned SPF or DKIM pass for %s, and the policy of %s is %s%s"
+            .formatted(author, published.domain(), wanted.text(), isTest ? ", in test mode" : ""));
   }
 
   private CompletionStage<Alignment> any(List<String> domains, boolean isStrict) {

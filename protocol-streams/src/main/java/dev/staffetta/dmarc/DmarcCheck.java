@@ -88,7 +88,7 @@ public final class DmarcCheck {
                     DmarcResult.withoutPolicy(
                         DmarcVerdict.NONE,
                         Optional.empty(),
-                        "the message names no author with a domain"));
+                        "the From field has no address with a domain"));
     boolean mayBeRejected =
         worst.verdict() == DmarcVerdict.TEMPERROR && worst.policyAtStake() == DmarcPolicy.REJECT;
     if (isWhole || mayBeRejected) {
@@ -102,7 +102,7 @@ public final class DmarcCheck {
         worst.published(),
         false,
         false,
-        "the From field names more domains than can be checked, or one that is none");
+        "the From field has too many domains, or an invalid one");
   }
 
   private static int badness(DmarcResult result) {

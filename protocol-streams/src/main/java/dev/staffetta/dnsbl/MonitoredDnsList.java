@@ -99,13 +99,13 @@ final class MonitoredDnsList {
 
   private static Optional<String> trouble(Answer<InetAddress> none, Answer<InetAddress> one) {
     if (DnsListZone.isRefusal(none) || DnsListZone.isRefusal(one)) {
-      return Optional.of("it refuses to answer this server");
+      return Optional.of("the list refuses queries from this server");
     } else if (none instanceof Answer.Failed || one instanceof Answer.Failed) {
-      return Optional.of("it does not answer");
+      return Optional.of("the list does not respond");
     } else if (!DnsListZone.entries(none).isEmpty()) {
-      return Optional.of("it lists everything");
+      return Optional.of("the list returns a match for every query");
     } else if (DnsListZone.entries(one).isEmpty()) {
-      return Optional.of("it lists nothing, not even what is there for tests");
+      return Optional.of("the list does not return its test entry");
     }
     return Optional.empty();
   }
@@ -113,9 +113,9 @@ final class MonitoredDnsList {
   private synchronized boolean take(Optional<String> found) {
     due = clock.instant().plus(found.isEmpty() ? HEALTHY_TEST_INTERVAL : SUSPENDED_TEST_INTERVAL);
     if (found.isPresent() && trouble.isEmpty()) {
-      log.warn("{} is not asked for {}: {}", list.zone(), entries.what, found.get());
+      log.warn("DNS list {} suspended for {}: {}", list.zone(), entries.what, found.get());
     } else if (found.isEmpty() && trouble.isPresent()) {
-      log.info("{} is asked for {} again", list.zone(), entries.what);
+      log.info("DNS list {} resumed for {}", list.zone(), entries.what);
     }
     isTested = true;
     trouble = found;

@@ -74,7 +74,7 @@ final class ImapReplyRenderer {
             () -> {
               isBroken.set(true);
               return isBegun.get()
-                  ? Source.failed(new IllegalStateException("a FETCH broke off"))
+                  ? Source.failed(new IllegalStateException("FETCH response aborted"))
                   : Source.empty();
             })
         .watchTermination(

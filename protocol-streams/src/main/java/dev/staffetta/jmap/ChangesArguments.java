@@ -19,7 +19,7 @@ public record ChangesArguments(String sinceState, Optional<Long> maxChanges) {
     arguments.checkAccount(context);
     Optional<Long> most = arguments.optionalUnsignedInt("maxChanges");
     if (most.filter(number -> number == 0).isPresent()) {
-      throw JmapMethodException.invalidArgument("maxChanges", "must be more than 0");
+      throw JmapMethodException.invalidArgument("maxChanges", "must be greater than 0");
     }
     return new ChangesArguments(arguments.string("sinceState"), most);
   }
@@ -41,7 +41,8 @@ public record ChangesArguments(String sinceState, Optional<Long> maxChanges) {
 
   /** The client has to load all anew: nobody knows any more what has changed since. */
   public static JmapMethodException cannotCalculate() {
-    return new JmapMethodException("cannotCalculateChanges", "what has changed since is not known");
+    return new JmapMethodException(
+        "cannotCalculateChanges", "changes since this state cannot be calculated");
   }
 
   /**

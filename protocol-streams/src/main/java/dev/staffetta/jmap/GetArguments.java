@@ -40,7 +40,7 @@ public record GetArguments(Optional<List<String>> ids, Set<String> properties) {
     properties.addAll(arguments.optionalStrings("properties").orElse(List.copyOf(normally)));
     for (String property : properties) {
       if (!isProperty.test(property)) {
-        throw JmapMethodException.invalidArguments("there is no property " + property);
+        throw JmapMethodException.invalidArguments("unknown property " + property);
       }
     }
     return new GetArguments(ids, properties);

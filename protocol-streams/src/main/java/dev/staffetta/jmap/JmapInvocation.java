@@ -23,7 +23,7 @@ public record JmapInvocation(String name, ObjectNode arguments, String callId) {
         && json.get(2).isTextual()) {
       return new JmapInvocation(json.get(0).textValue(), arguments, json.get(2).textValue());
     }
-    throw JmapRequestException.notRequest("a method call is [name, {arguments}, call id]");
+    throw JmapRequestException.notRequest("a method call must be [name, {arguments}, call id]");
   }
 
   ArrayNode json() {

@@ -94,7 +94,7 @@ public final class JmapJson {
               new InputStreamReader(
                   new ByteArrayInputStream(bytes), StandardCharsets.UTF_8.newDecoder()));
       if (mayHaveSurrogates(bytes) && !isUnicode(json)) {
-        throw JmapRequestException.notJson("half of a character (RFC 7493 2.1)");
+        throw JmapRequestException.notJson("unpaired surrogate (RFC 7493 2.1)");
       }
       return json;
     } catch (StreamConstraintsException e) {
@@ -136,7 +136,7 @@ public final class JmapJson {
     try {
       return MAPPER.writeValueAsBytes(json);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a tree that cannot be written", e);
+      throw new IllegalStateException("cannot serialize the JSON tree", e);
     }
   }
 }

@@ -49,7 +49,7 @@ public final class JmapMethodException extends RuntimeException {
         return error;
       }
       if (isFault(t)) {
-        return new JmapMethodException("serverFail", "a fault of this server, which is in its log");
+        return new JmapMethodException("serverFail", "internal server error; see the server log");
       }
     }
     Refusal refusal = Refusal.of(failure);

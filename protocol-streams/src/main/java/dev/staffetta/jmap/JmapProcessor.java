@@ -70,7 +70,7 @@ public final class JmapProcessor {
       JmapRequest request, AccountId account, String credential, String sessionState) {
     for (String capability : request.using()) {
       if (!JmapCapabilities.isKnown(capability)) {
-        throw JmapRequestException.unknownCapability("this server has no " + capability);
+        throw JmapRequestException.unknownCapability("unsupported capability " + capability);
       }
     }
     if (request.methodCalls().size() > settings.maxCallsInRequest()) {
@@ -130,7 +130,7 @@ public final class JmapProcessor {
         "requestTooLarge",
         "the response would be larger than "
             + settings.maxResponseSizeInBytes()
-            + " bytes; ask for less at a time");
+            + " bytes; request less data per call");
   }
 
   /** What is implied needs no word of the client. */
@@ -144,7 +144,7 @@ public final class JmapProcessor {
     if (method == null || !using.contains(method.capability().uri())) {
       return CompletableFuture.failedStage(
           new JmapMethodException(
-              "unknownMethod", "no method of this name in the capabilities that the request uses"));
+              "unknownMethod", "no such method in the capabilities listed in using"));
     }
     try {
       ObjectNode arguments = ResultReferenceResolver.resolve(call.arguments(), before.all);
@@ -152,7 +152,8 @@ public final class JmapProcessor {
       if (ResultReferenceResolver.hasReferences(call.arguments())
           && JsonSizeEstimator.of(arguments, most) > most) {
         throw new JmapMethodException(
-            "requestTooLarge", "with what it refers to the call is larger than a request may be");
+            "requestTooLarge",
+            "the call exceeds the request size limit once its result references are" + " resolved");
       }
       return method.invoke(new MethodArguments(epoch.untag(call.name(), arguments)), context);
     } catch (RuntimeException e) {
@@ -163,9 +164,9 @@ public final class JmapProcessor {
   private static JmapInvocation error(JmapInvocation call, Throwable failure) {
     JmapMethodException error = JmapMethodException.of(failure);
     if (error.type().equals("serverUnavailable")) {
-      LOG.debug("{} cannot be answered now", call.name(), failure);
+      LOG.debug("JMAP method {} failed temporarily", call.name(), failure);
     } else if (error.type().equals("serverFail")) {
-      LOG.warn("{} cannot be answered", call.name(), failure);
+      LOG.warn("JMAP method {} failed", call.name(), failure);
     }
     return new JmapInvocation("error", error.json(), call.callId());
   }

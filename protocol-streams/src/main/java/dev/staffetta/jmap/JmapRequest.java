@@ -23,10 +23,11 @@ public record JmapRequest(
     JsonNode using = json.path("using");
     JsonNode calls = json.path("methodCalls");
     if (!using.isArray() || !calls.isArray()) {
-      throw JmapRequestException.notRequest("a request is an object with using and methodCalls");
+      throw JmapRequestException.notRequest(
+          "the request must be an object with using and methodCalls");
     }
     List<String> capabilities = new ArrayList<>();
-    using.forEach(each -> capabilities.add(text(each, "using is a list of texts")));
+    using.forEach(each -> capabilities.add(text(each, "using must be a list of strings")));
     List<JmapInvocation> invocations = new ArrayList<>(calls.size());
     calls.forEach(each -> invocations.add(JmapInvocation.read(each)));
     return new JmapRequest(capabilities, invocations, createdIds(json.path("createdIds")));
@@ -37,11 +38,14 @@ public record JmapRequest(
       return Optional.empty();
     }
     if (!json.isObject()) {
-      throw JmapRequestException.notRequest("createdIds is an object");
+      throw JmapRequestException.notRequest("createdIds must be an object");
     }
     Map<String, String> ids = new LinkedHashMap<>();
     json.properties()
-        .forEach(each -> ids.put(each.getKey(), text(each.getValue(), "createdIds has ids")));
+        .forEach(
+            each ->
+                ids.put(
+                    each.getKey(), text(each.getValue(), "the values of createdIds must be ids")));
     return Optional.of(ids);
   }
 

@@ -17,7 +17,7 @@ public record MethodArguments(ObjectNode json) {
   /** The account it is for, which must be the caller's own. */
   public void checkAccount(JmapCallContext context) {
     if (!string("accountId").equals(context.accountId())) {
-      throw new JmapMethodException("accountNotFound", "there is no such account for you");
+      throw new JmapMethodException("accountNotFound", "no such account for this user");
     }
   }
 
@@ -33,7 +33,7 @@ public record MethodArguments(ObjectNode json) {
 
   public Optional<String> optionalString(String name) {
     return optional(name)
-        .map(value -> check(value, value.isTextual(), name, "a text"))
+        .map(value -> check(value, value.isTextual(), name, "a string"))
         .map(JsonNode::textValue);
   }
 
@@ -48,7 +48,7 @@ public record MethodArguments(ObjectNode json) {
   /** A whole number, perhaps below 0. */
   public Optional<Long> optionalInt(String name) {
     return optional(name)
-        .map(value -> check(value, isInt(value), name, "a whole number"))
+        .map(value -> check(value, isInt(value), name, "an integer"))
         .map(JsonNode::longValue);
   }
 
@@ -57,7 +57,8 @@ public record MethodArguments(ObjectNode json) {
     return optional(name)
         .map(
             value ->
-                check(value, isInt(value) && value.longValue() >= 0, name, "a whole number from 0"))
+                check(
+                    value, isInt(value) && value.longValue() >= 0, name, "a non-negative integer"))
         .map(JsonNode::longValue);
   }
 
@@ -77,14 +78,14 @@ public record MethodArguments(ObjectNode json) {
   /** A list of texts, such as names of properties. */
   public Optional<List<String>> optionalStrings(String name) {
     return optional(name)
-        .map(value -> check(value, value.isArray(), name, "a list of texts"))
+        .map(value -> check(value, value.isArray(), name, "a list of strings"))
         .map(value -> strings(name, value));
   }
 
   private static List<String> strings(String name, JsonNode list) {
     List<String> strings = new ArrayList<>(list.size());
     for (JsonNode each : list) {
-      strings.add(check(each, each.isTextual(), name, "a list of texts").textValue());
+      strings.add(check(each, each.isTextual(), name, "a list of strings").textValue());
     }
     return strings;
   }

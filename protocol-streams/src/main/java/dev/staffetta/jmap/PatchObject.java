@@ -53,7 +53,7 @@ public final class PatchObject {
     ObjectNode parent = object;
     for (int i = 0; i < steps.length - 1; i++) {
       if (!(parent.get(unescaped(steps[i])) instanceof ObjectNode below)) {
-        throw new InvalidPatchException("there is nothing that " + path + " could be in");
+        throw new InvalidPatchException("the parent of " + path + " does not exist");
       }
       parent = below;
     }

@@ -58,11 +58,11 @@ public record QueryArguments(
           || !object.path("property").isTextual()
           || (object.hasNonNull("isAscending") && !object.get("isAscending").isBoolean())) {
         throw JmapMethodException.invalidArguments(
-            "a comparator has a property, and isAscending or not");
+            "a comparator must have a property and may have isAscending");
       }
       if (object.hasNonNull("collation")
           && !COLLATIONS.contains(object.get("collation").asText())) {
-        throw new JmapMethodException("unsupportedSort", "texts cannot be compared in this way");
+        throw new JmapMethodException("unsupportedSort", "unsupported collation");
       }
       sort.add(object);
     }

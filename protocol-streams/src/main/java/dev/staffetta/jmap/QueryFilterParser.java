@@ -36,7 +36,7 @@ public final class QueryFilterParser {
       case "AND" -> value -> parts.stream().allMatch(part -> part.test(value));
       case "OR" -> value -> parts.stream().anyMatch(part -> part.test(value));
       case "NOT" -> value -> parts.stream().noneMatch(part -> part.test(value));
-      default -> throw JmapMethodException.invalidArguments("an operator is AND, OR or NOT");
+      default -> throw JmapMethodException.invalidArguments("the operator must be AND, OR or NOT");
     };
   }
 }

@@ -43,7 +43,7 @@ final class ResultReferenceResolver {
         resolved.set(name, argument.getValue());
       } else if (arguments.has(name.substring(1))) {
         throw JmapMethodException.invalidArguments(
-            name.substring(1) + " is there twice, and by reference");
+            name.substring(1) + " is given both directly and as a result reference");
       } else {
         resolved.set(name.substring(1), references.value(argument.getValue(), responses));
       }
@@ -60,17 +60,16 @@ final class ResultReferenceResolver {
             .filter(each -> each.callId().equals(callId))
             .findFirst()
             .filter(each -> each.name().equals(name))
-            .orElseThrow(() -> invalid("there is no response of " + name + " to " + callId));
+            .orElseThrow(() -> invalid("no response from " + name + " with call id " + callId));
     if (!path.isEmpty() && !path.startsWith("/")) {
-      throw invalid("a path begins with /");
+      throw invalid("the path must begin with /");
     }
     if (path.length() > MAX_PATH_LENGTH) {
-      throw invalid("a path has at most " + MAX_PATH_LENGTH + " characters");
+      throw invalid("the path may have at most " + MAX_PATH_LENGTH + " characters");
     }
     String[] steps = path.isEmpty() ? new String[0] : path.substring(1).split("/", -1);
     Arrays.setAll(steps, i -> unescaped(steps[i]));
-    return follow(response.arguments(), steps, 0)
-        .orElseThrow(() -> invalid("nothing is at " + path));
+    return follow(response.arguments(), steps, 0).orElseThrow(() -> invalid("no value at " + path));
   }
 
   /** JSON Pointer (RFC 6901), with {@code *} for each element of a list. */
@@ -115,7 +114,7 @@ final class ResultReferenceResolver {
     effort += amount;
     if (effort > MAX_EFFORT) {
       throw new JmapMethodException(
-          "requestTooLarge", "the references of the call reach too many values");
+          "requestTooLarge", "the result references of the call resolve to too many values");
     }
   }
 
@@ -131,7 +130,7 @@ final class ResultReferenceResolver {
   private static String text(JsonNode reference, String name) {
     JsonNode value = reference.path(name);
     if (!value.isTextual()) {
-      throw invalid("a reference has resultOf, name and path");
+      throw invalid("a result reference must have resultOf, name and path");
     }
     return value.textValue();
   }

@@ -78,7 +78,7 @@ public record SetArguments(
   /** Refuses the whole call when the client has seen another state than there is. */
   public void checkState(String state) {
     if (ifInState.filter(seen -> !seen.equals(state)).isPresent()) {
-      throw new JmapMethodException("stateMismatch", "the state is " + state);
+      throw new JmapMethodException("stateMismatch", "the current state is " + state);
     }
   }
 }

@@ -25,7 +25,7 @@ public record SetError(String type, String description, ObjectNode details) {
 
   /** There is no such object. */
   public static SetError notFound() {
-    return new SetError("notFound", "there is no such object");
+    return new SetError("notFound", "no such object");
   }
 
   /** What one object failed with: a {@link SetErrorException}, or a port's refusal. */

@@ -52,8 +52,7 @@ record StateEpoch(long epoch) {
         plain,
         "ifInState",
         () ->
-            new JmapMethodException(
-                "stateMismatch", "the state is from before the server was restored"));
+            new JmapMethodException("stateMismatch", "the state predates a restore of the server"));
     return plain;
   }
 

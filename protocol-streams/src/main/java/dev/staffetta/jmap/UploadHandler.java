@@ -100,8 +100,7 @@ public final class UploadHandler {
     return uploaded.tryAcquire(account, upload.size())
         ? ports.contents().keep(account, upload)
         : CompletableFuture.failedStage(
-            new Refusal(
-                Refusal.Code.OVERQUOTA, "too much was uploaded within an hour, try again later"));
+            new Refusal(Refusal.Code.OVERQUOTA, "hourly upload limit exceeded, try again later"));
   }
 
   /** What is said of one that is larger than any may be. */

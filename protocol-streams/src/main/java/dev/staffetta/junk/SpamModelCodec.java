@@ -35,7 +35,7 @@ final class SpamModelCodec {
       if (stored.getJunkCount() != size
           || stored.getGoodCount() != size
           || stored.getDayCount() != size) {
-        throw new IllegalArgumentException("a junk model has columns of different lengths");
+        throw new IllegalArgumentException("the spam model has columns of different lengths");
       }
       int[] keys = new int[size];
       FeatureCounts.Builder counts = new FeatureCounts.Builder(size);
@@ -48,7 +48,7 @@ final class SpamModelCodec {
       requireAscending(keys);
       return new SpamModel(stored.getJunkMails(), stored.getGoodMails(), counts.build());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("this is no junk model", e);
+      throw new IllegalArgumentException("cannot decode the spam model", e);
     }
   }
 
@@ -75,21 +75,21 @@ final class SpamModelCodec {
           stored.getIsTakenBack(),
           LocalDate.ofEpochDay(stored.getDay()));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("this is no lesson on junk", e);
+      throw new IllegalArgumentException("cannot decode the spam training sample", e);
     }
   }
 
   private static void requireVersion(int version) {
     if (version != VERSION) {
       throw new IllegalArgumentException(
-          "what was taught on junk has version " + version + "; this program knows " + VERSION);
+          "the spam training data has version " + version + "; this release supports " + VERSION);
     }
   }
 
   private static void requireAscending(int[] keys) {
     for (int i = 1; i < keys.length; i++) {
       if (keys[i - 1] >= keys[i]) {
-        throw new IllegalArgumentException("features of a junk model are not in order");
+        throw new IllegalArgumentException("the features of the spam model are not sorted");
       }
     }
   }

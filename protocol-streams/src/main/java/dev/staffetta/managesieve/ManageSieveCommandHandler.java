@@ -23,7 +23,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
     ManageSieveCommand command = ManageSieveCommandParser.parse(bytes);
     boolean isLoggedIn = turn.state().login().isPresent();
     if (command instanceof ManageSieveCommand.NotAuthenticated && isLoggedIn) {
-      turn.bad("you are logged in already");
+      turn.bad("already logged in");
     } else if (command instanceof ManageSieveCommand.Authenticated && !isLoggedIn) {
       turn.bad("log in first");
     } else {
@@ -40,13 +40,13 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
   @Override
   public void startTls(ManageSieveCommand.StartTls command) {
     if (!turn.state().canStartTls()) {
-      turn.bad(turn.state().tls() ? "TLS is on already" : "no TLS here");
+      turn.bad(turn.state().tls() ? "TLS is already active" : "TLS is not available");
       return;
     }
     turn.ok("begin TLS");
     turn.emit(new SessionOutput.StartTls());
     turn.state(turn.state().withTls());
-    ManageSieveCapabilities.send(turn, "TLS is on");
+    ManageSieveCapabilities.send(turn, "TLS is active");
   }
 
   @Override
@@ -57,7 +57,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
 
   @Override
   public void capability(ManageSieveCommand.Capability command) {
-    ManageSieveCapabilities.send(turn, "that is all");
+    ManageSieveCapabilities.send(turn, "completed");
   }
 
   @Override
@@ -67,7 +67,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
           scripts.requireSpace(command.name(), command.octets());
           return scripts;
         },
-        "there is room");
+        "enough space");
   }
 
   @Override
@@ -84,7 +84,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
                                 scripts.put(command.name(), command.text()),
                                 command.name(),
                                 maySend)),
-                    (t, scripts) -> t.sendBytes(kept(script, "the script is kept")),
+                    (t, scripts) -> t.sendBytes(kept(script, "script stored")),
                     ManageSieveStepBuilder::no));
   }
 
@@ -96,7 +96,8 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
   private static SieveScripts permitted(SieveScripts scripts, String name, boolean maySend) {
     if (!maySend && scripts.find(name).filter(ManageSieveCommandHandler::sendsMail).isPresent()) {
       throw new Refusal(
-          Refusal.Code.NOPERM, "redirect and vacation need an app password that opens SMTP too");
+          Refusal.Code.NOPERM,
+          "redirect and vacation require an app password that also allows SMTP");
     }
     return scripts;
   }
@@ -122,7 +123,7 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
                 .append(script.isActive() ? " ACTIVE\r\n" : "\r\n");
           }
           t.sendBytes(ByteString.fromString(lines.toString()));
-          t.ok("that is all");
+          t.ok("completed");
         },
         ManageSieveStepBuilder::no);
   }
@@ -149,29 +150,28 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
                 .ifPresentOrElse(
                     script -> {
                       t.sendBytes(ManageSieveReplies.literal(script.text()));
-                      t.ok("that is all");
+                      t.ok("completed");
                     },
                     () ->
                         t.no(
                             Optional.of(ManageSieveReplies.Code.NONEXISTENT),
-                            "there is no script '" + command.name() + "'")),
+                            "no such script: '" + command.name() + "'")),
         ManageSieveStepBuilder::no);
   }
 
   @Override
   public void deleteScript(ManageSieveCommand.DeleteScript command) {
-    change(scripts -> scripts.delete(command.name()), "the script is gone");
+    change(scripts -> scripts.delete(command.name()), "script deleted");
   }
 
   @Override
   public void renameScript(ManageSieveCommand.RenameScript command) {
-    change(
-        scripts -> scripts.rename(command.name(), command.newName()), "the script has a new name");
+    change(scripts -> scripts.rename(command.name(), command.newName()), "script renamed");
   }
 
   @Override
   public void checkScript(ManageSieveCommand.CheckScript command) {
-    read(command.text()).ifPresent(script -> turn.sendBytes(kept(script, "the script can be run")));
+    read(command.text()).ifPresent(script -> turn.sendBytes(kept(script, "the script is valid")));
   }
 
   /** Says what is odd about a script, if something is. */
@@ -214,13 +214,13 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
   @Override
   public void unauthenticate(ManageSieveCommand.Unauthenticate command) {
     if (!turn.settings().offersUnauthenticate()) {
-      turn.bad("UNAUTHENTICATE is not offered here");
+      turn.bad("UNAUTHENTICATE is not available");
       return;
     }
     turn.state().login().ifPresent(login -> turn.start(login.endEffect()));
     turn.state(turn.state().loggedOut(turn.now()));
     turn.limitCommands();
-    turn.ok("you are logged out");
+    turn.ok("logged out");
   }
 
   @Override

@@ -74,7 +74,7 @@ final class ManageSieveCommandParser {
       case "CHECKSCRIPT" -> new ManageSieveCommand.CheckScript(string());
       case "NOOP" -> new ManageSieveCommand.Noop(perhapsString());
       case "UNAUTHENTICATE" -> new ManageSieveCommand.Unauthenticate();
-      default -> throw new MalformedCommandException("there is no such command");
+      default -> throw new MalformedCommandException("unknown command");
     };
   }
 
@@ -87,7 +87,7 @@ final class ManageSieveCommandParser {
 
   private void end() throws MalformedCommandException {
     if (!atEnd()) {
-      throw new MalformedCommandException("that is more than the command takes");
+      throw new MalformedCommandException("too many arguments");
     }
   }
 
@@ -102,7 +102,7 @@ final class ManageSieveCommandParser {
   private long number() throws MalformedCommandException {
     String digits = atEnd() ? "" : word();
     if (!digits.matches("[0-9]{1,10}")) {
-      throw new MalformedCommandException("a number must stand here");
+      throw new MalformedCommandException("expected a number");
     }
     return Long.parseLong(digits);
   }
@@ -118,14 +118,13 @@ final class ManageSieveCommandParser {
     }
     byte first = bytes[position];
     if (first != '"' && first != '{') {
-      throw new MalformedCommandException(
-          "a text must stand here, in quotation marks or as a literal");
+      throw new MalformedCommandException("expected a quoted string or a literal");
     }
     ByteBuffer octets = first == '"' ? quoted() : literal();
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(octets).toString();
     } catch (CharacterCodingException e) {
-      throw new MalformedCommandException("a text is not in UTF-8");
+      throw new MalformedCommandException("the string is not valid UTF-8");
     }
   }
 
@@ -139,7 +138,7 @@ final class ManageSieveCommandParser {
       text.put(bytes[position++]);
     }
     if (position == bytes.length) {
-      throw new MalformedCommandException("a text is not closed with a quotation mark");
+      throw new MalformedCommandException("unterminated quoted string");
     }
     position++;
     return text.flip();
@@ -154,7 +153,7 @@ final class ManageSieveCommandParser {
     String announced = new String(bytes, position, end - position, StandardCharsets.ISO_8859_1);
     String digits = announced.replaceFirst("^\\{0*([0-9]{1,9})\\+?\\}\r?$", "$1");
     if (digits.equals(announced) || end + 1 + Integer.parseInt(digits) > bytes.length) {
-      throw new MalformedCommandException("that is no literal");
+      throw new MalformedCommandException("invalid literal");
     }
     position = end + 1 + Integer.parseInt(digits);
     return ByteBuffer.wrap(bytes, end + 1, Integer.parseInt(digits));

@@ -141,7 +141,7 @@ final class ManageSieveFramer implements Framer<ManageSieveFrame> {
   @Override
   public void mode(Mode mode) {
     if (!(mode instanceof Limit changed)) {
-      throw new IllegalArgumentException("not a mode of ManageSieve: " + mode);
+      throw new IllegalArgumentException("not a ManageSieve framing mode: " + mode);
     }
     limit = changed.octets();
   }

@@ -11,11 +11,11 @@ final class ManageSieveLoginHandler {
 
   static void authenticate(ManageSieveStepBuilder turn, ManageSieveCommand.Authenticate command) {
     if (!command.mechanism().equals("PLAIN")) {
-      turn.bad("the only mechanism is PLAIN");
+      turn.bad("only the PLAIN mechanism is supported");
     } else if (!turn.state().maySendPassword()) {
       turn.no(
           Optional.of(ManageSieveReplies.Code.ENCRYPT_NEEDED),
-          "start TLS first, so that the password stays secret");
+          "plaintext authentication is disabled; use STARTTLS first");
     } else if (command.initialResponse().isPresent()) {
       plain(turn, command.initialResponse().get());
     } else {
@@ -38,9 +38,9 @@ final class ManageSieveLoginHandler {
   private static void plain(ManageSieveStepBuilder turn, String response) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad("that is no response of the mechanism PLAIN");
+      turn.bad("invalid PLAIN response");
     } else if (credentials.get().isImpersonation()) {
-      failed(turn, "nobody may act as somebody else");
+      failed(turn, "logging in as another user (authzid) is not permitted");
     } else {
       turn.ask(
           new ManageSieveEffect.LogIn(
@@ -50,7 +50,7 @@ final class ManageSieveLoginHandler {
           (t, login) -> {
             t.state(t.state().loggedIn(login));
             t.limitCommands();
-            t.ok("you are logged in");
+            t.ok("logged in");
           },
           ManageSieveLoginHandler::refused);
     }
@@ -58,7 +58,7 @@ final class ManageSieveLoginHandler {
 
   private static void refused(ManageSieveStepBuilder turn, Refusal refusal) {
     if (refusal.code() == Refusal.Code.NOPERM) {
-      failed(turn, "user or password is wrong");
+      failed(turn, "invalid user name or password");
     } else {
       turn.no(refusal);
     }

@@ -51,27 +51,27 @@ final class ManageSieveSession
       ManageSieveState state = turn.state();
       if (state.login().isEmpty()
           && turn.now().isAfter(state.since().plus(turn.settings().loginTimeout()))) {
-        turn.bye("no login in time");
+        turn.bye("login timed out");
       } else if (frame instanceof ManageSieveFrame.Complete whole) {
         state.reading().on(turn, whole.bytes());
       } else if (frame instanceof ManageSieveFrame.TooLong) {
         turn.expect(ManageSieveInputHandler.COMMAND);
         turn.no(
             Optional.of(ManageSieveReplies.Code.QUOTA_MAXSIZE),
-            "a script may have up to " + SieveScripts.MAX_OCTETS + " octets");
+            "a script may be at most " + SieveScripts.MAX_OCTETS + " octets");
       } else {
-        turn.bye("that is too long to be waited for");
+        turn.bye("the command is too large");
       }
     };
   }
 
   /** The client said nothing for too long. */
   static SessionInput<ManageSieveStepBuilder> timedOut() {
-    return turn -> turn.bye("nothing was heard for too long");
+    return turn -> turn.bye("disconnected for inactivity");
   }
 
   /** The server stops. */
   static SessionInput<ManageSieveStepBuilder> shutdown() {
-    return turn -> turn.bye("the server stops");
+    return turn -> turn.bye("server shutting down");
   }
 }

@@ -98,7 +98,8 @@ public final class EightBitScanner {
   /** The message has ended. */
   public SevenBitEncodingPlan finish() {
     if (offset != message.size()) {
-      return SevenBitEncodingPlan.impossible("its structure here is not that of what is stored");
+      return SevenBitEncodingPlan.impossible(
+          "its MIME structure does not match the stored message");
     }
     List<Optional<String>> encodings = new ArrayList<>();
     for (int i = 0; i < counts.length; i++) {
@@ -129,18 +130,18 @@ public final class EightBitScanner {
   private Optional<String> obstacle(PartRange segment) {
     ContentType type = segment.part().type();
     if (segment.isSigned()) {
-      return Optional.of("what is signed (multipart/signed) must not be changed on its way");
+      return Optional.of("signed content (multipart/signed) must not be changed in transit");
     }
     return switch (segment.kind()) {
       case HEADER ->
           Optional.of(
               segment.isOfMessage()
-                  ? "the header of a message in it is not of ASCII"
-                  : "the header of a part of it is not of ASCII");
+                  ? "the header of an embedded message is not ASCII"
+                  : "the header of a body part is not ASCII");
       // What stands before, between and behind parts is for nobody; but a boundary is for all.
       case BETWEEN ->
           type.parameter("boundary").filter(b -> !isAscii(b)).isPresent()
-              ? Optional.of("a boundary between its parts is not of ASCII")
+              ? Optional.of("a multipart boundary is not ASCII")
               : Optional.empty();
       case BODY -> bodyObstacle(segment, type);
     };
@@ -153,15 +154,13 @@ public final class EightBitScanner {
           "a part of type " + type.type() + "/" + type.subtype() + " must not be encoded");
     }
     if (segment.isBeyondLimits(segments)) {
-      return Optional.of("it has too many parts, or parts within parts");
+      return Optional.of("it has too many parts, or they are nested too deeply");
     }
     return switch (segment.part().encoding().orElse("8bit")) {
       case "7bit", "8bit", "binary", "quoted-printable", "base64" -> Optional.empty();
       default ->
           Optional.of(
-              "a part of it has the encoding "
-                  + segment.part().encoding().orElse("")
-                  + ", which nobody knows");
+              "a body part has the unknown encoding " + segment.part().encoding().orElse(""));
     };
   }
 

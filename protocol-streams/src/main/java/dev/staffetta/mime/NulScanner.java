@@ -48,7 +48,8 @@ public final class NulScanner {
       } else if (isToBeEncoded(segment)) {
         encodings.add(Optional.of("base64"));
       } else {
-        return SevenBitEncodingPlan.impossible("a NUL stands where nothing can be encoded");
+        return SevenBitEncodingPlan.impossible(
+            "a NUL occurs where no transfer encoding can be applied");
       }
     }
     return SevenBitEncodingPlan.of(

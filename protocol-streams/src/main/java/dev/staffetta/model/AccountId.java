@@ -21,7 +21,7 @@ public record AccountId(String address) {
   public AccountId {
     if (address.indexOf('@') < 1 || address.endsWith("@")) {
       throw new IllegalArgumentException(
-          "an account is named local-part@domain, not '" + address + "'");
+          "an account name must be local-part@domain, not '" + address + "'");
     }
     int at = address.lastIndexOf('@');
     address =

@@ -59,7 +59,7 @@ public record ContentId(long high, long low) implements Comparable<ContentId> {
       ByteBuffer hash = ByteBuffer.wrap(digest.digest());
       return new ContentId(hash.getLong(), hash.getLong());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 

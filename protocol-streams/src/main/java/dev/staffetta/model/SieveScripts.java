@@ -74,11 +74,12 @@ public record SieveScripts(long version, List<SieveScript> all) {
     requireName(name);
     if (octets > MAX_OCTETS) {
       throw new Refusal(
-          Refusal.Code.TOOBIG, "a script may have up to " + MAX_OCTETS + " octets, not " + octets);
+          Refusal.Code.TOOBIG, "a script may be at most " + MAX_OCTETS + " octets, not " + octets);
     }
     if (find(name).isEmpty() && all.size() >= MAX_SCRIPTS) {
       throw new Refusal(
-          Refusal.Code.LIMIT, "there are " + MAX_SCRIPTS + " scripts already, and may not be more");
+          Refusal.Code.LIMIT,
+          "the account already has " + MAX_SCRIPTS + " scripts, which is the limit");
     }
     long others =
         all.stream()
@@ -88,7 +89,7 @@ public record SieveScripts(long version, List<SieveScript> all) {
     if (others + octets > MAX_TOTAL_OCTETS) {
       throw new Refusal(
           Refusal.Code.OVERQUOTA,
-          "all scripts together may have up to " + MAX_TOTAL_OCTETS + " octets");
+          "the total size of all scripts may be at most " + MAX_TOTAL_OCTETS + " octets");
     }
   }
 
@@ -107,7 +108,9 @@ public record SieveScripts(long version, List<SieveScript> all) {
     if (!isFit) {
       throw new Refusal(
           Refusal.Code.CANNOT,
-          "a script's name has 1 to " + MAX_NAME_LENGTH + " characters, none of them a control");
+          "a script name must have 1 to "
+              + MAX_NAME_LENGTH
+              + " characters and no control characters");
     }
   }
 
@@ -119,7 +122,8 @@ public record SieveScripts(long version, List<SieveScript> all) {
       return this;
     }
     if (find(newName).isPresent()) {
-      throw new Refusal(Refusal.Code.ALREADYEXISTS, "there is a script '" + newName + "' already");
+      throw new Refusal(
+          Refusal.Code.ALREADYEXISTS, "a script named '" + newName + "' already exists");
     }
     return changed(name, script -> script.withName(newName));
   }
@@ -128,7 +132,8 @@ public record SieveScripts(long version, List<SieveScript> all) {
   public SieveScripts delete(String name) {
     if (requireThere(name).isActive()) {
       throw new Refusal(
-          Refusal.Code.INUSE, "the script '" + name + "' is active; let another one be, or none");
+          Refusal.Code.INUSE,
+          "the script '" + name + "' is active; deactivate it or activate another script first");
     }
     return new SieveScripts(
         version + 1, all.stream().filter(script -> !script.name().equals(name)).toList());
@@ -157,8 +162,7 @@ public record SieveScripts(long version, List<SieveScript> all) {
 
   private SieveScript requireThere(String name) {
     return find(name)
-        .orElseThrow(
-            () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no script '" + name + "'"));
+        .orElseThrow(() -> new Refusal(Refusal.Code.NONEXISTENT, "no such script: '" + name + "'"));
   }
 
   private SieveScripts changed(String name, UnaryOperator<SieveScript> change) {

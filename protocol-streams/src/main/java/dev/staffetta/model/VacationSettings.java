@@ -44,7 +44,9 @@ public record VacationSettings(
     if (octets > MAX_OCTETS) {
       throw new Refusal(
           Refusal.Code.TOOBIG,
-          "subject and texts of an answer may have up to " + MAX_OCTETS + " octets together");
+          "the subject and bodies of a vacation auto-reply may be at most "
+              + MAX_OCTETS
+              + " octets in total");
     }
   }
 

@@ -21,7 +21,7 @@ final class Pop3CommandHandler implements Pop3Command.Visitor {
     Pop3Command command = Pop3CommandParser.parse(line);
     boolean isLoggedIn = turn.state().maildrop().isPresent();
     if (command instanceof Pop3Command.Authorization && isLoggedIn) {
-      turn.bad("you are logged in already");
+      turn.bad("already logged in");
     } else if (command instanceof Pop3Command.Transaction && !isLoggedIn) {
       turn.bad("log in first");
     } else {
@@ -53,9 +53,9 @@ final class Pop3CommandHandler implements Pop3Command.Visitor {
   @Override
   public void stls(Pop3Command.Stls stls) {
     if (turn.client().tls()) {
-      turn.bad("TLS is on already");
+      turn.bad("TLS is already active");
     } else if (!turn.client().canStartTls()) {
-      turn.bad("no TLS here");
+      turn.bad("TLS is not available");
     } else {
       turn.ok("begin TLS");
       turn.emit(new Pop3Reply.StartTls());

@@ -31,7 +31,7 @@ final class Pop3CommandParser {
   static Pop3Command parse(ByteString line) {
     return text(line)
         .map(Pop3CommandParser::parse)
-        .orElseGet(() -> new Pop3Command.Malformed("that is no text"));
+        .orElseGet(() -> new Pop3Command.Malformed("invalid characters in command"));
   }
 
   private static Pop3Command parse(String line) {
@@ -69,7 +69,7 @@ final class Pop3CommandParser {
   private static Pop3Command auth(Optional<String> rest) {
     String[] arguments = arguments(rest);
     if (arguments.length < 1 || arguments.length > 2) {
-      return new Pop3Command.Malformed("AUTH needs a mechanism, and perhaps an initial response");
+      return new Pop3Command.Malformed("AUTH needs a mechanism and an optional initial response");
     }
     return new Pop3Command.Auth(
         arguments[0].toUpperCase(Locale.ROOT),

@@ -9,7 +9,8 @@ interface Pop3InputHandler {
   Pop3InputHandler COMMAND = Pop3CommandHandler::begin;
 
   /** None: the client waits for an answer. */
-  Pop3InputHandler NOTHING = (turn, line) -> turn.bad("not now");
+  Pop3InputHandler NOTHING =
+      (turn, line) -> turn.bad("unexpected input while a command is in progress");
 
   /** Whatever it is, nobody listens any more. */
   Pop3InputHandler OVER = (turn, line) -> {};

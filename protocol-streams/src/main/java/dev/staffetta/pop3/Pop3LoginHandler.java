@@ -25,12 +25,12 @@ final class Pop3LoginHandler {
     turn.state()
         .user()
         .ifPresentOrElse(
-            user -> logIn(turn, user, pass.password()), () -> turn.bad("USER comes before PASS"));
+            user -> logIn(turn, user, pass.password()), () -> turn.bad("send USER before PASS"));
   }
 
   static void auth(Pop3StepBuilder turn, Pop3Command.Auth auth) {
     if (!auth.mechanism().equals("PLAIN")) {
-      turn.bad("the only mechanism is PLAIN");
+      turn.bad("only the PLAIN mechanism is supported");
     } else if (mayComeNow(turn)) {
       turn.reset(turn.client());
       if (auth.initialResponse().isPresent()) {
@@ -45,7 +45,7 @@ final class Pop3LoginHandler {
   /** Whether a password may; if not, says so. */
   private static boolean mayComeNow(Pop3StepBuilder turn) {
     if (!turn.client().maySendPassword()) {
-      turn.bad("no passwords in plain text: start TLS first");
+      turn.bad("plaintext authentication is disabled; use STLS first");
     }
     return turn.client().maySendPassword();
   }
@@ -64,9 +64,11 @@ final class Pop3LoginHandler {
   private static void plain(Pop3StepBuilder turn, String response) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad("that is no response of the mechanism PLAIN");
+      turn.bad("invalid PLAIN response");
     } else if (credentials.get().isImpersonation()) {
-      turn.err(Optional.of(Pop3ResponseCode.AUTH), "nobody may act as somebody else");
+      turn.err(
+          Optional.of(Pop3ResponseCode.AUTH),
+          "logging in as another user (authzid) is not permitted");
     } else {
       logIn(turn, credentials.get().user(), credentials.get().password());
     }
@@ -94,7 +96,7 @@ final class Pop3LoginHandler {
     if (client.failedLogins() >= turn.settings().maxFailedLogins()) {
       turn.end(Optional.of(Pop3ResponseCode.AUTH), "too many failed logins");
     } else {
-      turn.err(Optional.of(Pop3ResponseCode.AUTH), "user or password is wrong");
+      turn.err(Optional.of(Pop3ResponseCode.AUTH), "invalid user name or password");
     }
   }
 }

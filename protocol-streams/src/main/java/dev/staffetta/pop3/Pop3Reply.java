@@ -26,8 +26,9 @@ sealed interface Pop3Reply {
     /** In place of a message. */
     static Err unreadable(Refusal.Code why) {
       return why == Refusal.Code.NONEXISTENT
-          ? new Err(Optional.empty(), "the message is gone, another session removed it")
-          : new Err(Optional.of(Pop3ResponseCode.SYS_TEMP), "the message cannot be read now");
+          ? new Err(Optional.empty(), "the message was deleted by another session")
+          : new Err(
+              Optional.of(Pop3ResponseCode.SYS_TEMP), "the message is temporarily unavailable");
     }
 
     @Override

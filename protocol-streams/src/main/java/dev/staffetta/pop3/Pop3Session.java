@@ -52,7 +52,7 @@ final class Pop3Session
         }
         turn.bad("line longer than " + turn.settings().maxLineLength() + " octets");
       } else if (!isLoggedIn && turn.now().isAfter(turn.client().loginDeadline())) {
-        turn.end(Optional.empty(), "no login in time");
+        turn.end(Optional.empty(), "login timed out");
       } else {
         turn.state().reading().on(turn, line.bytes());
       }
@@ -61,7 +61,7 @@ final class Pop3Session
 
   /** RFC 1939 3: the connection is closed without a word, and nothing is removed. */
   static SessionInput<Pop3StepBuilder> timedOut() {
-    return turn -> turn.closeFromServer("this takes too long");
+    return turn -> turn.closeFromServer("session timed out");
   }
 
   /** The server stops. */

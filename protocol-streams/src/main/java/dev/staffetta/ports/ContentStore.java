@@ -103,7 +103,7 @@ public interface ContentStore {
    */
   default CompletionStage<Void> keep(AccountId account, SpooledMessage upload) {
     return CompletableFuture.failedStage(
-        new Refusal(Refusal.Code.CANNOT, "nothing can be kept here"));
+        new Refusal(Refusal.Code.CANNOT, "this content store cannot retain uploads"));
   }
 
   /**

@@ -98,7 +98,7 @@ public record AutomaticReply(
   }
 
   private String made() {
-    return "Auto: " + mail.subject().map(EncodedWords::decode).orElse("your mail");
+    return "Auto: " + mail.subject().map(EncodedWords::decode).orElse("your message");
   }
 
   private static String field(String name, String value) {

@@ -35,7 +35,7 @@ public record DeliveryStatusNotification(
   public DeliveryStatusNotification {
     recipients = List.copyOf(recipients);
     if (recipients.isEmpty()) {
-      throw new IllegalArgumentException("a report is about at least one recipient");
+      throw new IllegalArgumentException("a DSN requires at least one recipient");
     }
   }
 

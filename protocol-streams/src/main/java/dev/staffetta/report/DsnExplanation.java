@@ -22,9 +22,9 @@ final class DsnExplanation {
 
   String subject() {
     return switch (kind) {
-      case FAILED -> "Your mail could not be delivered";
-      case DELAYED -> "Your mail is delayed";
-      case DELIVERED, RELAYED, EXPANDED -> "Your mail was delivered";
+      case FAILED -> "Your message could not be delivered";
+      case DELAYED -> "Your message is delayed";
+      case DELIVERED, RELAYED, EXPANDED -> "Your message was delivered";
     };
   }
 
@@ -48,34 +48,35 @@ final class DsnExplanation {
   private String opening() {
     return switch (kind) {
       case FAILED ->
-          "Your mail could not be delivered to the recipients below, and no further attempt will be"
-              + " made. Other recipients, if there were any, are not affected.";
+          "Your message could not be delivered to the recipients below, and no"
+              + " further attempt will be made. Other recipients, if there were any, are"
+              + " not affected.";
       case DELAYED ->
-          "Your mail has not reached the recipients below yet. You need not do anything: we keep"
-              + " trying.";
+          "Your message has not reached the recipients below yet. You do not need to"
+              + " resend it: delivery will be retried.";
       case DELIVERED, RELAYED, EXPANDED ->
-          "You asked to be told when your mail arrives. Here is what became of it.";
+          "You requested a delivery notification. The status of your message is" + " shown below.";
     };
   }
 
   private String ending() {
     return switch (kind) {
       case FAILED ->
-          "If you cannot tell what to do, show this report to the postmaster of your own mail"
+          "If you need help, forward this report to the postmaster of your own mail"
               + " system. "
               + attached();
-      case DELAYED -> "If it cannot be delivered in the end, you will be told. " + attached();
+      case DELAYED -> "You will be notified if delivery fails permanently. " + attached();
       case DELIVERED, RELAYED, EXPANDED -> attached();
     };
   }
 
   private String attached() {
     if (report.returned().isNothing()) {
-      return "Your mail itself is not attached.";
+      return "Your original message is not attached.";
     }
     return report.returned().isWhole()
-        ? "Your mail is attached."
-        : "The header of your mail is attached.";
+        ? "Your message is attached."
+        : "The header of your message is attached.";
   }
 
   private String about(RecipientReport recipient) {
@@ -97,7 +98,8 @@ final class DsnExplanation {
     if (recipient.willRetryUntil().isPresent()) {
       text.append(
           FieldTextFormatter.paragraph(
-              "    ", "We keep trying until " + time(recipient.willRetryUntil().get()) + "."));
+              "    ",
+              "Delivery will be retried until " + time(recipient.willRetryUntil().get()) + "."));
     }
     return text.toString();
   }
@@ -112,14 +114,15 @@ final class DsnExplanation {
 
   private static String what(RecipientReport recipient) {
     return switch (recipient.action()) {
-      case DELIVERED -> "It is in the recipient's mailbox.";
+      case DELIVERED -> "It was delivered to the recipient's mailbox.";
       case RELAYED ->
-          "The recipient's server has taken it over. That server sends no reports, so you will not"
-              + " hear whether it reached the mailbox.";
-      case EXPANDED -> "It went on to several addresses behind this one.";
+          "It was relayed to the recipient's server. That server does not send"
+              + " delivery notifications, so you will not be told whether it reached the"
+              + " mailbox.";
+      case EXPANDED -> "It was forwarded to the addresses that this address expands to.";
       case FAILED, DELAYED ->
           recipient.remoteMta().isEmpty() && recipient.status().endsWith(".3.0")
-              ? "This server has a problem. Please send the mail again."
+              ? "This server had an internal error. Please send the message again."
               : reason(recipient.status());
     };
   }
@@ -129,44 +132,44 @@ final class DsnExplanation {
     String detail = status.length() > 2 ? status.substring(2) : "";
     return switch (detail) {
       case "1.1", "1.3", "1.6" ->
-          "There is no such mailbox. Check the address for a mistake in writing, or ask the"
-              + " recipient by another way for the right one.";
+          "There is no such mailbox. Check the address for typos, or contact the"
+              + " recipient another way to confirm it.";
       case "1.2", "4.4" ->
-          "The domain of the address was not found, or it takes no mail. Check what stands after"
-              + " the @ for a mistake in writing.";
-      case "1.10" -> "The domain of the address says that it takes no mail.";
-      case "1.7", "1.8" -> "The other server does not accept your own address as a sender.";
-      case "2.1" -> "The mailbox is closed. The recipient may have another address.";
-      case "2.2" -> "The recipient's mailbox is full. Send it again when there is room.";
+          "The domain of the address was not found, or does not accept mail. Check"
+              + " the part after the @ for typos.";
+      case "1.10" -> "The domain of the address declares that it does not accept mail.";
+      case "1.7", "1.8" -> "The remote server does not accept your sender address.";
+      case "2.1" -> "The mailbox is disabled. The recipient may have another address.";
+      case "2.2" -> "The recipient's mailbox is full. Try again later.";
       case "2.3", "3.4" ->
-          "The mail is too big for the other server. Send it in smaller parts, or give a link to"
-              + " what is attached.";
-      case "3.1", "3.2" -> "The other server cannot take mail at present.";
+          "The message is too large for the remote server. Send it in smaller parts,"
+              + " or replace attachments with links.";
+      case "3.1", "3.2" -> "The remote server is not accepting mail at the moment.";
       case "4.1", "4.2", "4.3" ->
-          "The other server could not be reached, or the connection to it broke off.";
-      case "4.6" -> "The mail went round in a circle: the address leads back to itself.";
-      case "4.7" -> "It was not possible to deliver it in the time that is set for that.";
-      case "5.3" -> "The mail has more recipients than the other server takes.";
+          "The remote server could not be reached, or the connection to it was lost.";
+      case "4.6" -> "A mail loop was detected: the address forwards back to itself.";
+      case "4.7" -> "The message could not be delivered before it expired from the queue.";
+      case "5.3" -> "The message has more recipients than the remote server accepts.";
       case "6.1", "6.3", "6.5", "6.7", "6.9" ->
-          "The other server cannot handle the form of the mail, such as special characters in"
-              + " addresses.";
+          "The remote server does not support the format of the message, such as"
+              + " non-ASCII characters in addresses.";
       case "7.1", "7.2", "7.25", "7.26" ->
-          "The other server refused it by its rules. Its postmaster, or the recipient, can say"
-              + " why.";
+          "The remote server rejected the message for policy reasons. Its"
+              + " postmaster, or the recipient, can say why.";
       case "7.10", "7.30", "7.4", "7.5" ->
-          "It could not be sent with the security that you or the recipient's domain asks for, and"
-              + " was not sent without it.";
+          "The message was not sent because the transport security that you or the"
+              + " recipient's domain require was not available.";
       default -> {
         char subject = detail.isEmpty() ? '0' : detail.charAt(0);
         yield switch (subject) {
-          case '1' -> "Something is wrong with the address.";
-          case '2' -> "The recipient's mailbox could not take it.";
-          case '3' -> "The other server has a problem.";
-          case '4' -> "The way to the other server has a problem.";
-          case '5' -> "The two servers did not understand each other.";
-          case '6' -> "The other server cannot handle what the mail contains.";
-          case '7' -> "The other server refused it by its rules.";
-          default -> "The other server did not take it.";
+          case '1' -> "There is a problem with the address.";
+          case '2' -> "The recipient's mailbox could not accept the message.";
+          case '3' -> "The remote server has a problem.";
+          case '4' -> "There is a network or routing problem on the way to the remote server.";
+          case '5' -> "A protocol error occurred between the two servers.";
+          case '6' -> "The remote server does not support the content of the message.";
+          case '7' -> "The remote server rejected the message for policy reasons.";
+          default -> "The remote server did not accept the message.";
         };
       }
     };

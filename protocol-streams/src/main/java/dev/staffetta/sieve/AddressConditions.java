@@ -44,13 +44,13 @@ final class AddressConditions {
     HeaderFieldSelector choice = HeaderFieldSelector.of(arguments);
     AddressPart part = AddressPart.of(arguments);
     SieveMatcher matching = SieveMatcher.of(arguments);
-    List<SieveString> names = arguments.nextTexts("the names of fields");
+    List<SieveString> names = arguments.nextTexts("header names");
     List<SieveString> keys = matching.keys(arguments);
     for (SieveString name : names) {
       Optional<String> wrong = name.constant().filter(n -> !hasAddresses(n));
       if (wrong.isPresent()) {
         throw arguments.syntaxError(
-            "looks at fields that have addresses, not at '" + OctetStrings.text(wrong.get()) + "'");
+            "applies only to address headers, not to '" + OctetStrings.text(wrong.get()) + "'");
       }
     }
     return run -> {
@@ -87,7 +87,7 @@ final class AddressConditions {
     List<SieveString> keys = matching.keys(arguments);
     for (SieveString name : names) {
       if (name.constant().filter(n -> !isPart(n)).isPresent()) {
-        throw arguments.syntaxError("has only the parts 'from' and 'to'");
+        throw arguments.syntaxError("supports only the parts 'from' and 'to'");
       }
     }
     return run -> {

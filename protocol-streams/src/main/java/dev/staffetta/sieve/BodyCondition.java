@@ -14,7 +14,7 @@ final class BodyCondition {
     boolean isRaw = arguments.flag(":raw");
     boolean isText = arguments.flag(":text");
     if ((isRaw ? 1 : 0) + (isText ? 1 : 0) + (types.isEmpty() ? 0 : 1) > 1) {
-      throw arguments.syntaxError("takes one of ':raw', ':text' and ':content'");
+      throw arguments.syntaxError("accepts only one of ':raw', ':text' and ':content'");
     }
     // RFC 5173 6: wildcards of this test set no variables.
     SieveMatcher matching = SieveMatcher.of(arguments).withoutCaptures();

@@ -52,7 +52,7 @@ public final class CompiledSieveScript {
     }
     int nul = octets.indexOf('\0');
     if (nul >= 0) {
-      throw new SieveSyntaxException(nul, "the script has a NUL in it");
+      throw new SieveSyntaxException(nul, "the script contains a NUL character");
     }
     List<SieveCommand> commands = SieveParser.parse(octets);
     int first = 0;

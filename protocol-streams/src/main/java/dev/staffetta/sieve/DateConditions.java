@@ -20,10 +20,10 @@ final class DateConditions {
     Optional<SieveString> zone = zone(arguments);
     boolean isOriginal = arguments.flag(":originalzone");
     if (isOriginal && zone.isPresent()) {
-      throw arguments.syntaxError("takes ':zone' or ':originalzone'");
+      throw arguments.syntaxError("accepts only one of ':zone' and ':originalzone'");
     }
     SieveMatcher matching = SieveMatcher.of(arguments);
-    SieveString field = arguments.nextText("the name of a field");
+    SieveString field = arguments.nextText("a header name");
     SieveString part = part(arguments);
     List<SieveString> keys = matching.keys(arguments);
     return run -> {
@@ -70,10 +70,10 @@ final class DateConditions {
   }
 
   private static SieveString part(SieveArguments arguments) throws SieveSyntaxException {
-    SieveString part = arguments.nextText("a part of the date, as \"weekday\"");
+    SieveString part = arguments.nextText("a date part, such as \"weekday\"");
     if (part.constant().filter(name -> DatePart.named(name).isEmpty()).isPresent()) {
       throw arguments.syntaxError(
-          "knows no part '" + OctetStrings.text(part.constant().get()) + "' of a date");
+          "does not support the date part '" + OctetStrings.text(part.constant().get()) + "'");
     }
     return part;
   }
@@ -81,7 +81,7 @@ final class DateConditions {
   private static Optional<SieveString> zone(SieveArguments arguments) throws SieveSyntaxException {
     Optional<SieveString> zone = arguments.text(":zone");
     if (zone.flatMap(SieveString::constant).filter(z -> offset(z).isEmpty()).isPresent()) {
-      throw arguments.syntaxError("takes a time zone as \"+0100\"");
+      throw arguments.syntaxError("requires a time zone such as \"+0100\"");
     }
     return zone;
   }
@@ -108,6 +108,7 @@ final class DateConditions {
     }
     return date.withOffsetSameInstant(
         offset(zone.get().expand(run))
-            .orElseThrow(() -> new SieveRuntimeException("a time zone is not of the form +0100")));
+            .orElseThrow(
+                () -> new SieveRuntimeException("the time zone is not of the form +0100")));
   }
 }

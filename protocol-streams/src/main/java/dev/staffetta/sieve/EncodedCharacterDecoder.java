@@ -55,7 +55,7 @@ final class EncodedCharacterDecoder {
     if (!Character.isValidCodePoint(character)
         || (character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE)) {
       throw new SieveSyntaxException(
-          at, "there is no character with the number " + number.toUpperCase(Locale.ROOT));
+          at, "invalid Unicode code point " + number.toUpperCase(Locale.ROOT));
     }
     return OctetStrings.of(Character.toString(character));
   }

@@ -19,7 +19,7 @@ final class EnvironmentConditions {
   static SieveCondition environment(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.ENVIRONMENT, "environment");
     SieveMatcher matching = SieveMatcher.of(arguments);
-    SieveString name = arguments.nextText("the name of an item");
+    SieveString name = arguments.nextText("an item name");
     List<SieveString> keys = matching.keys(arguments);
     return run -> {
       String item = Unicode.toLowerCase(OctetStrings.text(name.expand(run)));
@@ -41,7 +41,7 @@ final class EnvironmentConditions {
   /** RFC 5490 3.1: all of them must be there. */
   static SieveCondition mailboxExists(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.MAILBOX, "mailboxexists");
-    List<SieveString> names = arguments.nextTexts("the names of mailboxes");
+    List<SieveString> names = arguments.nextTexts("mailbox names");
     return run ->
         SieveString.expand(run, names).stream()
             .map(OctetStrings::text)
@@ -53,7 +53,7 @@ final class EnvironmentConditions {
     arguments.requireExtension(SieveExtension.SPECIAL_USE, "specialuse_exists");
     Optional<SieveString> mailbox =
         arguments.size() > 1 ? Optional.of(arguments.nextText("a mailbox")) : Optional.empty();
-    List<SieveString> uses = arguments.nextTexts("special uses, as \"\\\\Junk\"");
+    List<SieveString> uses = arguments.nextTexts("special-use attributes, such as \"\\\\Junk\"");
     return run -> {
       Optional<String> name =
           mailbox.isPresent()

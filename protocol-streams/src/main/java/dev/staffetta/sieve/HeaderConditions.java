@@ -23,11 +23,11 @@ final class HeaderConditions {
 
   /** What cannot be a field's name is no error, and matches none (RFC 5228 2.4.2.2). */
   private static List<SieveString> names(SieveArguments arguments) throws SieveSyntaxException {
-    List<SieveString> names = arguments.nextTexts("the names of fields");
+    List<SieveString> names = arguments.nextTexts("header names");
     for (SieveString name : names) {
       name.constant()
           .filter(n -> n.isEmpty() || n.chars().anyMatch(c -> c <= ' ' || c > '~' || c == ':'))
-          .ifPresent(n -> arguments.warn("no field has the name '" + OctetStrings.text(n) + "'"));
+          .ifPresent(n -> arguments.warn("invalid header name '" + OctetStrings.text(n) + "'"));
     }
     return names;
   }

@@ -20,10 +20,10 @@ record HeaderFieldSelector(Optional<Long> index, boolean isLast) {
     Optional<Long> index = arguments.number(":index");
     boolean isLast = arguments.flag(":last");
     if (isLast && index.isEmpty()) {
-      throw arguments.syntaxError("needs ':index' where ':last' is");
+      throw arguments.syntaxError("requires ':index' with ':last'");
     }
     if (index.filter(i -> i == 0).isPresent()) {
-      throw arguments.syntaxError("counts fields from 1");
+      throw arguments.syntaxError("requires an index of 1 or more");
     }
     return new HeaderFieldSelector(index, isLast);
   }
@@ -40,7 +40,7 @@ record HeaderFieldSelector(Optional<Long> index, boolean isLast) {
           length += field.value().length() + 1;
           if (length > SieveLimits.LIST) {
             throw new SieveRuntimeException(
-                "a test selects more than " + SieveLimits.LIST + " octets of fields");
+                "a test selects more than " + SieveLimits.LIST + " octets of header fields");
           }
           values.add(field.value());
         }

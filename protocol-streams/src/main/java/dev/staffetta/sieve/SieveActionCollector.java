@@ -47,7 +47,9 @@ final class SieveActionCollector {
     isKeepCancelled |= !isCopy;
     if (!actions.containsKey(redirect.address()) && ++redirects > SieveLimits.MAX_REDIRECTS) {
       throw new SieveRuntimeException(
-          "the script sends a mail to more than " + SieveLimits.MAX_REDIRECTS + " addresses");
+          "the script redirects the message to more than "
+              + SieveLimits.MAX_REDIRECTS
+              + " addresses");
     }
     add(redirect.address(), redirect);
   }
@@ -59,7 +61,7 @@ final class SieveActionCollector {
   void reject(Reject reject) throws SieveRuntimeException {
     isKeepCancelled = true;
     if (actions.containsKey(Reject.class)) {
-      throw new SieveRuntimeException("the script rejects a mail twice");
+      throw new SieveRuntimeException("the script rejects the message twice");
     }
     add(Reject.class, reject);
   }
@@ -67,7 +69,7 @@ final class SieveActionCollector {
   void vacation(Vacation vacation) throws SieveRuntimeException {
     if (actions.containsKey(Vacation.class)) {
       // RFC 5230 4.7.
-      throw new SieveRuntimeException("the script answers a mail twice");
+      throw new SieveRuntimeException("the script runs vacation twice");
     }
     add(Vacation.class, vacation);
   }
@@ -76,12 +78,11 @@ final class SieveActionCollector {
     actions.put(destination, action);
     if (actions.size() > SieveLimits.MAX_ACTIONS) {
       throw new SieveRuntimeException(
-          "the script does more than " + SieveLimits.MAX_ACTIONS + " things with a mail");
+          "the script performs more than " + SieveLimits.MAX_ACTIONS + " actions on one message");
     }
     if (actions.containsKey(Reject.class) && actions.size() > 1) {
       // RFC 5429 2.4: its sender would believe that nobody has it.
-      throw new SieveRuntimeException(
-          "the script rejects a mail and does something else with it as well");
+      throw new SieveRuntimeException("the script combines reject with an incompatible action");
     }
   }
 

@@ -47,9 +47,9 @@ final class SieveActionCommands {
     arguments.requireExtension(":specialuse", SieveExtension.SPECIAL_USE);
     Optional<SieveString> use = arguments.text(":specialuse");
     Optional<List<SieveString>> flags = SieveFlagCommands.ofAction(arguments);
-    SieveString mailbox = arguments.nextText("the name of a mailbox");
+    SieveString mailbox = arguments.nextText("a mailbox name");
     if (mailbox.constant().filter(String::isBlank).isPresent()) {
-      throw arguments.syntaxError("names no mailbox");
+      throw arguments.syntaxError("requires a mailbox name");
     }
     return run -> {
       Optional<SpecialUse> wanted =
@@ -66,7 +66,7 @@ final class SieveActionCommands {
     boolean isCopy = arguments.flag(":copy", SieveExtension.COPY);
     SieveString address = arguments.nextText("an address");
     if (address.constant().filter(a -> address(a).isEmpty()).isPresent()) {
-      throw arguments.syntaxError("names no address, as \"alice@example.com\"");
+      throw arguments.syntaxError("requires an address, such as \"alice@example.com\"");
     }
     return run -> {
       String written = address.expand(run);
@@ -75,7 +75,7 @@ final class SieveActionCommands {
               .orElseThrow(
                   () ->
                       new SieveRuntimeException(
-                          "'" + OctetStrings.text(written) + "' is no address to redirect to"));
+                          "'" + OctetStrings.text(written) + "' is not a valid redirect address"));
       run.decisions().redirect(new Redirect(to), isCopy);
     };
   }

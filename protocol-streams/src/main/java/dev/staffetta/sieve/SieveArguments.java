@@ -59,7 +59,7 @@ final class SieveArguments {
       int place = place(tag);
       if (place >= 0 && found.isPresent()) {
         throw new SieveSyntaxException(
-            left.get(place).at(), "'" + tag + "' and '" + found.get() + "' exclude each other");
+            left.get(place).at(), "'" + tag + "' and '" + found.get() + "' are mutually exclusive");
       }
       if (place >= 0) {
         take(place);
@@ -110,7 +110,7 @@ final class SieveArguments {
    * @param what it is
    */
   String constant(SieveString text, String what) throws SieveSyntaxException {
-    return text.constant().orElseThrow(() -> syntaxError("takes no variables for " + what));
+    return text.constant().orElseThrow(() -> syntaxError("does not allow variables in " + what));
   }
 
   /** The texts behind a tag; none: it is not here. */
@@ -132,7 +132,7 @@ final class SieveArguments {
     }
     Argument named = take(place);
     if (place == left.size()) {
-      throw new SieveSyntaxException(named.at(), "a value must follow '" + tag + "'");
+      throw new SieveSyntaxException(named.at(), "expected a value after '" + tag + "'");
     }
     return Optional.of(left.remove(place));
   }
@@ -179,14 +179,14 @@ final class SieveArguments {
 
   private Argument next(String what) throws SieveSyntaxException {
     if (left.isEmpty()) {
-      throw syntaxError("lacks " + what);
+      throw syntaxError("requires " + what);
     }
     Argument next = left.remove(0);
     if (next instanceof SieveCommand.Tag tag) {
       throw wrong(tag);
     }
     if (next.at() < lastTag) {
-      throw new SieveSyntaxException(next.at(), "arguments with a tag must stand before " + what);
+      throw new SieveSyntaxException(next.at(), "tagged arguments must come before " + what);
     }
     return next;
   }
@@ -197,7 +197,8 @@ final class SieveArguments {
       Argument next = left.get(0);
       throw next instanceof SieveCommand.Tag tag
           ? wrong(tag)
-          : new SieveSyntaxException(next.at(), "'" + command.name() + "' takes no such argument");
+          : new SieveSyntaxException(
+              next.at(), "'" + command.name() + "' does not accept this argument");
     }
   }
 
@@ -209,7 +210,7 @@ final class SieveArguments {
           test.at(),
           "'"
               + command.name()
-              + "' takes no test: is a ';' missing before '"
+              + "' does not accept a test: is a ';' missing before '"
               + test.name()
               + "', or a ':'?");
     }
@@ -219,15 +220,15 @@ final class SieveArguments {
     return new SieveSyntaxException(
         tag.at(),
         taken.contains(tag.name())
-            ? "'" + tag.name() + "' stands here twice"
-            : "'" + command.name() + "' knows no '" + tag.name() + "'");
+            ? "'" + tag.name() + "' is given twice"
+            : "'" + command.name() + "' does not accept '" + tag.name() + "'");
   }
 
   private SieveString oneText(Argument argument) throws SieveSyntaxException {
     if (argument instanceof SieveCommand.StringList strings && strings.texts().size() == 1) {
       return SieveString.of(strings.texts().get(0), strings.at(), dialect);
     }
-    throw new SieveSyntaxException(argument.at(), "one text must stand here");
+    throw new SieveSyntaxException(argument.at(), "expected a single string");
   }
 
   private List<SieveString> texts(Argument argument) throws SieveSyntaxException {
@@ -238,14 +239,13 @@ final class SieveArguments {
       }
       return List.copyOf(texts);
     }
-    throw new SieveSyntaxException(argument.at(), "a text or a list of texts must stand here");
+    throw new SieveSyntaxException(argument.at(), "expected a string or a string list");
   }
 
   private static long number(Argument argument) throws SieveSyntaxException {
     if (argument instanceof SieveCommand.NumberArgument amount) {
       return amount.value();
     }
-    throw new SieveSyntaxException(
-        argument.at(), "a number must stand here, without quotation marks");
+    throw new SieveSyntaxException(argument.at(), "expected a number, without quotation marks");
   }
 }

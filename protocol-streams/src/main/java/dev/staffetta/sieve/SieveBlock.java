@@ -37,7 +37,7 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
       } else {
         instructions.add(instruction(command, dialect));
         if (command.name().equals("stop") && next < commands.size()) {
-          dialect.warn(commands.get(next).at(), "this is never run, for 'stop' stands before it");
+          dialect.warn(commands.get(next).at(), "unreachable command after 'stop'");
         }
       }
     }
@@ -58,7 +58,7 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
     arguments.end();
     if (!command.tests().isEmpty()) {
       throw new SieveSyntaxException(
-          command.tests().get(0).at(), "'else' takes no test; 'else if' is written 'elsif'");
+          command.tests().get(0).at(), "'else' does not accept a test; use 'elsif' for 'else if'");
     }
     return new Branch(run -> true, of(block(command), dialect));
   }
@@ -69,7 +69,7 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
         .orElseThrow(
             () ->
                 new SieveSyntaxException(
-                    command.at(), "'" + command.name() + "' lacks its commands in '{' and '}'"));
+                    command.at(), "'" + command.name() + "' requires a block in '{' and '}'"));
   }
 
   private static SieveInstruction choice(List<Branch> branches) {
@@ -89,18 +89,17 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
     Optional<SieveInstruction> meaning =
         switch (command.name()) {
           case "elsif", "else" -> throw arguments.syntaxError("must follow the block of an 'if'");
-          case "require" ->
-              throw arguments.syntaxError("must stand at the beginning, before all other commands");
+          case "require" -> throw arguments.syntaxError("must come before all other commands");
           case "stop" -> Optional.of(SieveExecution::stop);
           default -> SieveActionCommands.of(command.name(), arguments);
         };
     if (meaning.isEmpty()) {
-      throw arguments.syntaxError("is no command that this server knows");
+      throw arguments.syntaxError("is not a known command");
     }
     arguments.end();
     arguments.endTests();
     if (command.block().isPresent()) {
-      throw arguments.syntaxError("takes no commands in '{' and '}'");
+      throw arguments.syntaxError("does not accept a block in '{' and '}'");
     }
     return meaning.get();
   }

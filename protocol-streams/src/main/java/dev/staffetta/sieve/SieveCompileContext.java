@@ -22,7 +22,7 @@ final class SieveCompileContext {
   void require(SieveCommand command) throws SieveSyntaxException {
     // What is required has no influence on how these texts are read (RFC 5229 1).
     SieveArguments arguments = new SieveArguments(command, new SieveCompileContext());
-    for (SieveString capability : arguments.nextTexts("the names of extensions")) {
+    for (SieveString capability : arguments.nextTexts("extension names")) {
       require(command.at(), arguments.constant(capability, "extensions"));
     }
     arguments.end();
@@ -38,8 +38,7 @@ final class SieveCompileContext {
             .orElseThrow(
                 () ->
                     new SieveSyntaxException(
-                        at,
-                        "this server has no extension '" + OctetStrings.text(capability) + "'"));
+                        at, "unsupported extension '" + OctetStrings.text(capability) + "'"));
     required.add(extension);
     if (extension == SieveExtension.VACATION_SECONDS) {
       // RFC 6131 2: who requires it need not require the other.

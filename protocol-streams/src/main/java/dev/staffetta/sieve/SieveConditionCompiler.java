@@ -12,7 +12,8 @@ final class SieveConditionCompiler {
   static SieveCondition only(SieveCommand command, SieveCompileContext dialect)
       throws SieveSyntaxException {
     if (command.tests().size() != 1) {
-      throw new SieveSyntaxException(command.at(), "'" + command.name() + "' must have one test");
+      throw new SieveSyntaxException(
+          command.at(), "'" + command.name() + "' requires exactly one test");
     }
     return of(command.tests().get(0), dialect);
   }
@@ -28,7 +29,7 @@ final class SieveConditionCompiler {
           default -> {
             arguments.endTests();
             yield plain(test.name(), arguments)
-                .orElseThrow(() -> arguments.syntaxError("is no test that this server knows"));
+                .orElseThrow(() -> arguments.syntaxError("is not a known test"));
           }
         };
     arguments.end();
@@ -61,7 +62,8 @@ final class SieveConditionCompiler {
       throws SieveSyntaxException {
     if (command.tests().isEmpty()) {
       throw new SieveSyntaxException(
-          command.at(), "'" + command.name() + "' must have tests in '(' and ')', with commas");
+          command.at(),
+          "'" + command.name() + "' requires a comma-separated list of tests in '(' and ')'");
     }
     List<SieveCondition> conditions = new ArrayList<>();
     for (SieveCommand test : command.tests()) {
@@ -101,9 +103,9 @@ final class SieveConditionCompiler {
     boolean isOver =
         arguments
             .oneOf(":over", ":under")
-            .orElseThrow(() -> arguments.syntaxError("must have :over or :under"))
+            .orElseThrow(() -> arguments.syntaxError("requires :over or :under"))
             .equals(":over");
-    long limit = arguments.nextNumber("a number of octets");
+    long limit = arguments.nextNumber("a size in octets");
     return run -> isOver ? run.mail().sizeInBytes() > limit : run.mail().sizeInBytes() < limit;
   }
 }

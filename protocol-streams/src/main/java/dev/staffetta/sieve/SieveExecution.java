@@ -46,7 +46,8 @@ final class SieveExecution {
   void chargeOctets(int octets) throws SieveRuntimeException {
     effort += octets;
     if (effort > SieveLimits.MAX_SCANNED_OCTETS) {
-      throw new SieveRuntimeException("the script compares more than a mail may cost");
+      throw new SieveRuntimeException(
+          "the script exceeds the limit on comparisons for one message");
     }
   }
 

@@ -47,7 +47,7 @@ final class SieveFlagCommands {
       arguments.requireExtension(SieveExtension.VARIABLES, "flags in a variable");
       variable = SieveVariableCommands.name(arguments);
     }
-    List<SieveString> named = arguments.nextTexts("flags, as \"\\\\Seen\"");
+    List<SieveString> named = arguments.nextTexts("flags, such as \"\\\\Seen\"");
     String name = variable;
     return run -> {
       List<String> flags = SieveFlagLists.of(List.of(run.variable(name)), run);
@@ -64,13 +64,13 @@ final class SieveFlagCommands {
     List<String> variables = new ArrayList<>();
     if (arguments.size() > 1) {
       arguments.requireExtension(SieveExtension.VARIABLES, "flags in a variable");
-      for (SieveString name : arguments.nextTexts("the names of variables")) {
+      for (SieveString name : arguments.nextTexts("variable names")) {
         variables.add(arguments.constant(name, "variables").toLowerCase(Locale.ROOT));
       }
     } else {
       variables.add(SieveFlagLists.INTERNAL);
     }
-    List<SieveString> named = arguments.nextTexts("flags, as \"\\\\Seen\"");
+    List<SieveString> named = arguments.nextTexts("flags, such as \"\\\\Seen\"");
     return run -> {
       List<String> flags = new ArrayList<>();
       for (String variable : variables) {

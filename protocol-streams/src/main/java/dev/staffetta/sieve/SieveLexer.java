@@ -42,7 +42,7 @@ final class SieveLexer {
       position++;
       String name = identifier();
       if (name.isEmpty()) {
-        throw new SieveSyntaxException(at, "a word must follow the colon");
+        throw new SieveSyntaxException(at, "expected a tag name after the colon");
       }
       return new SieveToken(at, Kind.TAG, ":" + name, 0);
     }
@@ -59,10 +59,10 @@ final class SieveLexer {
 
   private static String unknown(char c) {
     if (c > ' ' && c < 0x7f) {
-      return "'" + c + "' means nothing here";
+      return "'" + c + "' is not valid here";
     }
-    return (c < 0x80 ? "a control character" : "a character that is no ASCII")
-        + " stands outside of texts and comments";
+    return (c < 0x80 ? "a control character" : "a non-ASCII character")
+        + " is not allowed outside strings and comments";
   }
 
   /** The next character; NUL at the end, which no script has. */
@@ -116,7 +116,8 @@ final class SieveLexer {
       position++;
     }
     if (isWord(peek())) {
-      throw new SieveSyntaxException(at, "a number is digits, and K, M or G if need be");
+      throw new SieveSyntaxException(
+          at, "a number must be digits, optionally followed by K, M or G");
     }
     return new SieveToken(at, Kind.NUMBER, "", value << (10 * power));
   }
@@ -139,7 +140,7 @@ final class SieveLexer {
       }
       text.append(c);
     }
-    throw new SieveSyntaxException(at, "the text is not closed with a quotation mark");
+    throw new SieveSyntaxException(at, "the string is not closed with a quotation mark");
   }
 
   private String multiLine(int at) throws SieveSyntaxException {
@@ -147,7 +148,8 @@ final class SieveLexer {
       position++;
     }
     if (peek() != '\r' && peek() != '#') {
-      throw new SieveSyntaxException(position, "the text begins on the line behind 'text:'");
+      throw new SieveSyntaxException(
+          position, "a multi-line string must begin on the line after 'text:'");
     }
     skipLine();
     StringBuilder text = new StringBuilder();
@@ -161,7 +163,8 @@ final class SieveLexer {
       }
       text.append(line, line.startsWith("..") ? 1 : 0, line.length());
     }
-    throw new SieveSyntaxException(at, "the text is not closed with a line that is only a dot");
+    throw new SieveSyntaxException(
+        at, "the multi-line string is not closed with a line containing only a dot");
   }
 
   private static boolean isWord(char c) {

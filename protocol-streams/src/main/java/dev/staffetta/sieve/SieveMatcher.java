@@ -65,7 +65,7 @@ final class SieveMatcher {
     Optional<Relation> count = relation(":count", arguments);
     if ((plain.isPresent() && (value.isPresent() || count.isPresent()))
         || (value.isPresent() && count.isPresent())) {
-      throw arguments.syntaxError("has two match types, which exclude each other");
+      throw arguments.syntaxError("accepts only one match type");
     }
     Type type =
         switch (plain.orElse(":is")) {
@@ -95,8 +95,7 @@ final class SieveMatcher {
             .orElseThrow(
                 () ->
                     arguments.syntaxError(
-                        "names a comparator that this server does not have: "
-                            + OctetStrings.text(name.get())));
+                        "uses an unsupported comparator: " + OctetStrings.text(name.get())));
     if (collation.extension().isPresent()) {
       arguments.requireExtension(collation.extension().get(), collation.comparator());
     }
@@ -115,14 +114,14 @@ final class SieveMatcher {
             .filter(r -> r.name().equalsIgnoreCase(name.get()))
             .findFirst();
     if (relation.isEmpty()) {
-      throw arguments.syntaxError("takes gt, ge, lt, le, eq or ne behind " + tag);
+      throw arguments.syntaxError("requires gt, ge, lt, le, eq or ne after " + tag);
     }
     return relation;
   }
 
   /** Takes what is looked for, which must fit the match type. */
   List<SieveString> keys(SieveArguments arguments) throws SieveSyntaxException {
-    List<SieveString> keys = arguments.nextTexts("what to look for");
+    List<SieveString> keys = arguments.nextTexts("a key list to match");
     if (type == Type.REGEX) {
       for (SieveString key : keys) {
         Optional<String> expression = key.constant();

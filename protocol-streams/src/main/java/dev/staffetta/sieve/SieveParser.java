@@ -21,7 +21,8 @@ final class SieveParser {
     SieveParser parser = new SieveParser(new SieveLexer(script));
     List<SieveCommand> commands = parser.commands(0);
     if (parser.next.kind() != Kind.END) {
-      throw new SieveSyntaxException(parser.next.at(), parser.next.describe() + " closes nothing");
+      throw new SieveSyntaxException(
+          parser.next.at(), parser.next.describe() + " has no matching opening bracket");
     }
     return commands;
   }
@@ -71,7 +72,7 @@ final class SieveParser {
   private static int deeper(int depth, int at) throws SieveSyntaxException {
     if (depth == SieveLimits.MAX_NESTING) {
       throw new SieveSyntaxException(
-          at, "blocks and tests lie more than " + SieveLimits.MAX_NESTING + " deep within others");
+          at, "blocks and tests are nested more than " + SieveLimits.MAX_NESTING + " levels deep");
     }
     return depth + 1;
   }
@@ -79,7 +80,7 @@ final class SieveParser {
   /** A command up to its block or semicolon, which is the form of a test. */
   private SieveCommand withArguments(String what, int depth) throws SieveSyntaxException {
     if (next.kind() != Kind.IDENTIFIER) {
-      throw new SieveSyntaxException(next.at(), what + " must stand here, not " + next.describe());
+      throw new SieveSyntaxException(next.at(), what + " is expected here, not " + next.describe());
     }
     SieveToken name = take();
     List<Argument> arguments = arguments(name.text());
@@ -93,7 +94,7 @@ final class SieveParser {
       } while (skip(','));
       if (!skip(')')) {
         throw new SieveSyntaxException(
-            next.at(), "',' or ')' must follow a test, not " + next.describe());
+            next.at(), "expected ',' or ')' after a test, not " + next.describe());
       }
     }
     return new SieveCommand(name.at(), name.text(), arguments, tests, Optional.empty());
@@ -124,13 +125,14 @@ final class SieveParser {
     List<String> texts = new ArrayList<>();
     do {
       if (next.kind() != Kind.STRING) {
-        throw new SieveSyntaxException(next.at(), "a list holds texts, not " + next.describe());
+        throw new SieveSyntaxException(
+            next.at(), "expected a string in the list, not " + next.describe());
       }
       texts.add(take().text());
     } while (skip(','));
     if (!skip(']')) {
       throw new SieveSyntaxException(
-          next.at(), "',' or ']' must follow a text, not " + next.describe());
+          next.at(), "expected ',' or ']' after a string, not " + next.describe());
     }
     return new SieveCommand.StringList(at, texts);
   }

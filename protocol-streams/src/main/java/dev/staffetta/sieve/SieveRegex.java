@@ -57,7 +57,7 @@ final class SieveRegex {
   /** The expression that a script has there; throws what says why it is none. */
   static SieveRegex of(String written, SieveComparator collation) throws PatternSyntaxException {
     if (written.length() > MAX_LENGTH || size(written) > MAX_EXPANDED_SIZE) {
-      throw new PatternSyntaxException("it is too long, or repeats its parts too often");
+      throw new PatternSyntaxException("the expression is too long or has too many repetitions");
     }
     boolean mayIgnoreCase = collation != SieveComparator.OCTET || written.contains("(?");
     if (mayIgnoreCase && CaseFolding.of(OctetStrings.text(written)).isEndless()) {
@@ -76,7 +76,7 @@ final class SieveRegex {
       return of(written, collation);
     } catch (PatternSyntaxException e) {
       throw new SieveRuntimeException(
-          "'" + OctetStrings.text(written) + "' is no regular expression");
+          "'" + OctetStrings.text(written) + "' is not a valid regular expression");
     }
   }
 

@@ -87,7 +87,7 @@ final class SieveString {
     }
     if (SieveVariableNames.hasNamespace(name)) {
       // RFC 5229 3: namespaces belong to extensions, which must have been required.
-      throw new SieveSyntaxException(at, "there are no variables like '${" + name + "}'");
+      throw new SieveSyntaxException(at, "unsupported variable namespace in '${" + name + "}'");
     }
     return new Constant("${" + name + "}");
   }
@@ -123,7 +123,7 @@ final class SieveString {
       text.append(value);
       if (text.length() > SieveLimits.MAX_STRING_OCTETS) {
         throw new SieveRuntimeException(
-            "a text with its variables is longer than "
+            "after variable expansion, a string is longer than "
                 + SieveLimits.MAX_STRING_OCTETS
                 + " octets");
       }
@@ -141,7 +141,7 @@ final class SieveString {
       length += value.length();
       if (length > SieveLimits.LIST) {
         throw new SieveRuntimeException(
-            "a list with its variables is longer than " + SieveLimits.LIST + " octets");
+            "after variable expansion, a list is longer than " + SieveLimits.LIST + " octets");
       }
       values.add(value);
     }

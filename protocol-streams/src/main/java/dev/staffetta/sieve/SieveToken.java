@@ -28,7 +28,7 @@ record SieveToken(int at, Kind kind, String text, long number) {
     return switch (kind) {
       case IDENTIFIER, TAG, SEPARATOR -> "'" + text + "'";
       case NUMBER -> "a number";
-      case STRING -> "a text";
+      case STRING -> "a string";
       case END -> "the end of the script";
     };
   }

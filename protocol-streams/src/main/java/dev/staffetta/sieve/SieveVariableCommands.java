@@ -51,10 +51,12 @@ final class SieveVariableCommands {
 
   /** Takes the name of a variable that is set; gives it in lower case. */
   static String name(SieveArguments arguments) throws SieveSyntaxException {
-    String name = arguments.constant(arguments.nextText("the name of a variable"), "names");
+    String name = arguments.constant(arguments.nextText("a variable name"), "names");
     if (!SieveVariableNames.isIdentifier(name)) {
       throw arguments.syntaxError(
-          "cannot set '" + OctetStrings.text(name) + "': names are letters, digits and '_'");
+          "cannot set '"
+              + OctetStrings.text(name)
+              + "': a name may contain only letters, digits and '_'");
     }
     String known = name.toLowerCase(Locale.ROOT);
     arguments.recordVariable(known);

@@ -28,11 +28,11 @@ final class VacationCommand {
     List<SieveString> addresses = arguments.texts(":addresses");
     boolean isMime = arguments.flag(":mime");
     Optional<SieveString> handle = arguments.text(":handle");
-    SieveString reason = arguments.nextText("what it answers");
+    SieveString reason = arguments.nextText("the reply text");
     if (from.flatMap(SieveString::constant)
         .filter(a -> SieveActionCommands.address(a).isEmpty())
         .isPresent()) {
-      throw arguments.syntaxError("has no address behind ':from'");
+      throw arguments.syntaxError("requires a valid address after ':from'");
     }
     return run -> {
       Optional<String> itsSubject = text(subject, run);
@@ -73,7 +73,7 @@ final class VacationCommand {
             .orElseThrow(
                 () ->
                     new SieveRuntimeException(
-                        "'" + OctetStrings.text(text) + "' is no address to answer from"));
+                        "'" + OctetStrings.text(text) + "' is not a valid ':from' address"));
     String name = AddressParser.parse(text, 1).get(0).name().orElse("");
     return new Author(EncodedWords.decode(name).replaceAll("\\p{Cntrl}+", " "), address);
   }
@@ -83,7 +83,7 @@ final class VacationCommand {
     Optional<Long> days = arguments.number(":days");
     Optional<Long> seconds = arguments.number(":seconds");
     if (days.isPresent() && seconds.isPresent()) {
-      throw arguments.syntaxError("takes ':days' or ':seconds'");
+      throw arguments.syntaxError("accepts only one of ':days' and ':seconds'");
     }
     Duration most = Duration.ofDays(MAX_DAYS);
     if (seconds.isPresent()) {

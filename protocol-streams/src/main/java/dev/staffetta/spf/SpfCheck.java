@@ -37,7 +37,7 @@ public final class SpfCheck {
         .thenCompose(check::checkHost)
         .thenCompose(check::explained)
         .exceptionally(
-            e -> check.verdict(SpfDomainResult.of(SpfResult.TEMPERROR, "DNS cannot be asked"), ""));
+            e -> check.verdict(SpfDomainResult.of(SpfResult.TEMPERROR, "DNS lookup failed"), ""));
   }
 
   private SpfVerdict verdict(SpfDomainResult outcome, String explanation) {
@@ -90,14 +90,14 @@ public final class SpfCheck {
   private CompletionStage<SpfDomainResult> checkHost(String domain) {
     return DnsName.isValid(domain) && domain.indexOf('.') > 0
         ? lookups.txtRecords(domain).thenCompose(texts -> choose(texts, domain))
-        : ParallelLookups.done(SpfDomainResult.of(SpfResult.NONE, "there is no domain to ask"));
+        : ParallelLookups.done(SpfDomainResult.of(SpfResult.NONE, "no valid domain to check"));
   }
 
   /** RFC 7208 4.5. */
   private CompletionStage<SpfDomainResult> choose(Answer<String> texts, String domain) {
     if (texts instanceof Answer.Failed) {
       return ParallelLookups.done(
-          SpfDomainResult.of(SpfResult.TEMPERROR, "DNS does not answer for " + domain));
+          SpfDomainResult.of(SpfResult.TEMPERROR, "temporary DNS failure looking up " + domain));
     }
     List<String> records = texts.orNone().stream().filter(SpfRecordParser::isRecord).toList();
     if (records.size() != 1) {
@@ -109,7 +109,7 @@ public final class SpfCheck {
     try {
       return evaluate(SpfRecordParser.parse(records.get(0)), domain, 0);
     } catch (SpfSyntaxException e) {
-      String reason = "the SPF record of " + domain + " cannot be read: " + e.getMessage();
+      String reason = "the SPF record of " + domain + " is invalid: " + e.getMessage();
       return ParallelLookups.done(SpfDomainResult.of(SpfResult.PERMERROR, reason));
     }
   }
@@ -194,7 +194,7 @@ public final class SpfCheck {
       case FAIL, SOFTFAIL, NEUTRAL -> MechanismMatch.of(false);
       case TEMPERROR, PERMERROR -> new MechanismMatch.Failed(outcome);
       case NONE ->
-          MechanismMatch.failed(SpfResult.PERMERROR, "an included domain: " + outcome.reason());
+          MechanismMatch.failed(SpfResult.PERMERROR, "included domain: " + outcome.reason());
     };
   }
 

@@ -39,7 +39,8 @@ final class SpfDnsLookups {
         ? Optional.empty()
         : Optional.of(
             SpfDomainResult.of(
-                SpfResult.PERMERROR, "more than " + SpfLimits.MAX_DNS_TERMS + " terms ask DNS"));
+                SpfResult.PERMERROR,
+                "more than " + SpfLimits.MAX_DNS_TERMS + " terms require DNS lookups"));
   }
 
   CompletionStage<Answer<String>> txtRecords(String name) {
@@ -120,7 +121,7 @@ final class SpfDnsLookups {
             return ParallelLookups.done(
                 MechanismMatch.failed(
                     SpfResult.PERMERROR,
-                    domain + " has more than " + SpfLimits.MAX_HOSTS + " hosts for its mail"));
+                    domain + " has more than " + SpfLimits.MAX_HOSTS + " MX hosts"));
           }
           return ParallelLookups.all(hosts, this::addresses)
               .thenApply(addresses -> anyOf(hosts, addresses, prefixes));
@@ -149,7 +150,7 @@ final class SpfDnsLookups {
   }
 
   private static MechanismMatch unanswered(String name) {
-    return MechanismMatch.failed(SpfResult.TEMPERROR, "DNS does not answer for " + name);
+    return MechanismMatch.failed(SpfResult.TEMPERROR, "temporary DNS failure looking up " + name);
   }
 
   private MechanismMatch nothing() {
@@ -157,7 +158,6 @@ final class SpfDnsLookups {
     return voidTerms <= SpfLimits.MAX_VOID_TERMS
         ? MechanismMatch.of(false)
         : MechanismMatch.failed(
-            SpfResult.PERMERROR,
-            "more than " + SpfLimits.MAX_VOID_TERMS + " terms ask for what DNS does not have");
+            SpfResult.PERMERROR, "more than " + SpfLimits.MAX_VOID_TERMS + " void DNS lookups");
   }
 }

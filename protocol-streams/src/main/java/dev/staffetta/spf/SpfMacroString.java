@@ -56,7 +56,7 @@ record SpfMacroString(List<Segment> pieces) {
             && (!(all.get(all.size() - 1) instanceof Text end)
                 || TOP_LABEL.matcher(end.text()).find());
     if (!isComplete) {
-      throw new SpfSyntaxException("'" + text + "' is no name of a domain");
+      throw new SpfSyntaxException("'" + text + "' is not a valid domain name");
     }
     return domain;
   }
@@ -80,7 +80,7 @@ record SpfMacroString(List<Segment> pieces) {
     while (at < text.length()) {
       char c = text.charAt(at);
       if (c < lowest || c > '~') {
-        throw new SpfSyntaxException("a character that may not be there");
+        throw new SpfSyntaxException("invalid character in a macro string");
       } else if (c != '%') {
         plain.append(c);
         at++;
@@ -110,7 +110,9 @@ record SpfMacroString(List<Segment> pieces) {
       case '%' -> new Escape("%");
       case '_' -> new Escape(" ");
       case '-' -> new Escape("%20");
-      default -> throw new SpfSyntaxException("a percent sign in '" + text + "' begins no macro");
+      default ->
+          throw new SpfSyntaxException(
+              "a percent sign in '" + text + "' does not begin a valid macro");
     };
   }
 
@@ -119,7 +121,7 @@ record SpfMacroString(List<Segment> pieces) {
     char letter = Character.toLowerCase(written);
     int parts = found.group(2).isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(found.group(2));
     if (letters.indexOf(letter) < 0 || parts == 0) {
-      throw new SpfSyntaxException("'" + found.group() + "' is no macro here");
+      throw new SpfSyntaxException("'" + found.group() + "' is not a valid macro here");
     }
     String delimiters = found.group(4).isEmpty() ? "." : found.group(4);
     return new Macro(letter, letter != written, parts, !found.group(3).isEmpty(), delimiters);

@@ -35,7 +35,7 @@ record SpfMacroValues(
       case 'c' -> InetAddresses.toAddrString(client);
       case 'r' -> receiver;
       case 't' -> Long.toString(now.getEpochSecond());
-      default -> throw new IllegalArgumentException("no macro has the letter " + letter);
+      default -> throw new IllegalArgumentException("unknown macro letter " + letter);
     };
   }
 

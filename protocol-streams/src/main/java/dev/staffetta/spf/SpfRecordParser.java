@@ -74,7 +74,7 @@ final class SpfRecordParser {
 
   private static void requireAscii(String term) throws SpfSyntaxException {
     if (term.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-      throw new SpfSyntaxException("it has a character that is no printable ASCII");
+      throw new SpfSyntaxException("it contains a character that is not printable ASCII");
     }
   }
 
@@ -82,7 +82,7 @@ final class SpfRecordParser {
   private static Optional<SpfMacroString> once(
       Optional<SpfMacroString> before, String term, String value) throws SpfSyntaxException {
     if (before.isPresent()) {
-      throw new SpfSyntaxException("'" + term + "' is the second of its kind");
+      throw new SpfSyntaxException("'" + term + "' is a duplicate modifier");
     }
     return Optional.of(SpfMacroString.domain(value));
   }
@@ -90,7 +90,7 @@ final class SpfRecordParser {
   private static Directive directive(String term) throws SpfSyntaxException {
     Matcher parts = MECHANISM.matcher(SpfQualifier.isPresentIn(term) ? term.substring(1) : term);
     if (!parts.matches()) {
-      throw new SpfSyntaxException("'" + term + "' is no mechanism");
+      throw new SpfSyntaxException("'" + term + "' is not a valid mechanism");
     }
     String rest = parts.group(2);
     SpfMechanism mechanism =
@@ -109,21 +109,21 @@ final class SpfRecordParser {
           case "ip4" -> new SpfMechanism.IpRange(ipv4(term, rest));
           case "ip6" -> new SpfMechanism.IpRange(ipv6(term, rest));
           case "exists" -> new SpfMechanism.Exists(requiredDomain(term, rest));
-          default -> throw new SpfSyntaxException("'" + term + "' is no mechanism");
+          default -> throw new SpfSyntaxException("'" + term + "' is not a valid mechanism");
         };
     return new Directive(SpfQualifier.of(term), mechanism, term);
   }
 
   private static SpfMechanism all(String term, String rest) throws SpfSyntaxException {
     if (!rest.isEmpty()) {
-      throw new SpfSyntaxException("'" + term + "' says more than 'all'");
+      throw new SpfSyntaxException("'" + term + "' is invalid: 'all' accepts no arguments");
     }
     return new SpfMechanism.All();
   }
 
   private static SpfMacroString requiredDomain(String term, String rest) throws SpfSyntaxException {
     return optionalDomain(term, rest)
-        .orElseThrow(() -> new SpfSyntaxException("'" + term + "' lacks a domain"));
+        .orElseThrow(() -> new SpfSyntaxException("'" + term + "' requires a domain"));
   }
 
   private static Optional<SpfMacroString> optionalDomain(String term, String rest)
@@ -135,7 +135,7 @@ final class SpfRecordParser {
 
   private static String argument(String term, String rest) throws SpfSyntaxException {
     if (!rest.startsWith(":")) {
-      throw new SpfSyntaxException("'" + term + "' has no colon behind the mechanism");
+      throw new SpfSyntaxException("'" + term + "' has no colon after the mechanism");
     }
     return rest.substring(1);
   }
@@ -166,7 +166,7 @@ final class SpfRecordParser {
     if (!parts.matches()
         || !IPV4.matcher(parts.group(1)).matches()
         || !InetAddresses.isInetAddress(parts.group(1))) {
-      throw new SpfSyntaxException("'" + term + "' has no IPv4 address");
+      throw new SpfSyntaxException("'" + term + "' has no valid IPv4 address");
     }
     return new IpNetwork(InetAddresses.forString(parts.group(1)), length(term, parts.group(2), 32));
   }
@@ -177,7 +177,7 @@ final class SpfRecordParser {
         || !parts.group(1).contains(":")
         || parts.group(1).contains("%")
         || !InetAddresses.isInetAddress(parts.group(1))) {
-      throw new SpfSyntaxException("'" + term + "' has no IPv6 address");
+      throw new SpfSyntaxException("'" + term + "' has no valid IPv6 address");
     }
     return new IpNetwork(
         sixteenOctets(InetAddresses.forString(parts.group(1))), length(term, parts.group(2), 128));
@@ -196,7 +196,7 @@ final class SpfRecordParser {
     try {
       return Inet6Address.getByAddress(null, mapped, -1);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an IPv6 address has 16 octets", e);
+      throw new IllegalStateException("an IPv6 address must have 16 octets", e);
     }
   }
 }

@@ -26,7 +26,7 @@ public record SpfRequest(InetAddress client, String greeting, Optional<MailAddre
     try {
       return InetAddress.getByAddress(address.getAddress());
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address has 4 octets or 16", e);
+      throw new IllegalStateException("an IP address must have 4 or 16 octets", e);
     }
   }
 

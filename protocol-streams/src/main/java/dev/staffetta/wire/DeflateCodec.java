@@ -76,7 +76,7 @@ final class DeflateCodec implements AutoCloseable {
       size = inflater.inflate(buffer);
     }
     if (inflater.needsDictionary() || (size == 0 && inflater.finished())) {
-      throw new DataFormatException("the compressed stream has an end");
+      throw new DataFormatException("unexpected end of the compressed stream");
     }
     return ByteString.fromArray(buffer, 0, size);
   }

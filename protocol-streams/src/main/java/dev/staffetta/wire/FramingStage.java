@@ -209,8 +209,8 @@ final class FramingStage<F>
         action.run();
         answer();
       } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError bug) {
-        LOG.error("{}: a bug in the framing of {}", connection.id(), framer.getClass(), bug);
-        failStage(new ConnectionAbortedException("a bug in the framing"));
+        LOG.error("{}: internal error in the framer {}", connection.id(), framer.getClass(), bug);
+        failStage(new ConnectionAbortedException("internal error in the framer"));
       }
     }
 
@@ -222,8 +222,9 @@ final class FramingStage<F>
       try {
         frame = poll();
       } catch (DataFormatException e) {
-        LOG.info("{}: disconnected: it cannot be decompressed: {}", connection.id(), e.toString());
-        failStage(new ConnectionAbortedException("not compressed as agreed"));
+        LOG.info(
+            "{}: disconnected: cannot decompress client input: {}", connection.id(), e.toString());
+        failStage(new ConnectionAbortedException("invalid compressed data"));
         return;
       }
       if (frame.isPresent()) {

@@ -43,7 +43,7 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
     if (agrees(begin, LINE)) {
       return line(begin);
     }
-    throw new IllegalArgumentException("it does not begin with a PROXY header");
+    throw new IllegalArgumentException("the connection does not begin with a PROXY header");
   }
 
   private static boolean agrees(ByteString begin, ByteString whole) {
@@ -56,7 +56,7 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
     int end = first.indexOf((byte) '\n');
     if (end < 0) {
       if (first.size() == MAX_LINE_LENGTH) {
-        throw new IllegalArgumentException("its PROXY line does not end");
+        throw new IllegalArgumentException("unterminated PROXY line");
       }
       return Optional.empty();
     }
@@ -66,7 +66,7 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
       return Optional.of(new ProxyHeader(Optional.empty(), end + 1));
     }
     if (words.length != 6 || !(words[1].equals("TCP4") || words[1].equals("TCP6"))) {
-      throw new IllegalArgumentException("its PROXY line is not 'PROXY TCP4 from to port port'");
+      throw new IllegalArgumentException("the PROXY line is not 'PROXY TCP4 from to port port'");
     }
     return Optional.of(
         new ProxyHeader(Optional.of(new InetSocketAddress(ip(words[2]), port(words[4]))), end + 1));
@@ -77,25 +77,25 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
     if (!text.contains("%") && InetAddresses.isInetAddress(text)) {
       return InetAddresses.forString(text);
     }
-    throw new IllegalArgumentException("its PROXY line has no address");
+    throw new IllegalArgumentException("the PROXY line has an invalid address");
   }
 
   private static int port(String text) {
     if (text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= 0xFFFF) {
       return Integer.parseInt(text);
     }
-    throw new IllegalArgumentException("its PROXY line has no port");
+    throw new IllegalArgumentException("the PROXY line has an invalid port");
   }
 
   private static Optional<ProxyHeader> binary(ByteString begin) {
     int command = begin.apply(12);
     int length = FIXED + unsigned(begin, 14);
     if (command != 0x20 && command != 0x21) {
-      throw new IllegalArgumentException("its PROXY header is of an unknown version or command");
+      throw new IllegalArgumentException("the PROXY header has an unknown version or command");
     }
     if (length > MAX_V2_LENGTH) {
       throw new IllegalArgumentException(
-          "its PROXY header is longer than " + MAX_V2_LENGTH + " octets");
+          "the PROXY header is longer than " + MAX_V2_LENGTH + " octets");
     }
     if (begin.size() < length) {
       return Optional.empty();
@@ -111,7 +111,7 @@ public record ProxyHeader(Optional<InetSocketAddress> client, int length) {
       return Optional.of(new ProxyHeader(Optional.empty(), length));
     }
     if (length < FIXED + 2 * octets + PORTS) {
-      throw new IllegalArgumentException("its PROXY header lacks the addresses");
+      throw new IllegalArgumentException("the PROXY header has no addresses");
     }
     try {
       InetAddress from = InetAddress.getByAddress(begin.slice(FIXED, FIXED + octets).toArray());

@@ -69,7 +69,7 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
 
     @Override
     public void onTimer(Object key) {
-      failStage(new IllegalArgumentException("it sent no PROXY header in time"));
+      failStage(new IllegalArgumentException("timed out waiting for the PROXY header"));
     }
 
     private void take(ByteString bytes) {

@@ -117,7 +117,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     try {
       held.run();
     } catch (RuntimeException bug) {
-      LOG.error("{}: a bug in releasing what the session held", connection.id(), bug);
+      LOG.error("{}: internal error while releasing the session's resources", connection.id(), bug);
     }
   }
 
@@ -159,10 +159,10 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   private void onEvent(I event) {
     if (!isClosing && !waiting.offerEvent(event)) {
       LOG.info(
-          "{}: disconnected: {} events wait to be read",
+          "{}: disconnected: client too slow, {} events pending",
           connection.id(),
           SessionInputQueue.MAX_EVENTS);
-      failStage(new ConnectionAbortedException("the client does not read its events"));
+      failStage(new ConnectionAbortedException("the client is not reading its pending events"));
     }
   }
 
@@ -223,9 +223,9 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
           @Override
           public void onUpstreamFailure(Throwable failure) {
             // The client counts on the length it was told, so nothing but a cut is the truth now.
-            LOG.warn("{}: a reply broke off: {}", connection.id(), failure.toString());
-            LOG.debug("{}: a reply broke off", connection.id(), failure);
-            failStage(new ConnectionAbortedException("a reply broke off"));
+            LOG.warn("{}: reply aborted: {}", connection.id(), failure.toString());
+            LOG.debug("{}: reply aborted", connection.id(), failure);
+            failStage(new ConnectionAbortedException("reply aborted"));
           }
         });
     source.runWith(inlet.sink(), subFusingMaterializer());
@@ -395,13 +395,13 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
         action.accept(argument);
         proceed();
       } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError bug) {
-        fail("a bug in the session", bug);
+        fail("internal error in the session", bug);
       }
     };
   }
 
   private void fail(String what, Throwable cause) {
-    LOG.error("{}: {}: the connection is reset", connection.id(), what, cause);
+    LOG.error("{}: {}: resetting the connection", connection.id(), what, cause);
     failStage(new ConnectionAbortedException(what));
   }
 }

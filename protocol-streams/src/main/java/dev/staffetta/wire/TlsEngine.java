@@ -124,7 +124,7 @@ final class TlsEngine {
               && result.bytesConsumed() > 0
               && to.position() < CHUNK_IN_BYTES;
       if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW && to.position() == 0) {
-        throw new SSLException("a record too large");
+        throw new SSLException("TLS record too large");
       }
       if (result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW) {
         isStarved = from.limit() == ciphertext.size();
@@ -185,7 +185,7 @@ final class TlsEngine {
     try {
       return call.run();
     } catch (RuntimeException e) {
-      throw new SSLException("the engine failed: " + e, e);
+      throw new SSLException("TLS engine failed: " + e, e);
     }
   }
 

@@ -155,7 +155,7 @@ final class TlsStageLogic extends TimerGraphStageLogic {
         if (sending == SendState.ENDED) {
           completeStage();
         } else if (tls != null && !tls.isEstablished()) {
-          giveUp("the client left during the handshake");
+          giveUp("the client disconnected during the handshake");
         }
         proceed();
       }
@@ -209,13 +209,13 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     } else if (outgoing instanceof SessionOutput.Close) {
       end();
     } else {
-      throw new IllegalArgumentException("not for the network: " + outgoing);
+      throw new IllegalArgumentException("unexpected outgoing element: " + outgoing);
     }
   }
 
   private void startTls() {
     if (tls != null) {
-      throw new IllegalStateException("TLS is on already");
+      throw new IllegalStateException("TLS is already active");
     }
     tls = new TlsEngine(terms.engines().get());
     isTlsDue = true;
@@ -337,7 +337,7 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     try {
       tls.runTask(terms.handshakes(), () -> taskDone.invoke(Done.getInstance()));
     } catch (RejectedExecutionException e) {
-      abort("no more handshakes: the node stops");
+      abort("handshake refused: the node is shutting down");
     }
   }
 
@@ -443,12 +443,12 @@ final class TlsStageLogic extends TimerGraphStageLogic {
       if (since.compareTo(limits.write()) < 0) {
         scheduleOnce(Timer.WRITE, limits.write().minus(since));
       } else {
-        abort("the client took nothing for " + limits.write());
+        abort("write timeout: the client read nothing for " + limits.write());
       }
     } else if (timer == Timer.LINGER) {
       completeStage();
     } else if (timer == Timer.LAST_WORDS) {
-      abort("it had to end and did not take its farewell");
+      abort("timed out sending the final reply");
     }
   }
 }

@@ -37,7 +37,7 @@ class AuthenticationResultsWriterTest {
     results.addAll(
         AuthMethodResult.of(
             List.of(
-                new DkimResult(DkimVerdict.PASS, "the signature is good", Optional.of(signer)),
+                new DkimResult(DkimVerdict.PASS, "signature verified", Optional.of(signer)),
                 new DkimResult(DkimVerdict.NEUTRAL, "it is none", Optional.empty()))));
     MemoryDnsResolver names =
         new MemoryDnsResolver().add("_dmarc.bank.example", "TXT", "v=DMARC1; p=reject");
@@ -56,7 +56,7 @@ class AuthenticationResultsWriterTest {
               header.b="abc/def=";
               dkim=neutral reason="it is none";
               dmarc=fail
-              reason="neither SPF nor DKIM vouches for bank.example, and bank.example wants such mail treated as reject"
+              reason="no aligned SPF or DKIM pass for bank.example, and the policy of bank.example is reject"
               header.from=bank.example policy.dmarc=reject
             """
                 .replace("\n", "\r\n"));

@@ -90,7 +90,7 @@ class ManageSieveSessionTest {
   void aServerThatStopsSaysSo() {
     var connection = fixture.open(InMemoryConnection.fromLoopback());
     connection.shutDown();
-    assertThat(connection.unread().utf8String()).endsWith("BYE \"the server stops\"\r\n");
+    assertThat(connection.unread().utf8String()).endsWith("BYE \"server shutting down\"\r\n");
   }
 
   @Test

@@ -65,7 +65,7 @@ class Pop3SessionTest {
         new Ending("the client vanishes", InMemoryConnection::close),
         new Ending("the client closes its side", InMemoryConnection::endInput),
         new Ending("the client is silent", InMemoryConnection::timeOut),
-        new Ending("the server stops", InMemoryConnection::shutDown));
+        new Ending("server shutting down", InMemoryConnection::shutDown));
   }
 
   @Test
@@ -186,7 +186,9 @@ class Pop3SessionTest {
     fixture.mail.faults().refuseNext(PortCall.READ, Refusal.Code.UNAVAILABLE);
     run(connection, "C: TOP 2 0\nS: -ERR [SYS/TEMP] …\n");
     fixture.mail.faults().refuseNext(PortCall.READ, Refusal.Code.NONEXISTENT);
-    run(connection, "C: RETR 1\nS: -ERR the message is gone…\nC: NOOP\nS: +OK…\n");
+    run(
+        connection,
+        "C: RETR 1\nS: -ERR the message was deleted by another session…\nC: NOOP\nS: +OK…\n");
   }
 
   @Test
@@ -283,7 +285,7 @@ class Pop3SessionTest {
     var connection = fixture.open();
     run(connection, "S: +OK…\nC: CAPA\nS: +OK…\nS*: …\nS: .\n");
     connection.elapse(Duration.ofSeconds(61));
-    run(connection, "C: CAPA\nS: -ERR no login in time\nS-EOF:\n");
+    run(connection, "C: CAPA\nS: -ERR login timed out\nS-EOF:\n");
 
     var silent = fixture.open();
     run(silent, "S: +OK…\n");
@@ -324,11 +326,11 @@ class Pop3SessionTest {
         S: IMPLEMENTATION Staffetta
         S: .
         C: USER alice@example.com
-        S: -ERR no passwords in plain text…
+        S: -ERR plaintext authentication is disabled…
         C: PASS secret
-        S: -ERR no passwords in plain text…
+        S: -ERR plaintext authentication is disabled…
         C: AUTH PLAIN AGFsaWNlQGV4YW1wbGUuY29tAHNlY3JldA==
-        S: -ERR no passwords in plain text…
+        S: -ERR plaintext authentication is disabled…
         C: STLS
         S: +OK…
         TLS:

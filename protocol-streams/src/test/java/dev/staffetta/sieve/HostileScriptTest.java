@@ -116,7 +116,7 @@ class HostileScriptTest {
                   CompiledSieveScript.compile(
                       (open.startsWith("if") ? "" : "if ") + open.repeat(20_000)))
           .isInstanceOf(InvalidScriptException.class)
-          .hasMessageContaining("deep within others");
+          .hasMessageContaining("levels deep");
     }
   }
 
@@ -138,7 +138,8 @@ class HostileScriptTest {
                 + String.join("\", \"", pattern, pattern, pattern)
                 + "\"] { discard; }");
     SieveResult outcome = script.run(MAIL);
-    assertThat(outcome.fault()).contains("the script compares more than a mail may cost");
+    assertThat(outcome.fault())
+        .contains("the script exceeds the limit on comparisons for one message");
     assertThat(ExampleScripts.shown(new SieveResult(outcome.actions(), Optional.empty())))
         .isEqualTo("keep");
     assertThat(

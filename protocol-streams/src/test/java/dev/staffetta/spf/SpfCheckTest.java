@@ -184,7 +184,7 @@ class SpfCheckTest {
     names.silence(name, type);
     SpfVerdict verdict = check("v=spf1 a:h.example.com mx -all");
     assertThat(verdict.result()).isEqualTo(SpfResult.TEMPERROR);
-    assertThat(verdict.reason()).isEqualTo("DNS does not answer for " + name);
+    assertThat(verdict.reason()).isEqualTo("temporary DNS failure looking up " + name);
   }
 
   @Test

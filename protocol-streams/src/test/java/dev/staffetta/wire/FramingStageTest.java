@@ -233,7 +233,10 @@ final class FramingStageTest {
     try (LogCapture log = new LogCapture()) {
       frames.request(1);
       assertThat(frames.expectError()).isInstanceOf(ConnectionAbortedException.class);
-      assertThat(log.warnings()).singleElement().asString().contains("a bug in the framing");
+      assertThat(log.warnings())
+          .singleElement()
+          .asString()
+          .contains("internal error in the framer");
     }
   }
 }

@@ -86,11 +86,11 @@ class ProxyHeaderTest {
   @Test
   void whatIsTooLongIsRefused() {
     assertThatThrownBy(() -> ProxyHeader.read(ByteString.fromString("PROXY " + "x".repeat(200))))
-        .hasMessageContaining("does not end");
+        .hasMessageContaining("unterminated PROXY line");
     assertThatThrownBy(() -> ProxyHeader.read(hex(SIGNATURE + "21 11 ffff")))
         .hasMessageContaining("longer");
     assertThatThrownBy(() -> ProxyHeader.read(hex(SIGNATURE + "21 11 0004 c0000207")))
-        .hasMessageContaining("lacks");
+        .hasMessageContaining("has no addresses");
     assertThatThrownBy(() -> ProxyHeader.read(hex(SIGNATURE + "31 11 0000")))
         .hasMessageContaining("version");
   }

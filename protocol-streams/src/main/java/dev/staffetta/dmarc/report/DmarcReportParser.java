@@ -70,7 +70,7 @@ public final class DmarcReportParser {
       return new DmarcReportParser().read(xml);
     } catch (XMLStreamException | RuntimeException e) {
       // The parser throws other things too where it is told nonsense.
-      throw new IOException("this is no report that can be read: " + e.getMessage(), e);
+      throw new IOException("cannot parse the DMARC report: " + e.getMessage(), e);
     }
   }
 
@@ -116,10 +116,10 @@ public final class DmarcReportParser {
 
   private void start(String name) throws IOException {
     if (paths.isEmpty() && !name.equals("feedback")) {
-      throw new IOException("this is no report, but '" + name + "'");
+      throw new IOException("not a DMARC report: the root element is '" + name + "'");
     }
     if (paths.size() >= MAX_DEPTH) {
-      throw new IOException("the report is too deep");
+      throw new IOException("the report is nested too deeply");
     }
     String parent = paths.size() < 2 ? "" : paths.getLast() + "/";
     // Each element copies its parent's path, so long names must not add up.
@@ -196,7 +196,7 @@ public final class DmarcReportParser {
     String published = "policy_published/";
     String domain = DomainName.normalize(field(published + "domain"));
     if (domain.isEmpty()) {
-      throw new IOException("the report names no domain that it is about");
+      throw new IOException("the report has no policy domain");
     }
     String id = field(metadata + "report_id");
     String contact = field(metadata + "email");

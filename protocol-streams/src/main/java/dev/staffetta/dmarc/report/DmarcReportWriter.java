@@ -37,7 +37,7 @@ public final class DmarcReportWriter implements AutoCloseable {
       write(header);
       write(header.policy());
     } catch (XMLStreamException e) {
-      throw new IOException("the report cannot be begun", e);
+      throw new IOException("cannot write the start of the report", e);
     }
   }
 
@@ -77,7 +77,7 @@ public final class DmarcReportWriter implements AutoCloseable {
     try {
       write(row);
     } catch (XMLStreamException e) {
-      throw new IOException("a row of the report cannot be written", e);
+      throw new IOException("cannot write a row of the report", e);
     }
   }
 
@@ -159,7 +159,7 @@ public final class DmarcReportWriter implements AutoCloseable {
       xml.writeEndDocument();
       xml.close();
     } catch (XMLStreamException e) {
-      throw new IOException("the report cannot be ended", e);
+      throw new IOException("cannot write the end of the report", e);
     }
     compressed.finish();
   }

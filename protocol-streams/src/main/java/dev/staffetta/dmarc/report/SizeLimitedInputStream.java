@@ -31,7 +31,7 @@ final class SizeLimitedInputStream extends FilterInputStream {
   private int count(int read, int result) throws IOException {
     left -= read;
     if (left < 0) {
-      throw new IOException("the report is too long");
+      throw new IOException("the report is too large");
     }
     return result;
   }

@@ -67,7 +67,8 @@ final class FetchAttributeWriter {
       case MODSEQ -> out.ascii("(").number(message.modseq()).ascii(")");
       case EMAILID -> out.ascii("(").ascii(ImapObjectIds.of(message.content())).ascii(")");
       case INTERNALDATE -> writeDateTime(out, message.internalDate());
-      default -> throw new IllegalArgumentException(item + " is not known from the table");
+      default ->
+          throw new IllegalArgumentException(item + " is not available from the message table");
     }
   }
 

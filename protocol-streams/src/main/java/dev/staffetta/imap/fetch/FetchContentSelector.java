@@ -22,7 +22,7 @@ interface FetchContentSelector {
 
   /** The same as {@link #select} where it {@link #needsOnlyHeader}, and that has so many bytes. */
   default SelectedContent selectInHeader(int size) {
-    throw new IllegalStateException("no header is shown");
+    throw new IllegalStateException("this section is not a header section");
   }
 
   /** About how many bytes of a message of this size it shows, so that neighbours can be grouped. */

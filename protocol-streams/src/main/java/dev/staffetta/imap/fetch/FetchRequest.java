@@ -27,7 +27,7 @@ public record FetchRequest(
   public FetchRequest {
     items = List.copyOf(items);
     if (items.isEmpty()) {
-      throw new IllegalArgumentException("a FETCH has at least one item");
+      throw new IllegalArgumentException("FETCH requires at least one item");
     }
   }
 }

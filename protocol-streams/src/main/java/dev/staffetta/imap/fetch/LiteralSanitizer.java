@@ -48,6 +48,6 @@ final class LiteralSanitizer implements ByteTransform {
 
   private IllegalStateException wrongLength() {
     return new IllegalStateException(
-        "a content gave " + taken + " bytes where " + length + " should be");
+        "message content has " + taken + " bytes instead of " + length);
   }
 }

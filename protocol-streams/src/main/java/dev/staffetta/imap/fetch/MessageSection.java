@@ -49,13 +49,13 @@ public record MessageSection(List<Integer> part, Specifier text, List<String> fi
     part = List.copyOf(part);
     fields = List.copyOf(fields);
     if (text == Specifier.MIME && part.isEmpty()) {
-      throw new IllegalArgumentException("MIME is a part's; a message has HEADER");
+      throw new IllegalArgumentException("MIME applies to a body part; use HEADER for a message");
     }
     if (text.hasFields() == fields.isEmpty()) {
       throw new IllegalArgumentException("section " + text + " with field names " + fields);
     }
     if (part.stream().anyMatch(number -> number < 1)) {
-      throw new IllegalArgumentException("part numbers count from 1: " + part);
+      throw new IllegalArgumentException("part numbers start at 1: " + part);
     }
   }
 

@@ -88,7 +88,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
       remaining = skip.sizeInBytes();
       cutting = remaining == 0 ? FramerState.LINES : FramerState.SKIP;
     } else {
-      throw new IllegalArgumentException("not a mode of IMAP: " + mode);
+      throw new IllegalArgumentException("not an IMAP framing mode: " + mode);
     }
   }
 

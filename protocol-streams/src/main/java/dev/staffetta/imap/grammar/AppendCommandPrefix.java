@@ -105,7 +105,7 @@ public record AppendCommandPrefix(
         reader.expect(')');
       }
       if (replaced.isPresent()) {
-        throw new ImapSyntaxException("REPLACE takes one message");
+        throw new ImapSyntaxException("REPLACE accepts only one message");
       }
       return message(tag, replaced, mailbox, reader);
     } catch (ImapSyntaxException e) {
@@ -154,7 +154,7 @@ public record AppendCommandPrefix(
     boolean isUtf8 = reader.takeWord("UTF8 (");
     boolean isLiteral8 = reader.take('~');
     if ((isUtf8 && !isLiteral8) || !reader.atLastAnnouncement()) {
-      throw new ImapSyntaxException("a message is a literal");
+      throw new ImapSyntaxException("the message must be a literal");
     }
     LiteralKind form = isLiteral8 ? LiteralKind.LITERAL8 : LiteralKind.LITERAL;
     if (isUtf8) {

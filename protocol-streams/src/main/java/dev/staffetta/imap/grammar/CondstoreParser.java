@@ -22,11 +22,11 @@ final class CondstoreParser {
         case "CONDSTORE" -> condstore = true;
         case "QRESYNC" -> {
           if (known.isPresent()) {
-            throw new ImapSyntaxException("SELECT takes QRESYNC once");
+            throw new ImapSyntaxException("QRESYNC may be given only once");
           }
           known = Optional.of(known(reader));
         }
-        default -> throw new ImapSyntaxException("SELECT has no parameter " + name);
+        default -> throw new ImapSyntaxException("unknown SELECT parameter " + name);
       }
     } while (reader.take(' '));
     reader.expect(')');
@@ -50,7 +50,7 @@ final class CondstoreParser {
       long numbers = size(knownSet(reader));
       reader.space();
       if (numbers != size(knownSet(reader))) {
-        throw new ImapSyntaxException("QRESYNC takes as many UIDs as message numbers");
+        throw new ImapSyntaxException("QRESYNC requires as many UIDs as sequence numbers");
       }
       reader.expect(')');
     }
@@ -61,7 +61,7 @@ final class CondstoreParser {
   private static SequenceSet knownSet(ImapTokenizer reader) throws ImapSyntaxException {
     SequenceSet set = reader.sequenceSet();
     if (set.ranges().get(set.ranges().size() - 1).last() == SequenceSet.STAR) {
-      throw new ImapSyntaxException("QRESYNC takes no * in what a client knows (RFC 7162 7)");
+      throw new ImapSyntaxException("* is not allowed in QRESYNC known sets (RFC 7162 7)");
     }
     return set;
   }
@@ -73,7 +73,7 @@ final class CondstoreParser {
   private static long positiveModseq(ImapTokenizer reader) throws ImapSyntaxException {
     long modseq = reader.number();
     if (modseq == 0) {
-      throw new ImapSyntaxException("no message has the modseq 0");
+      throw new ImapSyntaxException("the modseq must be greater than 0");
     }
     return modseq;
   }
@@ -85,7 +85,7 @@ final class CondstoreParser {
     }
     String name = reader.keyword();
     if (!name.equals("UNCHANGEDSINCE")) {
-      throw new ImapSyntaxException("STORE has no modifier " + name);
+      throw new ImapSyntaxException("unknown STORE modifier " + name);
     }
     reader.space();
     long modseq = reader.number();
@@ -104,7 +104,8 @@ final class CondstoreParser {
       reader.space();
       String type = reader.keyword();
       if (!type.equals("PRIV") && !type.equals("SHARED") && !type.equals("ALL")) {
-        throw new ImapSyntaxException("MODSEQ takes priv, shared or all, not " + type);
+        throw new ImapSyntaxException(
+            "the MODSEQ entry type must be priv, shared or all, not " + type);
       }
       reader.space();
     }

@@ -69,7 +69,7 @@ final class FetchItemParser {
         return attribute;
       }
     }
-    throw new ImapSyntaxException("FETCH has no item " + name);
+    throw new ImapSyntaxException("unknown FETCH item " + name);
   }
 
   /**
@@ -116,7 +116,8 @@ final class FetchItemParser {
     reader.expect('.');
     long length = reader.number();
     if (length == 0) {
-      throw new ImapSyntaxException("a partial has at least one octet (RFC 9051 9, partial)");
+      throw new ImapSyntaxException(
+          "a partial range must have at least one octet (RFC 9051 9, partial)");
     }
     reader.expect('>');
     return Optional.of(new FetchItem.Partial(offset, length));
@@ -160,11 +161,11 @@ final class FetchItemParser {
           new MessageSection(part, MessageSection.Specifier.HEADER_FIELDS_NOT, fields(reader));
       case "MIME" -> {
         if (part.isEmpty()) {
-          throw new ImapSyntaxException("MIME is a part's: BODY[1.MIME]");
+          throw new ImapSyntaxException("MIME requires a part number, as in BODY[1.MIME]");
         }
         yield MessageSection.of(part, MessageSection.Specifier.MIME);
       }
-      default -> throw new ImapSyntaxException("a message has no section " + name);
+      default -> throw new ImapSyntaxException("unknown section " + name);
     };
   }
 

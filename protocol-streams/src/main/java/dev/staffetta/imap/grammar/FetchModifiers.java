@@ -32,12 +32,13 @@ public record FetchModifiers(
           modseq = Optional.of(reader.number());
         }
         case "VANISHED" -> vanished = true;
-        default -> throw new ImapSyntaxException("FETCH has no modifier " + name);
+        default -> throw new ImapSyntaxException("unknown FETCH modifier " + name);
       }
     } while (reader.take(' '));
     reader.expect(')');
     if (vanished && (modseq.isEmpty() || !byUid)) {
-      throw new ImapSyntaxException("VANISHED is for UID FETCH with CHANGEDSINCE (RFC 7162 3.2.6)");
+      throw new ImapSyntaxException(
+          "VANISHED requires UID FETCH with CHANGEDSINCE (RFC 7162 3.2.6)");
     }
     boolean tellsVanished = vanished;
     return new FetchModifiers(

@@ -43,7 +43,7 @@ public final class ImapCommandParser {
     try {
       String found = reader.tag();
       if (reader.atEnd()) {
-        return new ImapParseResult.Bad(Optional.of(found), "a command follows the tag");
+        return new ImapParseResult.Bad(Optional.of(found), "expected a command after the tag");
       }
       reader.space();
       tag = Optional.of(found);
@@ -98,7 +98,7 @@ public final class ImapCommandParser {
       case "GETQUOTAROOT" -> new ImapCommand.GetQuotaRoot(mailbox(reader));
       case "GETMETADATA" -> new ImapCommand.Metadata(MetadataCommandParser.parseGet(reader));
       case "SETMETADATA" -> new ImapCommand.Metadata(MetadataCommandParser.parseSet(reader));
-      case "APPEND" -> throw new ImapSyntaxException("APPEND's message is a literal");
+      case "APPEND" -> throw new ImapSyntaxException("the APPEND message must be a literal");
       case "ESEARCH" -> new ImapCommand.SearchMailboxes(MultiMailboxSearch.read(reader));
       case "IDLE" -> new ImapCommand.Idle();
       case "CHECK" -> new ImapCommand.Check();
@@ -147,8 +147,8 @@ public final class ImapCommandParser {
       case "STORE" -> store(byUid, reader);
       case "COPY" -> new ImapCommand.Copy(byUid, sequenceSet(reader), mailbox(reader));
       case "MOVE" -> new ImapCommand.Move(byUid, sequenceSet(reader), mailbox(reader));
-      case "REPLACE" -> throw new ImapSyntaxException("REPLACE's message is a literal");
-      default -> throw new ImapSyntaxException("there is no command " + name);
+      case "REPLACE" -> throw new ImapSyntaxException("the REPLACE message must be a literal");
+      default -> throw new ImapSyntaxException("unknown command " + name);
     };
   }
 
@@ -163,7 +163,7 @@ public final class ImapCommandParser {
       mode = StoreMode.REMOVE;
     }
     if (!reader.takeWord("FLAGS")) {
-      throw new ImapSyntaxException("STORE takes FLAGS, +FLAGS or -FLAGS");
+      throw new ImapSyntaxException("STORE requires FLAGS, +FLAGS or -FLAGS");
     }
     boolean silent = reader.takeWord(".SILENT");
     reader.space();
@@ -176,7 +176,7 @@ public final class ImapCommandParser {
     reader.space();
     if (!reader.take('(')) {
       if (!reader.takeWord("NIL")) {
-        throw new ImapSyntaxException("ID takes NIL or a list in parentheses");
+        throw new ImapSyntaxException("ID requires NIL or a list in parentheses");
       }
       return new ImapCommand.Id();
     }
@@ -194,7 +194,8 @@ public final class ImapCommandParser {
       reader.expect(')');
     }
     if (fields > MAX_ID_FIELDS) {
-      throw new ImapSyntaxException("ID takes at most " + MAX_ID_FIELDS + " fields (RFC 2971 3.3)");
+      throw new ImapSyntaxException(
+          "ID accepts at most " + MAX_ID_FIELDS + " fields (RFC 2971 3.3)");
     }
     return new ImapCommand.Id();
   }

@@ -58,7 +58,7 @@ final class ImapDateParser {
       LocalDateTime time = date.atTime(hour, minute, second == 60 ? 59 : second);
       return time.toInstant(ZoneOffset.ofHoursMinutes(sign * zoneHours, sign * zoneMinutes));
     } catch (DateTimeException e) {
-      throw new ImapSyntaxException("there is no such time as in the date-time given");
+      throw new ImapSyntaxException("invalid time in date-time");
     }
   }
 
@@ -66,14 +66,14 @@ final class ImapDateParser {
     String name = reader.letters(3);
     int month = MONTHS.indexOf(name) + 1;
     if (month == 0) {
-      throw new ImapSyntaxException("no month is called " + name + "; one of " + MONTHS);
+      throw new ImapSyntaxException("invalid month " + name + "; expected one of " + MONTHS);
     }
     reader.expect('-');
     int year = reader.digits(4);
     try {
       return LocalDate.of(year, month, (int) Math.min(day, 99));
     } catch (DateTimeException e) {
-      throw new ImapSyntaxException("there is no day " + day + "-" + name + "-" + year);
+      throw new ImapSyntaxException("invalid date " + day + "-" + name + "-" + year);
     }
   }
 }

@@ -28,7 +28,7 @@ final class ImapNameParser {
         .nameEncoding()
         .decode(wire)
         .orElseThrow(
-            () -> new ImapSyntaxException("a mailbox name is not in " + reader.nameEncoding()));
+            () -> new ImapSyntaxException("the mailbox name must be in " + reader.nameEncoding()));
   }
 
   /** A flag-list in parentheses, which may be empty. */
@@ -102,7 +102,7 @@ final class ImapNameParser {
     }
     String name = "\\" + reader.atom();
     if (name.toUpperCase(Locale.ROOT).equals("\\RECENT")) {
-      throw new ImapSyntaxException("\\Recent is the server's to set (RFC 3501 2.3.2)");
+      throw new ImapSyntaxException("\\Recent can be set only by the server (RFC 3501 2.3.2)");
     }
     return systemFlag(name).orElse(name);
   }

@@ -194,7 +194,7 @@ final class ImapTokenizer {
     long number = number();
     if (number < least || number > 0xFFFF_FFFFL) {
       throw new ImapSyntaxException(
-          "number " + number + " is not from " + least + " to 4294967295");
+          "number " + number + " is outside the range " + least + " to 4294967295");
     }
     return number;
   }
@@ -296,7 +296,7 @@ final class ImapTokenizer {
     try {
       return charset.newDecoder().decode(ByteBuffer.wrap(text)).toString();
     } catch (CharacterCodingException e) {
-      throw new ImapSyntaxException("a string is not " + charset.name());
+      throw new ImapSyntaxException("the string is not valid " + charset.name());
     }
   }
 
@@ -325,7 +325,7 @@ final class ImapTokenizer {
     int length = 0;
     while (!take('"')) {
       if (at == bytes.length) {
-        throw new ImapSyntaxException("a quoted string does not end");
+        throw new ImapSyntaxException("unterminated quoted string");
       }
       if (take('\\') && !isNext('"') && !isNext('\\')) {
         throw new ImapSyntaxException(
@@ -333,7 +333,7 @@ final class ImapTokenizer {
       }
       byte b = bytes[at++];
       if (b == 0 || b == '\r' || b == '\n') {
-        throw new ImapSyntaxException("a quoted string holds no NUL, CR or LF");
+        throw new ImapSyntaxException("a quoted string must not contain NUL, CR or LF");
       }
       text[length++] = b;
     }
@@ -344,7 +344,7 @@ final class ImapTokenizer {
     byte[] text = octets();
     for (byte b : text) {
       if (b == 0) {
-        throw new ImapSyntaxException("a literal holds no NUL (RFC 3501 9, CHAR8)");
+        throw new ImapSyntaxException("a literal must not contain NUL (RFC 3501 9, CHAR8)");
       }
     }
     return text;
@@ -358,7 +358,7 @@ final class ImapTokenizer {
     take('\r');
     expect('\n');
     if (size > bytes.length - at) {
-      throw new ImapSyntaxException("a literal is not whole");
+      throw new ImapSyntaxException("incomplete literal");
     }
     int from = at;
     at += (int) size;

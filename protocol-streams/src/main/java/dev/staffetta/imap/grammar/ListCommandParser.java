@@ -32,7 +32,7 @@ final class ListCommandParser {
       } while (reader.take(' '));
       reader.expect(')');
       if (patterns.size() > MAX_PATTERNS) {
-        throw new ImapSyntaxException("LIST takes at most " + MAX_PATTERNS + " patterns");
+        throw new ImapSyntaxException("LIST accepts at most " + MAX_PATTERNS + " patterns");
       }
     } else {
       patterns.add(ImapNameParser.pattern(reader));
@@ -59,7 +59,7 @@ final class ListCommandParser {
               case "REMOTE" -> ListRequest.SelectionOption.REMOTE;
               case "RECURSIVEMATCH" -> ListRequest.SelectionOption.RECURSIVEMATCH;
               case "SPECIAL-USE" -> ListRequest.SelectionOption.SPECIAL_USE;
-              default -> throw new ImapSyntaxException("LIST has no selection option " + name);
+              default -> throw new ImapSyntaxException("unknown LIST selection option " + name);
             });
       } while (reader.take(' '));
       reader.expect(')');
@@ -68,7 +68,8 @@ final class ListCommandParser {
         && !selection.contains(ListRequest.SelectionOption.SUBSCRIBED)
         && !selection.contains(ListRequest.SelectionOption.SPECIAL_USE)) {
       // RFC 5258 3.1: it modifies another option.
-      throw new ImapSyntaxException("RECURSIVEMATCH needs another selection option, as SUBSCRIBED");
+      throw new ImapSyntaxException(
+          "RECURSIVEMATCH requires another selection option, such as SUBSCRIBED");
     }
     return selection;
   }
@@ -90,7 +91,7 @@ final class ListCommandParser {
           reader.space();
           status.addAll(statusItems(reader));
         }
-        default -> throw new ImapSyntaxException("LIST has no return option " + name);
+        default -> throw new ImapSyntaxException("unknown LIST return option " + name);
       }
     } while (reader.take(' '));
     reader.expect(')');
@@ -113,6 +114,6 @@ final class ListCommandParser {
         return item;
       }
     }
-    throw new ImapSyntaxException("STATUS has no item " + name);
+    throw new ImapSyntaxException("unknown STATUS item " + name);
   }
 }

@@ -60,10 +60,10 @@ final class MetadataCommandParser {
           switch (name) {
             case "DEPTH" -> depth(reader);
             case "MAXSIZE" -> reader.number32(0);
-            default -> throw new ImapSyntaxException("GETMETADATA has no option " + name);
+            default -> throw new ImapSyntaxException("unknown GETMETADATA option " + name);
           };
       if (options.put(name, value) != null) {
-        throw new ImapSyntaxException("GETMETADATA takes " + name + " once");
+        throw new ImapSyntaxException("GETMETADATA accepts " + name + " once");
       }
     } while (reader.take(' '));
     reader.expect(')');
@@ -74,7 +74,7 @@ final class MetadataCommandParser {
     return switch (depth) {
       case "0", "1" -> Long.parseLong(depth);
       case "INFINITY" -> Long.MAX_VALUE;
-      default -> throw new ImapSyntaxException("DEPTH is 0, 1 or infinity");
+      default -> throw new ImapSyntaxException("DEPTH must be 0, 1 or infinity");
     };
   }
 
@@ -94,7 +94,8 @@ final class MetadataCommandParser {
     String text = reader.utf8Astring();
     return MetadataEntryNames.read(text)
         .orElseThrow(
-            () -> new ImapSyntaxException("an entry's name is a path below /private or /shared"));
+            () ->
+                new ImapSyntaxException("an entry name must be a path below /private or /shared"));
   }
 
   static MetadataRequest parseSet(ImapTokenizer reader) throws ImapSyntaxException {
@@ -106,7 +107,7 @@ final class MetadataCommandParser {
     do {
       String name = name(reader);
       if (!MetadataEntryNames.isEntry(name)) {
-        throw new ImapSyntaxException("no entry can be called " + name);
+        throw new ImapSyntaxException("invalid entry name " + name);
       }
       reader.space();
       values.put(name, value(reader));

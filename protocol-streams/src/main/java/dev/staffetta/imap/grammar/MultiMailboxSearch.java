@@ -64,7 +64,7 @@ public record MultiMailboxSearch(
       places.add(new MailboxSpecifier(Kind.SELECTED, List.of()));
     }
     if (places.stream().mapToInt(place -> place.names().size()).sum() > MAX_NAMES) {
-      throw new ImapSyntaxException("a search names at most " + MAX_NAMES + " mailboxes");
+      throw new ImapSyntaxException("a search may name at most " + MAX_NAMES + " mailboxes");
     }
     SearchReturnOptions options = SearchReturnOptions.ALL;
     if (reader.takeWord("RETURN ")) {
@@ -72,7 +72,7 @@ public record MultiMailboxSearch(
       reader.space();
     }
     if (reader.takeWord("CHARSET ") && !SearchCommandParser.takeKnownCharset(reader)) {
-      throw new ImapSyntaxException("searches are in US-ASCII or UTF-8");
+      throw new ImapSyntaxException("the search charset must be US-ASCII or UTF-8");
     }
     return new MultiMailboxSearch(places, options, SearchCommandParser.keys(reader));
   }
@@ -84,7 +84,7 @@ public record MultiMailboxSearch(
         return new MailboxSpecifier(kind, kind.hasNames() ? names(reader) : List.of());
       }
     }
-    throw new ImapSyntaxException("ESEARCH knows no mailboxes by the name of " + name);
+    throw new ImapSyntaxException("unknown ESEARCH mailbox filter " + name);
   }
 
   private static List<String> names(ImapTokenizer reader) throws ImapSyntaxException {

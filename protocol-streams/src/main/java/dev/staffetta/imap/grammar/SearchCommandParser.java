@@ -49,7 +49,7 @@ final class SearchCommandParser {
   static SearchKey keys(ImapTokenizer reader) throws ImapSyntaxException {
     SearchKey keys = new NestedSearchKeyParser(reader).read();
     if (SearchKey.leafKeys(keys).size() > MAX_KEYS) {
-      throw new ImapSyntaxException("a search has at most " + MAX_KEYS + " keys");
+      throw new ImapSyntaxException("a search may have at most " + MAX_KEYS + " keys");
     }
     return keys;
   }
@@ -76,7 +76,7 @@ final class SearchCommandParser {
       reader.expect(')');
     }
     if (partial.isPresent() && returned.contains(SearchReturnOptions.ResultOption.ALL)) {
-      throw new ImapSyntaxException("SEARCH returns ALL or a PARTIAL (RFC 9394 3.1)");
+      throw new ImapSyntaxException("ALL and PARTIAL are mutually exclusive (RFC 9394 3.1)");
     }
     if (returned.isEmpty() && !isSaved && partial.isEmpty()) {
       // RFC 4731 3.1: an empty list means ALL.
@@ -91,7 +91,7 @@ final class SearchCommandParser {
         return option;
       }
     }
-    throw new ImapSyntaxException("SEARCH has no return option " + name);
+    throw new ImapSyntaxException("unknown SEARCH return option " + name);
   }
 
   /** A key that has no others in it, after its name was read. */
@@ -118,7 +118,7 @@ final class SearchCommandParser {
   private static SearchKey keyWithArguments(String name, ImapTokenizer reader)
       throws ImapSyntaxException {
     if (!reader.take(' ')) {
-      throw new ImapSyntaxException("SEARCH has no key " + name + ", or it lacks its argument");
+      throw new ImapSyntaxException("unknown SEARCH key " + name + ", or its argument is missing");
     }
     return switch (name) {
       case "KEYWORD" -> new SearchKey.Keyword(reader.atom());
@@ -146,7 +146,7 @@ final class SearchCommandParser {
         reader.space();
         yield new SearchKey.Header(field, reader.utf8Astring());
       }
-      default -> throw new ImapSyntaxException("SEARCH has no key " + name);
+      default -> throw new ImapSyntaxException("unknown SEARCH key " + name);
     };
   }
 }

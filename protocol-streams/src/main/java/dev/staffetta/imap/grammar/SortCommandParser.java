@@ -55,6 +55,6 @@ final class SortCommandParser {
         return one;
       }
     }
-    throw new ImapSyntaxException("there is no " + what + " " + name);
+    throw new ImapSyntaxException("unknown " + what + " " + name);
   }
 }

@@ -59,7 +59,7 @@ public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>>
     try {
       return StoredAnnotations.Annotations.parseFrom(note.toArrayUnsafe());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("these are no annotations", e);
+      throw new IllegalArgumentException("cannot decode the stored annotations", e);
     }
   }
 

@@ -82,11 +82,12 @@ record AppendHandler(
       refuse(
           turn,
           literal,
-          t -> t.no(ImapResponseCode.TOOBIG, "A message has at most " + most + " octets"));
+          t ->
+              t.no(ImapResponseCode.TOOBIG, "Message too large: the limit is " + most + " octets"));
       return false;
     }
     if (literal.size() == 0) {
-      refuse(turn, literal, t -> t.no(ImapResponseCode.CANNOT, "A message is not empty"));
+      refuse(turn, literal, t -> t.no(ImapResponseCode.CANNOT, "The message must not be empty"));
       return false;
     }
     return true;
@@ -165,7 +166,7 @@ record AppendHandler(
           frame instanceof ImapFrame.OverlongLine overlong ? overlong.literal() : Optional.empty();
       giveUp(turn);
       RejectedCommandSkipper.refuse(
-          turn, literal, t -> t.bad("A message is followed by another, or by the end of the line"));
+          turn, literal, t -> t.bad("Expected another message or the end of the line"));
     }
   }
 
@@ -258,7 +259,7 @@ record AppendHandler(
 
   private void placeAll(ImapStepBuilder turn, MultiAppendBatch all) {
     if (all.isExpired(turn.now())) {
-      turn.no(ImapResponseCode.LIMIT, "The messages of one APPEND have to come within 50 minutes");
+      turn.no(ImapResponseCode.LIMIT, "All messages of one APPEND must arrive within 50 minutes");
       return;
     }
     turn.ask(
@@ -285,7 +286,8 @@ record AppendHandler(
     }
     String done =
         appended.lacksKeywords()
-            ? "APPEND completed, without new keywords: the mailbox has no room for more"
+            ? "APPEND completed without new keywords: the mailbox has reached its"
+                + " keyword limit"
             : "APPEND completed";
     boolean isSelected =
         turn.state().selection().filter(s -> s.id().equals(place.mailbox())).isPresent();

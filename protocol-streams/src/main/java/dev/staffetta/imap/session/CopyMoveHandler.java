@@ -42,7 +42,7 @@ final class CopyMoveHandler {
 
   static void move(ImapStepBuilder turn, ImapCommand.Move command) {
     if (turn.selection().isReadOnly()) {
-      turn.no(ImapResponseCode.READ_ONLY, "The mailbox was opened to be read only");
+      turn.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only");
       return;
     }
     SequenceSetResolver.awaitForUpdate(
@@ -82,7 +82,7 @@ final class CopyMoveHandler {
       turn.no(ImapResponseCode.TRYCREATE, "No such mailbox");
     } else if (uids.isEmpty()) {
       // By UID a set may name what is not there (RFC 3501 6.4.8).
-      turn.ok("Completed, there was no such message");
+      turn.ok("Completed, no messages matched");
     } else {
       then.resume(turn, to.get());
     }

@@ -10,7 +10,7 @@ final class ExpungeHandler {
 
   static void begin(ImapStepBuilder turn, Mailboxes.Expunge which) {
     if (turn.selection().isReadOnly()) {
-      turn.no(ImapResponseCode.READ_ONLY, "The mailbox was opened to be read only");
+      turn.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only");
       return;
     }
     turn.ask(

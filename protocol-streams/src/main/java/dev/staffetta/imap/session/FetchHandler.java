@@ -161,14 +161,13 @@ final class FetchHandler {
     if (taken.isComplete()) {
       turn.ok("FETCH completed");
     } else if (taken.isUndecodable()) {
-      turn.no(
-          ImapResponseCode.UNKNOWN_CTE, "The transfer encoding of a part is none that is known");
+      turn.no(ImapResponseCode.UNKNOWN_CTE, "A body part has an unknown transfer encoding");
     } else if (!taken.isBroken()
         && taken.missing().stream().allMatch(n -> now.sequenceNumber(table.uid(n)) == 0)) {
       // RFC 2180 4.1.2, RFC 5530 3.
       turn.no(ImapResponseCode.EXPUNGEISSUED, "Some of the messages no longer exist");
     } else {
-      turn.no(ImapResponseCode.UNAVAILABLE, "Some messages cannot be read now");
+      turn.no(ImapResponseCode.UNAVAILABLE, "Some messages are temporarily unavailable");
     }
   }
 }

@@ -22,13 +22,14 @@ record IdleHandler() implements ImapInputHandler {
       if (Unicode.toUpperCase(line.text().utf8String()).equals("DONE")) {
         turn.ok(ImapResponseCode.NONE, "IDLE completed");
       } else {
-        turn.bad("IDLE ends with DONE");
+        turn.bad("Expected DONE to end IDLE");
       }
     } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
       RejectedCommandSkipper.refuse(
-          turn, Optional.of(ahead.literal()), t -> t.bad("IDLE ends with DONE"));
+          turn, Optional.of(ahead.literal()), t -> t.bad("Expected DONE to end IDLE"));
     } else if (frame instanceof ImapFrame.OverlongLine overlong) {
-      RejectedCommandSkipper.refuse(turn, overlong.literal(), t -> t.bad("IDLE ends with DONE"));
+      RejectedCommandSkipper.refuse(
+          turn, overlong.literal(), t -> t.bad("Expected DONE to end IDLE"));
     }
   }
 }

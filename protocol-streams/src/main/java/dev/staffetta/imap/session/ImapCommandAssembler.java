@@ -36,7 +36,7 @@ record ImapCommandAssembler(ByteString soFar, int literals) implements ImapInput
           turn,
           ImapCommandParser.tag(start),
           overlong.literal(),
-          "a line is longer than " + turn.settings().maxLineInBytes() + " octets");
+          "the line is longer than " + turn.settings().maxLineInBytes() + " octets");
     }
   }
 
@@ -74,7 +74,7 @@ record ImapCommandAssembler(ByteString soFar, int literals) implements ImapInput
           turn,
           ImapCommandParser.tag(bytes),
           Optional.of(literal),
-          "a command with its literals is at most " + limit + " octets long");
+          "a command with its literals may be at most " + limit + " octets long");
       return;
     }
     if (literal.synchronizing()) {

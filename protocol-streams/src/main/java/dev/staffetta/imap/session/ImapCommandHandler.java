@@ -26,7 +26,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
     begin(turn, tag, expunges(command), isByUid(command));
     ImapState state = turn.state();
     if (command instanceof ImapCommand.NotAuthenticated && state.isAuthenticated()) {
-      turn.bad("You are logged in already");
+      turn.bad("Already logged in");
     } else if (command instanceof ImapCommand.Authenticated && !state.isAuthenticated()) {
       turn.bad("Log in first");
     } else if (command instanceof ImapCommand.Selected && state.selection().isEmpty()) {
@@ -93,7 +93,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
 
   @Override
   public void logout(ImapCommand.Logout command) {
-    turn.send("* BYE Until next time");
+    turn.send("* BYE Logging out");
     turn.okWithoutUpdates(ImapResponseCode.NONE, "LOGOUT completed");
     if (!turn.state().isClosing()) {
       turn.close();
@@ -109,10 +109,10 @@ final class ImapCommandHandler implements ImapCommandVisitor {
   @Override
   public void startTls(ImapCommand.StartTls command) {
     if (!ImapCapabilities.isTlsOffered(turn.state())) {
-      turn.bad(turn.state().isTls() ? "TLS is on already" : "TLS is not offered here");
+      turn.bad(turn.state().isTls() ? "TLS is already active" : "TLS is not available");
       return;
     }
-    turn.okWithoutUpdates(ImapResponseCode.NONE, "Begin TLS now");
+    turn.okWithoutUpdates(ImapResponseCode.NONE, "Begin TLS negotiation now");
     turn.emit(new ImapReply.StartTls());
     turn.state(turn.state().withTls());
   }
@@ -144,11 +144,11 @@ final class ImapCommandHandler implements ImapCommandVisitor {
   @Override
   public void compress(ImapCommand.Compress command) {
     if (turn.state().isCompressed()) {
-      turn.no(ImapResponseCode.COMPRESSIONACTIVE, "The connection is compressed already");
+      turn.no(ImapResponseCode.COMPRESSIONACTIVE, "Compression is already active");
     } else if (!command.mechanism().equals("DEFLATE")) {
-      turn.no(ImapResponseCode.CANNOT, "The mechanism is DEFLATE");
+      turn.no(ImapResponseCode.CANNOT, "Only DEFLATE is supported");
     } else {
-      turn.ok("DEFLATE begins");
+      turn.ok("DEFLATE active");
       turn.emit(new ImapReply.Compress(true));
       turn.state(turn.state().compressed());
     }
@@ -242,7 +242,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
   @Override
   public void unauthenticate(ImapCommand.Unauthenticate command) {
     if (!turn.settings().offersUnauthenticate()) {
-      turn.bad("UNAUTHENTICATE is not offered here");
+      turn.bad("UNAUTHENTICATE is not available");
       return;
     }
     turn.unselect();
@@ -307,7 +307,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
     if (command.isSaved()) {
       turn.select(turn.selection().withSavedResult(UidSet.EMPTY));
     }
-    turn.no(ImapResponseCode.BADCHARSET, "Searches are in US-ASCII or UTF-8");
+    turn.no(ImapResponseCode.BADCHARSET, "The search charset must be US-ASCII or UTF-8");
   }
 
   @Override

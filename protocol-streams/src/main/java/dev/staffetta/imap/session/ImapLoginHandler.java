@@ -16,7 +16,7 @@ final class ImapLoginHandler {
   /** AUTHENTICATE: with an initial response, or asks for the response. */
   static void authenticate(ImapStepBuilder turn, ImapCommand.Authenticate command) {
     if (!command.mechanism().equals("PLAIN")) {
-      turn.no(ImapResponseCode.CANNOT, "The mechanism is PLAIN");
+      turn.no(ImapResponseCode.CANNOT, "Only the PLAIN mechanism is supported");
     } else if (!turn.state().allowsPassword()) {
       refusePlainText(turn);
     } else if (command.initialResponse().isPresent()) {
@@ -41,10 +41,12 @@ final class ImapLoginHandler {
         }
       } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
         RejectedCommandSkipper.refuse(
-            turn, Optional.of(ahead.literal()), t -> t.bad("A response is a line of Base64"));
+            turn,
+            Optional.of(ahead.literal()),
+            t -> t.bad("The response must be one line of Base64"));
       } else if (frame instanceof ImapFrame.OverlongLine overlong) {
         RejectedCommandSkipper.refuse(
-            turn, overlong.literal(), t -> t.bad("A response is a short line of Base64"));
+            turn, overlong.literal(), t -> t.bad("The response must be one short line of Base64"));
       }
     }
   }
@@ -52,9 +54,13 @@ final class ImapLoginHandler {
   private static void plain(ImapStepBuilder turn, String response) {
     Optional<PlainCredentials> credentials = PlainCredentials.parse(response);
     if (credentials.isEmpty()) {
-      turn.bad("PLAIN's response is [authzid] NUL user NUL password, in UTF-8 and Base64");
+      turn.bad(
+          "The PLAIN response must be [authzid] NUL user NUL password, in UTF-8 and" + " Base64");
     } else if (credentials.get().isImpersonation()) {
-      failed(turn, ImapResponseCode.AUTHORIZATIONFAILED, "Nobody may act for somebody else here");
+      failed(
+          turn,
+          ImapResponseCode.AUTHORIZATIONFAILED,
+          "Logging in as another user (authzid) is not permitted");
     } else {
       login(turn, credentials.get().user(), credentials.get().password(), "AUTHENTICATE");
     }
@@ -84,7 +90,7 @@ final class ImapLoginHandler {
       turn.no(refusal);
     } else {
       // Whether the user or the password was wrong is nobody's business (RFC 5530 3).
-      failed(turn, ImapResponseCode.AUTHENTICATIONFAILED, "User or password is wrong");
+      failed(turn, ImapResponseCode.AUTHENTICATIONFAILED, "Invalid user name or password");
     }
   }
 
@@ -98,6 +104,8 @@ final class ImapLoginHandler {
   }
 
   private static void refusePlainText(ImapStepBuilder turn) {
-    turn.no(ImapResponseCode.PRIVACYREQUIRED, "Start TLS first, so that the password stays secret");
+    turn.no(
+        ImapResponseCode.PRIVACYREQUIRED,
+        "Plaintext authentication is disabled; use STARTTLS first");
   }
 }

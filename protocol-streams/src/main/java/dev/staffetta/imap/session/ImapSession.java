@@ -46,7 +46,7 @@ public final class ImapSession
   public static SessionInput<ImapStepBuilder> received(ImapFrame frame) {
     return turn -> {
       if (turn.isLoginOverdue()) {
-        turn.bye(ImapResponseCode.NONE, "Logging in took too long");
+        turn.bye(ImapResponseCode.NONE, "Login timed out");
       } else {
         turn.state().reading().onFrame(turn, frame);
       }
@@ -55,11 +55,11 @@ public final class ImapSession
 
   /** The client said nothing for too long. */
   public static SessionInput<ImapStepBuilder> timedOut() {
-    return turn -> turn.bye(ImapResponseCode.NONE, "Nothing was heard for too long");
+    return turn -> turn.bye(ImapResponseCode.NONE, "Disconnected for inactivity");
   }
 
   /** The server stops. */
   public static SessionInput<ImapStepBuilder> shutdown() {
-    return turn -> turn.bye(ImapResponseCode.UNAVAILABLE, "The server stops");
+    return turn -> turn.bye(ImapResponseCode.UNAVAILABLE, "Server shutting down");
   }
 }

@@ -111,7 +111,10 @@ public final class ImapStepBuilder
   }
 
   private void sayHighestModseq() {
-    send("* OK [HIGHESTMODSEQ " + selection().toldUpTo() + "] All changes up to it were told");
+    send(
+        "* OK [HIGHESTMODSEQ "
+            + selection().toldUpTo()
+            + "] All changes up to this modseq have been reported");
   }
 
   /** For the reply to a command that expunged something (RFC 7162 3.2.7). */
@@ -196,7 +199,9 @@ public final class ImapStepBuilder
                       || sure.selection().current().highestModseq() >= modseq) {
                     then.accept(sure);
                   } else {
-                    sure.no(ImapResponseCode.UNAVAILABLE, "The mailbox moves, try again later");
+                    sure.no(
+                        ImapResponseCode.UNAVAILABLE,
+                        "The mailbox is moving to another node, try again later");
                   }
                 }),
         (turn, refusal) -> {
@@ -337,7 +342,7 @@ public final class ImapStepBuilder
   private void countBad() {
     state(state().withBadCommands(state().badCommands() + 1));
     if (state().badCommands() >= settings.maxBadCommands() && !state().isClosing()) {
-      bye(ImapResponseCode.NONE, "Too many commands that are none");
+      bye(ImapResponseCode.NONE, "Too many invalid commands");
     }
   }
 

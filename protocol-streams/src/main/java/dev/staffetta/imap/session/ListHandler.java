@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * option of RFC 5819.
  */
 final class ListHandler {
-  static final String TOO_LONG = "There are too many names for so long a pattern";
+  static final String TOO_LONG = "Too many mailbox names to match against a pattern this long";
 
   private final ListRequest request;
   private final FolderTree tree;

@@ -33,7 +33,8 @@ final class MailboxManagementHandler {
         command.uses().stream().map(MailboxManagementHandler::specialUse).toList();
     if (uses.size() > 1 || uses.contains(Optional.<SpecialUse>empty())) {
       turn.no(
-          ImapResponseCode.USEATTR, "A mailbox is made for one of the uses of LIST, or for none");
+          ImapResponseCode.USEATTR,
+          "Unsupported special use: give at most one supported attribute");
       return;
     }
     Optional<SpecialUse> use = uses.isEmpty() ? Optional.empty() : uses.get(0);
@@ -139,23 +140,23 @@ final class MailboxManagementHandler {
   private static Optional<String> wrongWithLevels(String name) {
     List<String> levels = List.of(name.split(String.valueOf(Folders.DELIMITER), -1));
     return levels.contains(".") || levels.contains("..")
-        ? Optional.of("No level of a mailbox's name is . or ..")
+        ? Optional.of("A mailbox name must not have . or .. as a hierarchy level")
         : Optional.empty();
   }
 
   /** Why no mailbox can have a name; empty: one can. */
   private static Optional<String> wrongWith(String name) {
     if (name.isEmpty()) {
-      return Optional.of("A mailbox's name is not empty");
+      return Optional.of("A mailbox name must not be empty");
     }
     if (name.length() > MAX_NAME_LENGTH) {
-      return Optional.of("A mailbox's name has at most " + MAX_NAME_LENGTH + " characters");
+      return Optional.of("A mailbox name may have at most " + MAX_NAME_LENGTH + " characters");
     }
     if (List.of(name.split(String.valueOf(Folders.DELIMITER), -1)).contains("")) {
-      return Optional.of("No level of a mailbox's name is empty");
+      return Optional.of("A mailbox name must not have an empty hierarchy level");
     }
     if (name.indexOf('*') >= 0 || name.indexOf('%') >= 0) {
-      return Optional.of("A mailbox's name has no * or %, which LIST takes for wildcards");
+      return Optional.of("A mailbox name must not contain the LIST wildcards * or %");
     }
     return Optional.empty();
   }

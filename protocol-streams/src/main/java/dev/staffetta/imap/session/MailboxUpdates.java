@@ -171,7 +171,7 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
   /** Which flags the client can change for good (RFC 3501 7.1, PERMANENTFLAGS). */
   static String permanentFlags(SelectedMailbox selection) {
     if (selection.isReadOnly()) {
-      return "* OK [PERMANENTFLAGS ()] Nothing can be changed in a mailbox that is read-only";
+      return "* OK [PERMANENTFLAGS ()] Read-only mailbox";
     }
     MailboxView view = selection.current();
     boolean isFull =
@@ -181,7 +181,7 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
         isFull
             ? ImapFormatter.flagList(view.keywords())
             : ImapFormatter.flagList(view.keywords(), "\\*");
-    return "* OK [PERMANENTFLAGS " + flags + "] Flags that are kept";
+    return "* OK [PERMANENTFLAGS " + flags + "] Flags permitted";
   }
 
   private static ByteString line(String text) {

@@ -109,12 +109,12 @@ final class MetadataHandler {
         .anyMatch(MetadataAnnotations::isTooLong)) {
       turn.no(
           new ImapResponseCode("METADATA MAXSIZE " + MetadataAnnotations.MAX_VALUE_LENGTH),
-          "A value is too long");
+          "Value too long");
       return;
     }
     if (number == MetadataAnnotations.ACCOUNT
         && values.keySet().stream().anyMatch(MetadataEntryNames::isShared)) {
-      turn.no(ImapResponseCode.NOPERM, "What all users of the server see is not theirs to set");
+      turn.no(ImapResponseCode.NOPERM, "Shared server annotations are read-only");
       return;
     }
     Consumer<ImapStepBuilder> then = t -> t.ok("SETMETADATA completed");
@@ -126,7 +126,8 @@ final class MetadataHandler {
       if (!canHaveOne || (use.isEmpty() && !attribute.isEmpty())) {
         turn.no(
             ImapResponseCode.USEATTR,
-            "A mailbox but INBOX is for one of the uses of LIST, or none");
+            "Unsupported special use: give at most one supported attribute, and none"
+                + " for INBOX");
         return;
       }
       String name = tree.nameOf(change.mailbox());
@@ -159,7 +160,7 @@ final class MetadataHandler {
           if (isNoted) {
             then.accept(t);
           } else {
-            t.no(new ImapResponseCode("METADATA TOOMANY"), "The account has too many values");
+            t.no(new ImapResponseCode("METADATA TOOMANY"), "The account has too many annotations");
           }
         });
   }

@@ -36,7 +36,7 @@ final class MultiMailboxSearchHandler {
     if (needsSelection && turn.state().selection().isEmpty()) {
       turn.bad("Select a mailbox first");
     } else if (!search.isSelectedOnly() && isForSelected(search)) {
-      turn.bad("Sequence numbers and saved results are of the selected mailbox alone");
+      turn.bad("Sequence numbers and saved results apply only to the selected mailbox");
     } else {
       turn.ask(
           new ImapEffect.ReadFolderTree(turn.account()),

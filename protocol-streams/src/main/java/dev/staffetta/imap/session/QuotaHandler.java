@@ -54,6 +54,6 @@ final class QuotaHandler {
 
   /** The end of a command that there is no room for. */
   static void rejectOverQuota(ImapStepBuilder turn) {
-    turn.no(ImapResponseCode.OVERQUOTA, "The account's quota is used up");
+    turn.no(ImapResponseCode.OVERQUOTA, "Account quota exceeded");
   }
 }

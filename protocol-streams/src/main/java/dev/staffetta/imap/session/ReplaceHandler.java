@@ -39,8 +39,7 @@ final class ReplaceHandler {
     MessageTable told = selection.told();
     boolean isStar = replaced.number() == SequenceSet.STAR;
     if (selection.isReadOnly()) {
-      refuse.accept(
-          turn, t -> t.no(ImapResponseCode.READ_ONLY, "The mailbox was opened to be read only"));
+      refuse.accept(turn, t -> t.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only"));
     } else if (replaced.byUid() && !isStar) {
       byUid(turn, replaced.number(), then, refuse);
     } else if (told.isEmpty() || (!isStar && replaced.number() > told.size())) {
@@ -85,7 +84,7 @@ final class ReplaceHandler {
       then.resume(turn, message.get());
     } else {
       refuse.accept(
-          turn, t -> t.no(ImapResponseCode.NONEXISTENT, "There is no such message to be replaced"));
+          turn, t -> t.no(ImapResponseCode.NONEXISTENT, "The message to replace does not exist"));
     }
   }
 
@@ -114,13 +113,13 @@ final class ReplaceHandler {
             turn.selection().id(), new Mailboxes.Expunge.Exactly(UidSet.of(old.uid()))),
         (t, expunged) -> replaced(t, uid, expunged.modseq()),
         (t, refusal) -> {
-          t.send("* OK " + uid + "The new message is there");
-          t.no(ImapResponseCode.of(refusal), "The old message may still be there as well");
+          t.send("* OK " + uid + "Replacement message stored");
+          t.no(ImapResponseCode.of(refusal), "The old message may not have been removed");
         });
   }
 
   private static void replaced(ImapStepBuilder turn, ImapResponseCode uid, long modseq) {
-    turn.send("* OK " + uid + "The new message is there");
+    turn.send("* OK " + uid + "Replacement message stored");
     turn.afterViewAt(modseq, t -> t.ok(t.highestModseq(), "REPLACE completed"));
   }
 }

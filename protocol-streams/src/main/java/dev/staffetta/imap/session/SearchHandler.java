@@ -39,7 +39,7 @@ final class SearchHandler {
 
   /** RFC 6855 3: who enabled UTF-8 searches in it, and names no charset. */
   static void rejectCharset(ImapStepBuilder turn) {
-    turn.bad("With UTF8=ACCEPT all searches are in UTF-8, and SEARCH names no charset");
+    turn.bad("SEARCH must not specify a charset after ENABLE UTF8=ACCEPT");
   }
 
   /** A search that fails saves that nothing was found (RFC 5182 2.1). */

@@ -25,7 +25,7 @@ final class SelectHandler {
     }
     if (turn.state().selection().isPresent()) {
       // RFC 7162 3.2.11: what follows is of the other mailbox.
-      turn.send("* OK [CLOSED] The mailbox selected before is closed");
+      turn.send("* OK [CLOSED] Previous mailbox closed");
     }
     turn.unselect();
     if (command.parameters().condstore()) {
@@ -67,13 +67,13 @@ final class SelectHandler {
       turn.send("* " + selection.recent().count(messages) + " RECENT");
       int unseen = messages.firstWithout(SystemFlags.SEEN);
       if (unseen > 0) {
-        turn.send("* OK [UNSEEN " + unseen + "] The first message that was not seen");
+        turn.send("* OK [UNSEEN " + unseen + "] First unseen message");
       }
     }
     turn.send("* OK [UIDVALIDITY " + view.uidValidity() + "] UIDs are valid");
-    turn.send("* OK [UIDNEXT " + view.uidNext() + "] The next message's UID at the least");
-    turn.send("* OK [HIGHESTMODSEQ " + view.highestModseq() + "] Modseqs are kept");
-    turn.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id()) + ")] Its name for ever");
+    turn.send("* OK [UIDNEXT " + view.uidNext() + "] Predicted next UID");
+    turn.send("* OK [HIGHESTMODSEQ " + view.highestModseq() + "] Highest modseq");
+    turn.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id()) + ")] Mailbox ID");
     turn.send(MailboxUpdates.permanentFlags(selection));
     known.ifPresent(k -> QresyncHandler.begin(turn, k));
     if (selection.isReadOnly()) {

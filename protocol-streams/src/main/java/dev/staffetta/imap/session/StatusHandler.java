@@ -86,7 +86,7 @@ final class StatusHandler {
       case HIGHESTMODSEQ -> status.highestModseq();
       case SIZE -> status.sizeInBytes();
       case APPENDLIMIT -> turn.settings().maxMessageInBytes();
-      case MAILBOXID -> throw new IllegalArgumentException(item + " is no number");
+      case MAILBOXID -> throw new IllegalArgumentException(item + " is not a number");
     };
   }
 }

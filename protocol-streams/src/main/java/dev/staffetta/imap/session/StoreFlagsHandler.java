@@ -14,11 +14,12 @@ final class StoreFlagsHandler {
   static void begin(ImapStepBuilder turn, ImapCommand.Store command) {
     SelectedMailbox selection = turn.selection();
     if (selection.isReadOnly()) {
-      turn.no(ImapResponseCode.READ_ONLY, "The mailbox was opened to be read only");
+      turn.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only");
       return;
     }
     if (!areShort(command.flags())) {
-      turn.no(ImapResponseCode.LIMIT, "A keyword has at most " + Keywords.MAX_LENGTH + " octets");
+      turn.no(
+          ImapResponseCode.LIMIT, "A keyword may have at most " + Keywords.MAX_LENGTH + " octets");
       return;
     }
     if (command.unchangedSince().isPresent()) {
@@ -66,7 +67,8 @@ final class StoreFlagsHandler {
     if (!modified.isEmpty()) {
       IntStream numbers = turn.selection().told().sequenceNumbers(modified);
       UidSet named = command.byUid() ? modified : UidSet.ofAscending(numbers.asLongStream());
-      turn.ok(new ImapResponseCode("MODIFIED " + named), "STORE left alone what had changed");
+      turn.ok(
+          new ImapResponseCode("MODIFIED " + named), "Conditional STORE skipped modified messages");
       return;
     }
     // RFC 5530 3: some were expunged meanwhile, of which the client was not told yet.

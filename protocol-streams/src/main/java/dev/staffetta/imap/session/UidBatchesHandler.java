@@ -17,9 +17,9 @@ final class UidBatchesHandler {
 
   static void begin(ImapStepBuilder turn, ImapCommand.UidBatches command) {
     if (command.first() > command.last()) {
-      turn.bad(ImapResponseCode.CLIENTBUG, "The batch with the lower number comes first");
+      turn.bad(ImapResponseCode.CLIENTBUG, "The batch range must be in ascending order");
     } else if (command.size() < MIN_SIZE) {
-      turn.no(ImapResponseCode.TOOFEW, "A batch has at least " + MIN_SIZE + " messages");
+      turn.no(ImapResponseCode.TOOFEW, "The batch size must be at least " + MIN_SIZE + " messages");
     } else {
       turn.whenUpToDate(
           t -> {

@@ -36,7 +36,7 @@ final class BlobCopy implements JmapMethod {
       MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
     if (!arguments.string("fromAccountId").equals(context.accountId())) {
-      throw new JmapMethodException("fromAccountNotFound", "there is no such account for you");
+      throw new JmapMethodException("fromAccountNotFound", "no such account for this user");
     }
     List<String> ids =
         arguments

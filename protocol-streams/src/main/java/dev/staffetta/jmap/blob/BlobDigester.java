@@ -26,7 +26,7 @@ final class BlobDigester {
       return MessageDigest.getInstance(
           name.equals("sha") ? "SHA-1" : name.toUpperCase(Locale.ROOT));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has " + name, e);
+      throw new IllegalStateException("this JDK does not support " + name, e);
     }
   }
 

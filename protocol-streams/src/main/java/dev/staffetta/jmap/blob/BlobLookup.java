@@ -46,7 +46,7 @@ final class BlobLookup implements JmapMethod {
     // All of them are of mail, which is not there for who does not use it (RFC 9404 4.3).
     if (!types.isEmpty() && !context.uses(MailCapability.MAIL)) {
       throw new JmapMethodException(
-          "unknownDataType", types + " are of " + MailCapability.MAIL.uri());
+          "unknownDataType", types + " require the capability " + MailCapability.MAIL.uri());
     }
     List<String> ids =
         arguments.optionalStrings("ids").orElse(List.of()).stream()

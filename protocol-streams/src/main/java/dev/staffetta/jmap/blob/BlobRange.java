@@ -72,7 +72,7 @@ record BlobRange(
       if (wanted.isDataWanted()) {
         if (bytes.length() + some.size() > most) {
           throw new JmapMethodException(
-              "requestTooLarge", "ask for less of it at a time, or download it");
+              "requestTooLarge", "request a smaller range, or download the blob");
         }
         bytes.append(some);
       }

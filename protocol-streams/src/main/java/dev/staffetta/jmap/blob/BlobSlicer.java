@@ -35,7 +35,8 @@ final class BlobSlicer {
             () -> 0L,
             (before, chunk) -> {
               if (chunk.isEmpty() && before < (length.isEmpty() ? offset : end)) {
-                throw new IllegalArgumentException("a blob has no more than " + before + " octets");
+                throw new IllegalArgumentException(
+                    "the range exceeds the blob size of " + before + " octets");
               }
               ByteString some = chunk.orElse(ByteString.emptyByteString());
               long after = before + some.size();

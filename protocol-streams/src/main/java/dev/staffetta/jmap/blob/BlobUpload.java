@@ -84,7 +84,7 @@ final class BlobUpload implements JmapMethod {
     if (!sources.isArray() || sources.size() > BlobCapability.MAX_SOURCES) {
       return CompletableFuture.failedStage(
           new IllegalArgumentException(
-              "data is a list of at most " + BlobCapability.MAX_SOURCES + " sources"));
+              "data must be a list of at most " + BlobCapability.MAX_SOURCES + " sources"));
     }
     CompletionStage<Source<ByteString, ?>> bytes =
         CompletableFuture.completedStage(Source.<ByteString>empty());
@@ -107,7 +107,7 @@ final class BlobUpload implements JmapMethod {
       JsonNode source, JmapCallContext context) {
     try {
       if (SOURCES.stream().filter(source::hasNonNull).count() != 1) {
-        throw new IllegalArgumentException("a source is one of " + SOURCES);
+        throw new IllegalArgumentException("a source must be one of " + SOURCES);
       }
       if (source.hasNonNull(TEXT)) {
         return bytes(text(source, TEXT).getBytes(StandardCharsets.UTF_8));
@@ -121,8 +121,7 @@ final class BlobUpload implements JmapMethod {
           .thenApply(
               blob ->
                   BlobSlicer.slice(
-                      blob.orElseThrow(
-                              () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no such blob"))
+                      blob.orElseThrow(() -> new Refusal(Refusal.Code.NONEXISTENT, "no such blob"))
                           .bytes(),
                       offset,
                       length));
@@ -137,7 +136,7 @@ final class BlobUpload implements JmapMethod {
 
   private static String text(JsonNode source, String name) {
     if (!source.get(name).isTextual()) {
-      throw new IllegalArgumentException(name + " must be a text");
+      throw new IllegalArgumentException(name + " must be a string");
     }
     return source.get(name).textValue();
   }
@@ -151,7 +150,7 @@ final class BlobUpload implements JmapMethod {
         || !number.canConvertToLong()
         || number.longValue() < 0
         || number.longValue() > MethodArguments.MAX_INT) {
-      throw new IllegalArgumentException(name + " must be a whole number from 0");
+      throw new IllegalArgumentException(name + " must be a non-negative integer");
     }
     return Optional.of(number.longValue());
   }

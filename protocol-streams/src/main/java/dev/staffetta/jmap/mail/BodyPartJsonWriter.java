@@ -59,7 +59,7 @@ final class BodyPartJsonWriter {
       if (property.startsWith("header:")) {
         HeaderProperty.of(property);
       } else if (!isNamed(property)) {
-        throw JmapMethodException.invalidArguments("parts have no property " + property);
+        throw JmapMethodException.invalidArguments("unknown body part property " + property);
       }
     }
   }

@@ -74,8 +74,7 @@ record ComposedMessage(List<Segment> pieces) {
           if (!missing.isEmpty()) {
             ObjectNode details = JmapJson.object();
             details.set("notFound", JmapJson.strings(missing));
-            throw new SetErrorException(
-                new SetError("blobNotFound", "there are no such blobs", details));
+            throw new SetErrorException(new SetError("blobNotFound", "blobs not found", details));
           }
           // A chain of concat stages would pass each chunk through a stage for every piece.
           return Source.from(list).flatMapConcat(source -> source);

@@ -130,14 +130,13 @@ final class EmailComposer {
     }
     boolean isOfPart = !part.isEmpty();
     if (field.isEmpty() || (isOfPart && !name.startsWith("header:"))) {
-      throw SetErrorException.invalid(
-          "there is no such property, or it is the server's to set", part + name);
+      throw SetErrorException.invalid("unknown or server-set property", part + name);
     }
     String fieldName = field.get().field().toLowerCase(Locale.ROOT);
     boolean isContent = fieldName.startsWith("content-");
     boolean isMisplaced = isOfPart ? fieldName.equals("mime-version") : isContent;
     if (isMisplaced || fieldName.equals("content-transfer-encoding")) {
-      throw SetErrorException.invalid("this field is not to be given here", part + name);
+      throw SetErrorException.invalid("this header field is not allowed here", part + name);
     }
     if (!met.add(fieldName)) {
       throw SetErrorException.invalid("a header field is given twice", part + name);
@@ -151,7 +150,8 @@ final class EmailComposer {
     length += characters;
     if (length > maxLength) {
       throw new SetErrorException(
-          "tooLarge", "the message repeats its texts to more than " + maxLength + " characters");
+          "tooLarge",
+          "the body values, counting repeats, total more than " + maxLength + " characters");
     }
   }
 
@@ -163,13 +163,13 @@ final class EmailComposer {
               .filter(email::hasNonNull)
               .toArray(String[]::new);
       if (others.length > 0) {
-        throw SetErrorException.invalid("bodyStructure has the whole body", others);
+        throw SetErrorException.invalid("not allowed together with bodyStructure", others);
       }
       paths.put(email.get("bodyStructure"), "bodyStructure");
       return email.get("bodyStructure");
     }
     if (email.hasNonNull("attachments") && !email.get("attachments").isArray()) {
-      throw SetErrorException.invalid("it must be a list of parts", "attachments");
+      throw SetErrorException.invalid("must be a list of parts", "attachments");
     }
     List<JsonNode> texts = new ArrayList<>();
     only("textBody", "text/plain").ifPresent(texts::add);
@@ -217,7 +217,7 @@ final class EmailComposer {
         || parts.size() != 1
         || !parts.get(0).isObject()
         || !parts.get(0).path("type").asText(type).equalsIgnoreCase(type)) {
-      throw SetErrorException.invalid("it must be one part of type " + type, list);
+      throw SetErrorException.invalid("must be a single part of type " + type, list);
     }
     ObjectNode part = parts.get(0).deepCopy();
     paths.put(part, list + "/0");
@@ -254,11 +254,11 @@ final class EmailComposer {
     String path = pathOf(part);
     if (!part.isObject() || depth > MAX_DEPTH) {
       throw SetErrorException.invalid(
-          "a part is an object, not too deep in others", "bodyStructure");
+          "a part must be an object and must not be nested too deeply", "bodyStructure");
     }
     if (++partCount > MimeLimits.DEFAULT.parts()) {
       throw new SetErrorException(
-          "tooLarge", "a message has at most " + MimeLimits.DEFAULT.parts() + " parts");
+          "tooLarge", "a message may have at most " + MimeLimits.DEFAULT.parts() + " parts");
     }
     StringBuilder typeField = new StringBuilder();
     for (Map.Entry<String, JsonNode> entry : part.properties()) {
@@ -280,7 +280,7 @@ final class EmailComposer {
                 part.path("type").asText(isMultipart ? "multipart/mixed" : "text/plain"))
             : PartContentType.of(typeField.toString());
     if (!type.isValid() || isMultipart != type.hasType("multipart")) {
-      throw SetErrorException.invalid("no part has the type " + type.name(), path + "type");
+      throw SetErrorException.invalid("invalid part type " + type.name(), path + "type");
     }
     if (isMultipart) {
       int number = 0;
@@ -292,7 +292,7 @@ final class EmailComposer {
     }
     if (part.hasNonNull("partId") && (part.hasNonNull("blobId") || part.hasNonNull("size"))) {
       throw SetErrorException.invalid(
-          "a part has a text of its own, or is a blob",
+          "a part must have either partId or blobId",
           Stream.of("partId", "blobId", "size")
               .filter(part::hasNonNull)
               .map(name -> path + name)
@@ -351,7 +351,8 @@ final class EmailComposer {
     if (part.hasNonNull("partId")) {
       value = value(part.get("partId").asText(), pathOf(part));
       if (part.hasNonNull("charset")) {
-        throw SetErrorException.invalid("a text of its own is in UTF-8", pathOf(part) + "charset");
+        throw SetErrorException.invalid(
+            "a part with partId is always encoded in UTF-8", pathOf(part) + "charset");
       }
     }
     reserve(value.length());
@@ -380,7 +381,7 @@ final class EmailComposer {
   private String value(String partId, String path) {
     JsonNode given = email.path("bodyValues").path(partId);
     if (!given.path("value").isTextual()) {
-      throw SetErrorException.invalid("there is no text for the part " + partId, path + "partId");
+      throw SetErrorException.invalid("no body value for part " + partId, path + "partId");
     }
     String[] faults =
         Stream.of("isEncodingProblem", "isTruncated")
@@ -388,7 +389,8 @@ final class EmailComposer {
             .map(name -> "bodyValues/" + partId + "/" + name)
             .toArray(String[]::new);
     if (faults.length > 0) {
-      throw SetErrorException.invalid("only a whole text can be sent", faults);
+      throw SetErrorException.invalid(
+          "a truncated or incorrectly decoded body value cannot be sent", faults);
     }
     return given.get("value").textValue();
   }

@@ -28,9 +28,8 @@ final class EmailCopy implements JmapMethod {
       MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
     if (arguments.string("fromAccountId").equals(context.accountId())) {
-      throw JmapMethodException.invalidArguments(
-          "mails are copied between accounts, not within one");
+      throw JmapMethodException.invalidArguments("the source and destination accounts must differ");
     }
-    throw new JmapMethodException("fromAccountNotFound", "there is no such account for you");
+    throw new JmapMethodException("fromAccountNotFound", "no such account for this user");
   }
 }

@@ -79,7 +79,7 @@ final class EmailImport implements JmapMethod {
 
   private static Instant receivedAt(ObjectNode email, MessageHeaderProbe head) {
     if (!head.hasFields()) {
-      throw new SetErrorException("invalidEmail", "a message begins with a header");
+      throw new SetErrorException("invalidEmail", "the message must begin with a header");
     }
     return EmailSet.receivedAt(
         email.path("receivedAt"), head.lastReceived().orElseGet(Instant::now));
@@ -90,7 +90,8 @@ final class EmailImport implements JmapMethod {
     List<String> missing =
         Stream.of("blobId", "mailboxIds").filter(name -> !email.hasNonNull(name)).toList();
     if (!missing.isEmpty()) {
-      throw SetErrorException.invalid("a mail needs them", missing.toArray(String[]::new));
+      throw SetErrorException.invalid(
+          "required properties are missing", missing.toArray(String[]::new));
     }
     Set<Long> mailboxes = EmailPatch.mailboxes(email.path("mailboxIds"), context);
     there.require(mailboxes);
@@ -99,8 +100,7 @@ final class EmailImport implements JmapMethod {
     return EmailBlobReader.open(context, email.path("blobId").asText())
         .thenApply(
             blob ->
-                blob.orElseThrow(() -> SetErrorException.invalid("there is no such blob", "blobId"))
-                    .bytes())
+                blob.orElseThrow(() -> SetErrorException.invalid("no such blob", "blobId")).bytes())
         .thenCompose(
             bytes ->
                 MessageHeaderProbe.of(bytes, context.ports().materializer())

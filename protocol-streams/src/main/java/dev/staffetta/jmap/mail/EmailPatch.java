@@ -66,11 +66,11 @@ record EmailPatch(
     }
     if (!fixed.isEmpty()) {
       throw SetErrorException.invalid(
-          "of a mail only keywords and mailboxIds can be changed", fixed.toArray(String[]::new));
+          "only keywords and mailboxIds of an email can be changed", fixed.toArray(String[]::new));
     }
     if ((keywords.isPresent() && !someKeywords.isEmpty())
         || (mailboxes.isPresent() && !someMailboxes.isEmpty())) {
-      throw new SetErrorException("invalidPatch", "a property is set as a whole and in part");
+      throw new SetErrorException("invalidPatch", "a property is both replaced and patched");
     }
     return new EmailPatch(
         keywords,
@@ -96,14 +96,14 @@ record EmailPatch(
   private static String member(String path) {
     String member = path.substring(path.indexOf('/') + 1);
     if (member.indexOf('/') >= 0) {
-      throw new SetErrorException("invalidPatch", "there is nothing that " + path + " could be in");
+      throw new SetErrorException("invalidPatch", "the parent of " + path + " does not exist");
     }
     return member.replace("~1", "/").replace("~0", "~");
   }
 
   private static boolean isThere(String name, JsonNode value) {
     if (!value.isNull() && !(value.isBoolean() && value.booleanValue())) {
-      throw SetErrorException.invalid("it is true, or null for no more", name);
+      throw SetErrorException.invalid("must be true, or null to remove it", name);
     }
     return !value.isNull();
   }
@@ -124,7 +124,7 @@ record EmailPatch(
       mailboxes.add(mailbox(entry.getKey(), context));
     }
     if (mailboxes.isEmpty()) {
-      throw SetErrorException.invalid("a mail is in one mailbox at least", "mailboxIds");
+      throw SetErrorException.invalid("an email must be in at least one mailbox", "mailboxIds");
     }
     if (mailboxes.size() > MailCapability.MAX_MAILBOXES) {
       throw new SetErrorException("tooManyMailboxes", "at most " + MailCapability.MAX_MAILBOXES);
@@ -134,11 +134,11 @@ record EmailPatch(
 
   private static Set<Map.Entry<String, JsonNode>> entries(JsonNode json, String name) {
     if (!(json instanceof ObjectNode object)) {
-      throw SetErrorException.invalid("it must be an object", name);
+      throw SetErrorException.invalid("must be an object", name);
     }
     for (JsonNode value : object) {
       if (!value.isBoolean() || !value.booleanValue()) {
-        throw SetErrorException.invalid("all that is in it is true", name);
+        throw SetErrorException.invalid("all values must be true", name);
       }
     }
     return object.properties();
@@ -150,7 +150,7 @@ record EmailPatch(
             && name.length() <= Keywords.MAX_LENGTH
             && name.chars().allMatch(c -> c > ' ' && c < 0x7F && NOT_IN_KEYWORDS.indexOf(c) < 0);
     if (!isKeyword) {
-      throw SetErrorException.invalid("no keyword can be called " + name, "keywords");
+      throw SetErrorException.invalid("invalid keyword " + name, "keywords");
     }
     return name.toLowerCase(Locale.ROOT);
   }
@@ -161,7 +161,7 @@ record EmailPatch(
         .resolve(id)
         .flatMap(JmapMailIds::parseMailboxId)
         .filter(number -> number > 0)
-        .orElseThrow(() -> SetErrorException.invalid("there is no mailbox " + id, "mailboxIds"));
+        .orElseThrow(() -> SetErrorException.invalid("no such mailbox: " + id, "mailboxIds"));
   }
 
   /** As IMAP has them. */
@@ -182,7 +182,7 @@ record EmailPatch(
       wanted.removeAll(mailboxesRemoved);
     }
     if (wanted.isEmpty()) {
-      throw SetErrorException.invalid("a mail is in one mailbox at least", "mailboxIds");
+      throw SetErrorException.invalid("an email must be in at least one mailbox", "mailboxIds");
     }
     if (wanted.size() > MailCapability.MAX_MAILBOXES) {
       throw new SetErrorException("tooManyMailboxes", "at most " + MailCapability.MAX_MAILBOXES);

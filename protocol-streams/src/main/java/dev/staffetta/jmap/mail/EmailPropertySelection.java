@@ -93,7 +93,7 @@ record EmailPropertySelection(
       if (field.isPresent()) {
         fields.put(property, field.get());
       } else if (!NON_HEADER_PROPERTIES.contains(property)) {
-        throw JmapMethodException.invalidArguments("mails have no property " + property);
+        throw JmapMethodException.invalidArguments("unknown Email property " + property);
       }
     }
     Set<String> bodyProperties =

@@ -74,6 +74,6 @@ final class EmailQuery implements JmapMethod {
   }
 
   private static JmapMethodException anchorNotFound() {
-    return new JmapMethodException("anchorNotFound", "the anchor is not in the list");
+    return new JmapMethodException("anchorNotFound", "the anchor is not among the results");
   }
 }

@@ -50,7 +50,7 @@ final class EmailQueryChanges implements JmapMethod {
         .exceptionally(
             failure -> {
               if (Refusal.of(failure).code() == Refusal.Code.LIMIT) {
-                throw new JmapMethodException("tooManyChanges", "load the list anew");
+                throw new JmapMethodException("tooManyChanges", "run the query again");
               }
               throw new CompletionException(failure);
             });

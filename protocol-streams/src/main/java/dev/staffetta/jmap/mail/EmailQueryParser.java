@@ -99,7 +99,7 @@ final class EmailQueryParser {
 
   private void read(JsonNode json) {
     if (!json.isObject()) {
-      throw JmapMethodException.invalidArguments("a filter is an object");
+      throw JmapMethodException.invalidArguments("the filter must be an object");
     }
     if (!json.has("operator")) {
       int count = 0;
@@ -112,7 +112,7 @@ final class EmailQueryParser {
     }
     JsonNode conditions = json.path("conditions");
     if (!conditions.isArray()) {
-      throw JmapMethodException.invalidArguments("a filter's conditions are a list");
+      throw JmapMethodException.invalidArguments("the filter conditions must be a list");
     }
     conditions.forEach(this::read);
     add(
@@ -121,7 +121,8 @@ final class EmailQueryParser {
           case "OR" -> new Any(conditions.size());
           case "NOT" -> new None(conditions.size());
           default ->
-              throw JmapMethodException.invalidArguments("a filter's operator is AND, OR or NOT");
+              throw JmapMethodException.invalidArguments(
+                  "the filter operator must be AND, OR or NOT");
         });
   }
 
@@ -175,7 +176,8 @@ final class EmailQueryParser {
       case "header" -> {
         JsonNode list = list(name, value);
         if (list.isEmpty() || list.size() > 2) {
-          throw JmapMethodException.invalidArguments("header must be a name, or a name and a text");
+          throw JmapMethodException.invalidArguments(
+              "header must be a name, or a name and a value");
         }
         add(
             new HasHeader(
@@ -183,17 +185,18 @@ final class EmailQueryParser {
                 list.size() == 1 ? Optional.empty() : Optional.of(text(name, list.get(1)))));
       }
       default ->
-          throw new JmapMethodException("unsupportedFilter", "mails cannot be filtered by " + name);
+          throw new JmapMethodException(
+              "unsupportedFilter", "emails cannot be filtered by " + name);
     }
   }
 
   private static String text(String name, JsonNode value) {
     if (!value.isTextual()) {
-      throw JmapMethodException.invalidArguments(name + " must be a text");
+      throw JmapMethodException.invalidArguments(name + " must be a string");
     }
     if (value.textValue().length() > MAX_TEXT_LENGTH) {
       throw new JmapMethodException(
-          "unsupportedFilter", name + " has at most " + MAX_TEXT_LENGTH + " characters");
+          "unsupportedFilter", name + " may have at most " + MAX_TEXT_LENGTH + " characters");
     }
     return value.textValue();
   }
@@ -221,7 +224,7 @@ final class EmailQueryParser {
 
   private static long size(String name, JsonNode value) {
     if (!value.canConvertToLong() || !value.isIntegralNumber() || value.longValue() < 0) {
-      throw JmapMethodException.invalidArguments(name + " must be a whole number from 0");
+      throw JmapMethodException.invalidArguments(name + " must be a non-negative integer");
     }
     return value.longValue();
   }
@@ -274,11 +277,12 @@ final class EmailQueryParser {
         SortProperty by = ORDERS.get(comparator.path("property").asText());
         if (by == null) {
           throw new JmapMethodException(
-              "unsupportedSort", "mails cannot be sorted by " + comparator.path("property"));
+              "unsupportedSort", "emails cannot be sorted by " + comparator.path("property"));
         }
         String keyword = Unicode.toLowerCase(comparator.path("keyword").asText(""));
         if (BY_KEYWORD.contains(by) && keyword.isEmpty()) {
-          throw JmapMethodException.invalidArguments("to sort by a keyword takes the keyword");
+          throw JmapMethodException.invalidArguments(
+              "sorting by keyword requires the keyword property");
         }
         orders.add(new Order(by, comparator.path("isAscending").asBoolean(true), keyword));
       }

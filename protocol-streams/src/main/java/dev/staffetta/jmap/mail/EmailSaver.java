@@ -54,7 +54,7 @@ record EmailSaver(JmapCallContext context) {
   private CompletionStage<Done> append(Spool.Writer writer, ByteString chunk) {
     if (writer.size() + chunk.size() > context.settings().maxUploadSizeInBytes()) {
       throw new CompletionException(
-          new SetErrorException("tooLarge", "the message is larger than a message may be"));
+          new SetErrorException("tooLarge", "the message exceeds the size limit"));
     }
     return writer.append(chunk).thenApply(taken -> Done.getInstance());
   }

@@ -175,8 +175,7 @@ final class EmailSet implements JmapMethod {
     try {
       return Instant.parse(given.asText());
     } catch (DateTimeParseException e) {
-      throw SetErrorException.invalid(
-          "it must be a time such as 2026-01-02T03:04:05Z", "receivedAt");
+      throw SetErrorException.invalid("must be a time such as 2026-01-02T03:04:05Z", "receivedAt");
     }
   }
 
@@ -201,7 +200,7 @@ final class EmailSet implements JmapMethod {
         if (mail == null) {
           throw SetErrorException.notFound();
         } else if (call.destroy().contains(id)) {
-          throw new SetErrorException("willDestroy", "the same call destroys it");
+          throw new SetErrorException("willDestroy", "the email is destroyed by the same call");
         }
         EmailPatch change = EmailPatch.of(entry.getValue(), context);
         Set<Long> from =
@@ -324,7 +323,7 @@ final class EmailSet implements JmapMethod {
               return tries > 1
                   ? destroy(left.mails(), tries - 1, context)
                   : CompletableFuture.failedStage(
-                      new Refusal(Refusal.Code.INUSE, "other clients move these mails about"));
+                      new Refusal(Refusal.Code.INUSE, "other clients are moving these emails"));
             });
   }
 }

@@ -159,7 +159,7 @@ record EmailUpdater(JmapCallContext context) {
         .thenAccept(
             hasRoom -> {
               if (!hasRoom) {
-                throw new Refusal(Refusal.Code.OVERQUOTA, "the account is full");
+                throw new Refusal(Refusal.Code.OVERQUOTA, "account quota exceeded");
               }
             });
   }

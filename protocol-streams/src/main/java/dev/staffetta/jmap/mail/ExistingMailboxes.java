@@ -42,7 +42,7 @@ record ExistingMailboxes(Set<Long> numbers) {
     for (long mailbox : wanted) {
       if (!numbers.contains(mailbox)) {
         throw SetErrorException.invalid(
-            "there is no mailbox " + JmapMailIds.ofFolder(mailbox), "mailboxIds");
+            "no such mailbox: " + JmapMailIds.ofFolder(mailbox), "mailboxIds");
       }
     }
   }

@@ -39,7 +39,7 @@ final class HeaderComposer {
     StringBuilder fields = new StringBuilder();
     if (field.isAll()) {
       if (!value.isArray()) {
-        throw SetErrorException.invalid("it must be a list", property);
+        throw SetErrorException.invalid("must be a list", property);
       }
       value.forEach(one -> fields.append(field(property, field, one)));
     } else {
@@ -64,7 +64,7 @@ final class HeaderComposer {
 
   private static String text(String property, JsonNode value) {
     if (!value.isTextual()) {
-      throw SetErrorException.invalid("it must be a text", property);
+      throw SetErrorException.invalid("must be a string", property);
     }
     return value.textValue();
   }
@@ -73,7 +73,8 @@ final class HeaderComposer {
   private static String raw(String property, String value) {
     if (UNFOLDED_BREAK.matcher(value).find()) {
       throw SetErrorException.invalid(
-          "a header field has no NUL or bare CR, and its further lines begin with a space",
+          "a header field must not contain NUL or bare CR, and continuation lines"
+              + " must begin with a space",
           property);
     }
     String lines = value.replaceAll("\\r?\\n", "\r\n");
@@ -117,14 +118,14 @@ final class HeaderComposer {
 
   private static List<String> addresses(String property, JsonNode list) {
     if (!list.isArray()) {
-      throw SetErrorException.invalid("it must be a list of addresses", property);
+      throw SetErrorException.invalid("must be a list of addresses", property);
     }
     List<String> addresses = new ArrayList<>();
     for (JsonNode one : list) {
       String email = oneLine(one.path("email").asText(""));
       String name = oneLine(one.path("name").asText(""));
       if (!one.isObject() || email.indexOf('<') >= 0 || email.indexOf('>') >= 0) {
-        throw SetErrorException.invalid("it must be a list of addresses", property);
+        throw SetErrorException.invalid("must be a list of addresses", property);
       }
       addresses.add(name.isEmpty() ? email : phrase(name) + " <" + email + ">");
     }
@@ -145,7 +146,7 @@ final class HeaderComposer {
 
   private static String groups(String property, JsonNode list) {
     if (!list.isArray()) {
-      throw SetErrorException.invalid("it must be a list of groups", property);
+      throw SetErrorException.invalid("must be a list of groups", property);
     }
     List<String> groups = new ArrayList<>();
     for (JsonNode group : list) {
@@ -158,13 +159,13 @@ final class HeaderComposer {
 
   private static List<String> inAngles(String property, JsonNode list) {
     if (!list.isArray()) {
-      throw SetErrorException.invalid("it must be a list of texts", property);
+      throw SetErrorException.invalid("must be a list of strings", property);
     }
     List<String> all = new ArrayList<>();
     for (JsonNode one : list) {
       String text = text(property, one);
       if (text.chars().anyMatch(c -> c <= ' ' || c == '<' || c == '>' || c == 0x7F)) {
-        throw SetErrorException.invalid("it has a character that it cannot have", property);
+        throw SetErrorException.invalid("contains an invalid character", property);
       }
       all.add("<" + text + ">");
     }
@@ -175,7 +176,7 @@ final class HeaderComposer {
     try {
       return DATE.format(OffsetDateTime.parse(text));
     } catch (DateTimeParseException e) {
-      throw SetErrorException.invalid("it must be a date such as 2026-01-02T03:04:05Z", property);
+      throw SetErrorException.invalid("must be a date such as 2026-01-02T03:04:05Z", property);
     }
   }
 }

@@ -51,7 +51,7 @@ record HeaderProperty(String field, HeaderParsedForm form, boolean isAll) {
     }
     if (property.length() > MAX_LENGTH) {
       throw JmapMethodException.invalidArguments(
-          "a property has at most " + MAX_LENGTH + " characters");
+          "a property name may have at most " + MAX_LENGTH + " characters");
     }
     String[] pieces = property.substring(PREFIX.length()).split(":", -1);
     boolean isAll = pieces.length > 1 && pieces[pieces.length - 1].equals("all");
@@ -60,7 +60,7 @@ record HeaderProperty(String field, HeaderParsedForm form, boolean isAll) {
         count == 1 ? Optional.of(HeaderParsedForm.RAW) : HeaderParsedForm.of(pieces[1]);
     boolean isName = !pieces[0].isEmpty() && pieces[0].chars().allMatch(c -> c > ' ' && c < 0x7F);
     if (count > 2 || form.isEmpty() || !isName || !form.get().appliesTo(pieces[0])) {
-      throw JmapMethodException.invalidArguments("no header field can be had as " + property);
+      throw JmapMethodException.invalidArguments("invalid header property " + property);
     }
     return Optional.of(new HeaderProperty(pieces[0], form.get(), isAll));
   }

@@ -60,7 +60,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
   CompletionStage<ObjectNode> create(ObjectNode properties, FolderList now) {
     checkServers(properties, MailboxJsonWriter.newMailbox());
     if (!properties.has("name")) {
-      throw SetErrorException.invalid("a mailbox has a name", "name");
+      throw SetErrorException.invalid("a mailbox must have a name", "name");
     }
     MailboxJsonWriter writer = new MailboxJsonWriter(now);
     String name = name(properties, Optional.empty(), now, writer);
@@ -126,10 +126,10 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
       holder.ifPresent(MailboxEditor::nameIsTaken);
     }
     if (isRenamed && isInbox) {
-      throw new SetErrorException("forbidden", "the inbox stays where it is");
+      throw new SetErrorException("forbidden", "the inbox cannot be renamed or moved");
     }
     if (wanted.startsWith(folder.name() + Folders.DELIMITER)) {
-      throw SetErrorException.invalid("a mailbox cannot be within itself", "parentId");
+      throw SetErrorException.invalid("a mailbox cannot be its own ancestor", "parentId");
     }
     Optional<SpecialUse> use = use(patch, Optional.of(folder), writer);
     // With another role it stays where it is, though nobody put it there.
@@ -166,11 +166,11 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
   CompletionStage<ObjectNode> destroy(String id, boolean removesMails, FolderList now) {
     Folder folder = find(id, now).orElseThrow(SetErrorException::notFound);
     if (folder.name().equals(INBOX)) {
-      throw new SetErrorException("forbidden", "the inbox stays");
+      throw new SetErrorException("forbidden", "the inbox cannot be deleted");
     }
     String below = folder.name() + Folders.DELIMITER;
     if (now.folders().stream().anyMatch(other -> other.name().startsWith(below))) {
-      throw new SetErrorException("mailboxHasChild", "there are mailboxes within it");
+      throw new SetErrorException("mailboxHasChild", "the mailbox has child mailboxes");
     }
     Optional<MailboxId> mailbox =
         Optional.of(folder.id())
@@ -182,7 +182,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
         .thenApply(
             isGone -> {
               if (!isGone) {
-                throw new SetErrorException("mailboxHasEmail", "there are mails in it");
+                throw new SetErrorException("mailboxHasEmail", "the mailbox is not empty");
               }
               return JmapJson.object();
             });
@@ -199,7 +199,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
           || own.isBlank()
           || own.indexOf(Folders.DELIMITER) >= 0
           || own.getBytes(StandardCharsets.UTF_8).length > MailCapability.MAX_NAME_LENGTH) {
-        throw SetErrorException.invalid("no mailbox can be called so", "name");
+        throw SetErrorException.invalid("invalid mailbox name", "name");
       }
     }
     Optional<Folder> parent = old.flatMap(writer::parent);
@@ -214,7 +214,9 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
                       .resolve(given.asText())
                       .flatMap(id -> find(id, now))
                       .orElseThrow(
-                          () -> SetErrorException.invalid("there is no such parent", "parentId")));
+                          () ->
+                              SetErrorException.invalid(
+                                  "the parent mailbox does not exist", "parentId")));
     }
     return parent.map(folder -> folder.name() + Folders.DELIMITER).orElse("") + own;
   }
@@ -222,7 +224,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
   private static void nameIsTaken(Folder by) {
     ObjectNode details = JmapJson.object().put("existingId", JmapMailIds.ofFolder(by.id()));
     throw new SetErrorException(
-        new SetError("alreadyExists", "there is a mailbox of this name already", details));
+        new SetError("alreadyExists", "a mailbox with this name already exists", details));
   }
 
   /** Clients may send a whole object back, but not change what is the server's (RFC 8620 5.3). */
@@ -242,7 +244,8 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
       }
     }
     if (!changed.isEmpty()) {
-      throw SetErrorException.invalid("it is the server's to set", changed.toArray(String[]::new));
+      throw SetErrorException.invalid(
+          "this property is set by the server", changed.toArray(String[]::new));
     }
   }
 
@@ -266,7 +269,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
       return old.get().use();
     }
     if (old.filter(folder -> folder.name().equals(INBOX)).isPresent()) {
-      throw SetErrorException.invalid("the inbox stays what it is", "role");
+      throw SetErrorException.invalid("the role of the inbox cannot be changed", "role");
     }
     if (given.isNull()) {
       return Optional.empty();
@@ -275,8 +278,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
         Optional.of(given)
             .filter(JsonNode::isTextual)
             .flatMap(role -> MailboxJsonWriter.specialUse(role.textValue()))
-            .orElseThrow(
-                () -> SetErrorException.invalid("no mailbox can be given this role", "role"));
+            .orElseThrow(() -> SetErrorException.invalid("unsupported mailbox role", "role"));
     boolean isTaken =
         writer
             .of(use)
@@ -310,7 +312,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
       return DEFAULT_SORT_ORDER;
     }
     if (!given.isIntegralNumber() || !given.canConvertToInt() || given.intValue() < 0) {
-      throw SetErrorException.invalid("it must be a whole number from 0, below 2^31", "sortOrder");
+      throw SetErrorException.invalid("must be a non-negative integer below 2^31", "sortOrder");
     }
     return OptionalInt.of(given.intValue());
   }
@@ -320,7 +322,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
       return otherwise;
     }
     if (!properties.get("isSubscribed").isBoolean()) {
-      throw SetErrorException.invalid("it must be true or false", "isSubscribed");
+      throw SetErrorException.invalid("must be true or false", "isSubscribed");
     }
     return properties.get("isSubscribed").booleanValue();
   }

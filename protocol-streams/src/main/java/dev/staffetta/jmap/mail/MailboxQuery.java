@@ -184,7 +184,7 @@ final class MailboxQuery implements JmapMethod {
 
   private static Optional<String> text(String name, JsonNode value) {
     if (!value.isNull() && !value.isTextual()) {
-      throw JmapMethodException.invalidArguments(name + " must be a text");
+      throw JmapMethodException.invalidArguments(name + " must be a string");
     }
     return Optional.ofNullable(value.textValue());
   }

@@ -23,7 +23,7 @@ final class PartHeaderComposer {
     if (!disposition.isEmpty() || !name.isEmpty()) {
       String kind = disposition.isEmpty() ? "attachment" : disposition;
       if (!kind.matches("[A-Za-z-]+")) {
-        throw SetErrorException.invalid("no part is shown so", path + "disposition");
+        throw SetErrorException.invalid("invalid disposition", path + "disposition");
       }
       to.append("Content-Disposition: ").append(kind);
       to.append(name.isEmpty() ? "" : parameter("filename", name)).append("\r\n");
@@ -38,7 +38,7 @@ final class PartHeaderComposer {
       List<String> languages = new ArrayList<>();
       for (JsonNode language : part.get("language")) {
         if (!language.asText().matches("[A-Za-z0-9-]{1,40}")) {
-          throw SetErrorException.invalid("no language is called so", path + "language");
+          throw SetErrorException.invalid("invalid language tag", path + "language");
         }
         languages.add(language.asText());
       }
@@ -50,7 +50,7 @@ final class PartHeaderComposer {
     String text = part.get(name).asText();
     if (text.isEmpty()
         || text.chars().anyMatch(c -> c <= ' ' || c >= 0x7F || c == '<' || c == '>')) {
-      throw SetErrorException.invalid("it has a character that it cannot have", path + name);
+      throw SetErrorException.invalid("contains an invalid character", path + name);
     }
     return text;
   }

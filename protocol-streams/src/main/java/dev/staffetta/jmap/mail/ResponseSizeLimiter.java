@@ -34,6 +34,7 @@ final class ResponseSizeLimiter {
   }
 
   private static JmapMethodException tooLong() {
-    return new JmapMethodException("requestTooLarge", "these mails are too long to be had at once");
+    return new JmapMethodException(
+        "requestTooLarge", "these emails are too large for one response");
   }
 }

@@ -42,7 +42,7 @@ public final class PushSubscriptionGet implements JmapMethod {
       MethodArguments arguments, JmapCallContext context) {
     if (arguments.optionalStrings("properties").orElse(List.of()).stream()
         .anyMatch(SECRET::contains)) {
-      throw new JmapMethodException("forbidden", "url and keys are told to nobody");
+      throw new JmapMethodException("forbidden", "url and keys cannot be read back");
     }
     GetArguments call =
         GetArguments.read(

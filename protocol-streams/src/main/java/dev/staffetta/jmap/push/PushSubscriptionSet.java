@@ -164,8 +164,7 @@ public final class PushSubscriptionSet implements JmapMethod {
         && !patch.get("verificationCode").equals(there.get().get("code"))) {
       fault =
           Optional.of(
-              SetError.invalidProperties(
-                  "this is not what was sent there", List.of("verificationCode")));
+              SetError.invalidProperties("wrong verification code", List.of("verificationCode")));
     }
     if (fault.isPresent()) {
       response.notUpdated(id, fault.get());
@@ -190,18 +189,20 @@ public final class PushSubscriptionSet implements JmapMethod {
             .toList();
     return others.isEmpty()
         ? Optional.empty()
-        : Optional.of(SetError.invalidProperties("this cannot be set", others));
+        : Optional.of(SetError.invalidProperties("this property cannot be set", others));
   }
 
   private static Optional<SetError> fault(ObjectNode wanted) {
     if (wanted.path("deviceClientId").asText().isEmpty()) {
-      return invalid("it is missing", "deviceClientId");
+      return invalid("required property is missing", "deviceClientId");
     }
     if (!isHttps(wanted.path("url").asText())) {
-      return invalid("a URL begins with https:// and names a host", "url");
+      return invalid("the URL must begin with https:// and include a host", "url");
     }
     if (wanted.hasNonNull("verificationCode")) {
-      return invalid("it is sent to the URL first", "verificationCode");
+      return invalid(
+          "cannot be set on creation: the server first sends the code to the URL",
+          "verificationCode");
     }
     JsonNode keys = wanted.path("keys");
     if (!keys.isMissingNode() && !keys.isNull()) {
@@ -209,10 +210,10 @@ public final class PushSubscriptionSet implements JmapMethod {
         if (!PushEncryption.areValidKeys(
             decodeBase64Url(keys.path("p256dh").asText()),
             decodeBase64Url(keys.path("auth").asText()))) {
-          return invalid("p256dh is a point of P-256, auth has 16 octets", "keys");
+          return invalid("p256dh must be a P-256 point and auth must be 16 octets", "keys");
         }
       } catch (IllegalArgumentException e) {
-        return invalid("they are written in base64url", "keys");
+        return invalid("the keys must be in base64url", "keys");
       }
     }
     return Optional.empty();
@@ -241,13 +242,13 @@ public final class PushSubscriptionSet implements JmapMethod {
         types.isArray()
             && StreamSupport.stream(types.spliterator(), false).allMatch(JsonNode::isTextual);
     if (!types.isMissingNode() && !types.isNull() && !isList) {
-      return invalid("a list of types, or null for all", "types");
+      return invalid("must be a list of types, or null for all", "types");
     }
     try {
       expires(patch, Instant.EPOCH);
       return Optional.empty();
     } catch (DateTimeParseException e) {
-      return invalid("a time is written as 2026-01-02T03:04:05Z", "expires");
+      return invalid("must be a time such as 2026-01-02T03:04:05Z", "expires");
     }
   }
 

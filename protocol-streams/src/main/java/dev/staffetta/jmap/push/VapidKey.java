@@ -38,7 +38,7 @@ public record VapidKey(PrivateKey secret, String publicKey) {
           pair.getPrivate(),
           BASE64.encodeToString(PushEncryption.encodePublicKey((ECPublicKey) pair.getPublic())));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has P-256", e);
+      throw new IllegalStateException("P-256 is not available in this JDK", e);
     }
   }
 
@@ -51,7 +51,7 @@ public record VapidKey(PrivateKey secret, String publicKey) {
               .generatePrivate(new PKCS8EncodedKeySpec(Base64.getUrlDecoder().decode(keys[0]))),
           keys[1]);
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("this is no key for push services", e);
+      throw new IllegalArgumentException("invalid VAPID key", e);
     }
   }
 
@@ -83,7 +83,7 @@ public record VapidKey(PrivateKey secret, String publicKey) {
       return "vapid t=%s.%s, k=%s"
           .formatted(claims, BASE64.encodeToString(signature.sign()), publicKey);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a message to a push service cannot be signed", e);
+      throw new IllegalStateException("cannot sign the VAPID token", e);
     }
   }
 

@@ -200,7 +200,8 @@ public final class QuotaMethods {
       Optional<Quota> quota, Optional<ObjectNode> filter, List<ObjectNode> sort) {
     for (ObjectNode comparator : sort) {
       if (!List.of("name", "used").contains(comparator.path("property").asText())) {
-        throw new JmapMethodException("unsupportedSort", "only by name or used");
+        throw new JmapMethodException(
+            "unsupportedSort", "quotas can be sorted only by name or used");
       }
     }
     Predicate<ObjectNode> wanted =
@@ -224,7 +225,8 @@ public final class QuotaMethods {
       case "scope", "resourceType" -> quota -> quota.path(name).equals(value);
       case "type" -> quota -> value.asText().equals("Email");
       default ->
-          throw new JmapMethodException("unsupportedFilter", "there is no condition " + name);
+          throw new JmapMethodException(
+              "unsupportedFilter", "unsupported filter condition " + name);
     };
   }
 }

@@ -118,7 +118,8 @@ public final class SieveMethods {
         boolean isActive = wanted.path(name).booleanValue();
         all = all.and(script -> script.isActive() == isActive);
       } else {
-        throw new JmapMethodException("unsupportedFilter", "scripts have a name, and isActive");
+        throw new JmapMethodException(
+            "unsupportedFilter", "scripts can be filtered only by name or isActive");
       }
     }
     return all;
@@ -129,7 +130,9 @@ public final class SieveMethods {
         switch (wanted.path("property").asText()) {
           case "name" -> Comparator.comparing(script -> script.name().toLowerCase(Locale.ROOT));
           case "isActive" -> Comparator.comparing(SieveScript::isActive);
-          default -> throw new JmapMethodException("unsupportedSort", "by name or isActive");
+          default ->
+              throw new JmapMethodException(
+                  "unsupportedSort", "scripts can be sorted only by name or isActive");
         };
     return wanted.path("isAscending").asBoolean(true) ? order : order.reversed();
   }

@@ -25,8 +25,7 @@ final class SieveScriptBlobReader {
                 blob.orElseThrow(
                         () ->
                             new SetErrorException(
-                                SetError.invalidProperties(
-                                    "there is no such blob", List.of("blobId"))))
+                                SetError.invalidProperties("no such blob", List.of("blobId"))))
                     .bytes()
                     .scan(ByteString.emptyByteString(), ByteString::concat)
                     .takeWhile(sofar -> sofar.size() <= SieveScripts.MAX_OCTETS, true)
@@ -35,12 +34,12 @@ final class SieveScriptBlobReader {
             bytes -> {
               if (bytes.size() > SieveScripts.MAX_OCTETS) {
                 throw new SetErrorException(
-                    "tooLarge", "a script may have up to " + SieveScripts.MAX_OCTETS + " octets");
+                    "tooLarge", "a script may be at most " + SieveScripts.MAX_OCTETS + " octets");
               }
               try {
                 return StandardCharsets.UTF_8.newDecoder().decode(bytes.asByteBuffer()).toString();
               } catch (CharacterCodingException e) {
-                throw new SetErrorException("invalidSieve", "it is not in UTF-8");
+                throw new SetErrorException("invalidSieve", "the script is not valid UTF-8");
               }
             });
   }

@@ -209,18 +209,19 @@ final class SieveScriptSet implements JmapMethod {
   private static void check(ObjectNode said, ObjectNode wanted) {
     for (String name : (Iterable<String>) said::fieldNames) {
       if (!List.of("name", "blobId", "isActive").contains(name)) {
-        throw SetErrorException.invalid("this cannot be set", name);
+        throw SetErrorException.invalid("this property cannot be set", name);
       }
     }
     text(wanted, "name");
     if (said.path("isActive").asBoolean()) {
-      throw SetErrorException.invalid("onSuccessActivateScript does that", "isActive");
+      throw SetErrorException.invalid(
+          "use onSuccessActivateScript to activate a script", "isActive");
     }
   }
 
   private static String text(ObjectNode object, String name) {
     if (!object.path(name).isTextual()) {
-      throw SetErrorException.invalid("it must be a text", name);
+      throw SetErrorException.invalid("must be a string", name);
     }
     return object.path(name).textValue();
   }

@@ -85,7 +85,8 @@ final class IdentitySet implements JmapMethod {
             mayUse -> {
               if (!mayUse) {
                 refuse.accept(
-                    new SetError("forbiddenFrom", "you may not write as " + address.get()));
+                    new SetError(
+                        "forbiddenFrom", "you are not allowed to send as " + address.get()));
                 return CompletableFuture.completedStage(null);
               }
               String id = "I" + ContentId.random();
@@ -125,7 +126,9 @@ final class IdentitySet implements JmapMethod {
           old.isEmpty()
               ? Optional.of(SetError.notFound())
               : !identity.path("email").equals(old.get().path("email"))
-                  ? Optional.of(SetError.invalidProperties("it stays", List.of("email")))
+                  ? Optional.of(
+                      SetError.invalidProperties(
+                          "this property cannot be changed", List.of("email")))
                   : fault(identity, changes);
     } catch (PatchObject.InvalidPatchException e) {
       fault = Optional.of(e.error());
@@ -151,7 +154,9 @@ final class IdentitySet implements JmapMethod {
           id,
           there.isEmpty()
               ? SetError.notFound()
-              : new SetError("forbidden", "the address leads to you, so it is there"));
+              : new SetError(
+                  "forbidden",
+                  "the identity of an address that is delivered to you cannot be deleted"));
       return CompletableFuture.completedStage(null);
     }
     return store(context, id, Optional.empty())
@@ -212,7 +217,8 @@ final class IdentitySet implements JmapMethod {
             });
     return wrong.isEmpty()
         ? Optional.empty()
-        : Optional.of(SetError.invalidProperties("this cannot be set so", wrong));
+        : Optional.of(
+            SetError.invalidProperties("this property cannot be set to this value", wrong));
   }
 
   private static CompletionStage<Void> store(

@@ -69,7 +69,9 @@ final class SubmissionQuery implements JmapMethod {
     return switch (property) {
       case "emailId", "threadId" -> Comparator.comparing(each -> each.path(property).asText());
       case "sentAt", "sendAt" -> Comparator.comparing(each -> each.path("sendAt").asText());
-      default -> throw new JmapMethodException("unsupportedSort", "not by " + property);
+      default ->
+          throw new JmapMethodException(
+              "unsupportedSort", "submissions cannot be sorted by " + property);
     };
   }
 
@@ -88,7 +90,7 @@ final class SubmissionQuery implements JmapMethod {
       case "threadIds" -> among("threadId", value);
       case "undoStatus" -> {
         if (!value.isTextual()) {
-          throw JmapMethodException.invalidArguments("undoStatus must be a text");
+          throw JmapMethodException.invalidArguments("undoStatus must be a string");
         }
         yield submission -> submission.path(name).equals(value);
       }
@@ -101,7 +103,8 @@ final class SubmissionQuery implements JmapMethod {
         yield submission -> !sendAt(submission).isBefore(time);
       }
       default ->
-          throw new JmapMethodException("unsupportedFilter", "there is no condition " + name);
+          throw new JmapMethodException(
+              "unsupportedFilter", "unsupported filter condition " + name);
     };
   }
 
@@ -122,7 +125,7 @@ final class SubmissionQuery implements JmapMethod {
     try {
       return Instant.parse(value.asText());
     } catch (DateTimeParseException e) {
-      throw JmapMethodException.invalidArguments("a date is written as 2026-01-02T03:04:05Z");
+      throw JmapMethodException.invalidArguments("a date must have the form 2026-01-02T03:04:05Z");
     }
   }
 }

@@ -83,7 +83,8 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
   /** Each once; those that are no addresses are all named (RFC 8621 7.5). */
   private static Set<MailAddress> recipients(List<String> texts) {
     if (texts.isEmpty()) {
-      throw new InvalidSubmissionException(new SetError("noRecipients", "nobody is to get it"));
+      throw new InvalidSubmissionException(
+          new SetError("noRecipients", "the message has no recipients"));
     }
     List<String> wrong =
         texts.stream().filter(text -> DirectSubmission.address(text).isEmpty()).toList();
@@ -91,7 +92,7 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
       ObjectNode details = JmapJson.object();
       details.set("invalidRecipients", JmapJson.strings(wrong));
       throw new InvalidSubmissionException(
-          new SetError("invalidRecipients", "some have no address", details));
+          new SetError("invalidRecipients", "some recipients are not valid addresses", details));
     }
     Set<MailAddress> recipients = new LinkedHashSet<>();
     texts.forEach(text -> recipients.add(address(text)));
@@ -104,7 +105,7 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
             () ->
                 new InvalidSubmissionException(
                     SetError.invalidProperties(
-                        "'" + text + "' is no address", List.of("envelope"))));
+                        "'" + text + "' is not a valid address", List.of("envelope"))));
   }
 
   /** RFC 4865 3: HOLDFOR seconds, or HOLDUNTIL a time. */
@@ -118,7 +119,8 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
         sendAt = Instant.parse(parameters.get("HOLDUNTIL"));
       }
     } catch (NumberFormatException | DateTimeParseException e) {
-      throw new InvalidSubmissionException(invalid("HOLDFOR is seconds, HOLDUNTIL a time in UTC"));
+      throw new InvalidSubmissionException(
+          invalid("HOLDFOR must be a number of seconds, HOLDUNTIL a time in UTC"));
     }
     if (Duration.between(now, sendAt).compareTo(SubmissionCapability.MAX_DELAYED_SEND) > 0) {
       throw new InvalidSubmissionException(
@@ -134,8 +136,7 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
     Map<String, String> parameters = new HashMap<>();
     for (Map.Entry<String, JsonNode> each : address.path("parameters").properties()) {
       if (!known.contains(each.getKey())) {
-        throw new InvalidSubmissionException(
-            invalid("there is no parameter " + each.getKey() + " here"));
+        throw new InvalidSubmissionException(invalid("unsupported parameter " + each.getKey()));
       }
       parameters.put(each.getKey(), each.getValue().asText());
     }
@@ -167,7 +168,6 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
         .orElseThrow(
             () ->
                 new InvalidSubmissionException(
-                    SetError.invalidProperties(
-                        "there is no such identity", List.of("identityId"))));
+                    SetError.invalidProperties("no such identity", List.of("identityId"))));
   }
 }

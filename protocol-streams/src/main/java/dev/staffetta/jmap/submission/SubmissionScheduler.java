@@ -87,7 +87,7 @@ public final class SubmissionScheduler {
 
   private static MailAddress address(String text) {
     return DirectSubmission.address(text)
-        .orElseThrow(() -> new IllegalStateException("noted as an address: " + text));
+        .orElseThrow(() -> new IllegalStateException("invalid stored address: " + text));
   }
 
   /** {@code S} and the id of the sending. */
@@ -154,7 +154,8 @@ public final class SubmissionScheduler {
               if (why.isEmpty()) {
                 return CompletableFuture.<Void>failedStage(failure);
               }
-              LOG.info("{} of {} cannot be sent: {}", submission.path("id"), account, why.get());
+              LOG.info(
+                  "cannot send submission {} of {}: {}", submission.path("id"), account, why.get());
               return tell(account, submission, why.get())
                   .thenCompose(told -> done(account, submission, "550 5.0.0 " + why.get()));
             })
@@ -170,7 +171,7 @@ public final class SubmissionScheduler {
     }
     Refusal refusal = Refusal.of(failure);
     return refusal.code() == Refusal.Code.NONEXISTENT
-        ? Optional.of("the mail is there no more")
+        ? Optional.of("the email no longer exists")
         : Optional.empty();
   }
 

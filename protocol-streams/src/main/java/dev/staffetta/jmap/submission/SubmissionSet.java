@@ -168,13 +168,13 @@ final class SubmissionSet implements JmapMethod {
             .toList();
     if (!others.isEmpty()) {
       throw new SubmissionRequest.InvalidSubmissionException(
-          SetError.invalidProperties("it is not the client's to set", others));
+          SetError.invalidProperties("this property cannot be set by the client", others));
     }
   }
 
   private static SubmissionRequest.InvalidSubmissionException noSuchMail() {
     return new SubmissionRequest.InvalidSubmissionException(
-        SetError.invalidProperties("there is no such mail", List.of("emailId")));
+        SetError.invalidProperties("no such email", List.of("emailId")));
   }
 
   private static CompletionStage<ObjectNode> send(ObjectNode submission, JmapCallContext context) {
@@ -224,7 +224,8 @@ final class SubmissionSet implements JmapMethod {
               SubmissionLog log = SubmissionLog.read(note);
               if (due.isPresent() && log.pendingCount() >= SubmissionLog.MAX_PENDING) {
                 throw new SubmissionRequest.InvalidSubmissionException(
-                    new SetError("rateLimit", "too many mails wait to be sent already"));
+                    new SetError(
+                        "rateLimit", "too many messages are already scheduled for sending"));
               }
               log.put(submission);
               return new AccountNoteStore.Change<>(log.toNote(), due, submission);
@@ -250,11 +251,12 @@ final class SubmissionSet implements JmapMethod {
               }
               if (!changes.equals(CANCEL)) {
                 throw new SubmissionRequest.InvalidSubmissionException(
-                    SetError.invalidProperties("only undoStatus can be canceled", names(changes)));
+                    SetError.invalidProperties(
+                        "only undoStatus can be changed, and only to canceled", names(changes)));
               }
               if (!SubmissionLog.isPending(there)) {
                 throw new SubmissionRequest.InvalidSubmissionException(
-                    new SetError("cannotUnsend", "it is sent already"));
+                    new SetError("cannotUnsend", "the message has already been sent"));
               }
               log.put(there.deepCopy().put("undoStatus", "canceled"));
               return there;
@@ -284,7 +286,7 @@ final class SubmissionSet implements JmapMethod {
               ObjectNode there = log.find(id).orElseThrow(SubmissionSet::notFound);
               if (SubmissionLog.isPending(there) || there.has("isSending")) {
                 throw new SubmissionRequest.InvalidSubmissionException(
-                    new SetError("forbidden", "it waits to be sent; cancel it first"));
+                    new SetError("forbidden", "the submission is pending; cancel it first"));
               }
               log.remove(id);
               return there;

@@ -51,13 +51,13 @@ final class VacationResponse {
             .filter(name -> !PROPERTIES.contains(name))
             .toList();
     if (!unknown.isEmpty()) {
-      throw SetErrorException.invalid("there is no such property", unknown.toArray(String[]::new));
+      throw SetErrorException.invalid("unknown property", unknown.toArray(String[]::new));
     }
     if (!wanted.path("id").asText().equals(ID)) {
-      throw SetErrorException.invalid("it stays", "id");
+      throw SetErrorException.invalid("this property cannot be changed", "id");
     }
     if (!wanted.path("isEnabled").isBoolean()) {
-      throw SetErrorException.invalid("it must be true or false", "isEnabled");
+      throw SetErrorException.invalid("must be true or false", "isEnabled");
     }
     return new VacationSettings(
         wanted.path("isEnabled").booleanValue(),
@@ -71,7 +71,7 @@ final class VacationResponse {
   private static Optional<String> text(ObjectNode object, String name) {
     JsonNode value = object.path(name);
     if (!value.isNull() && !value.isTextual()) {
-      throw SetErrorException.invalid("it must be a text, or null", name);
+      throw SetErrorException.invalid("must be a string or null", name);
     }
     return Optional.ofNullable(value.textValue());
   }
@@ -88,8 +88,7 @@ final class VacationResponse {
               } catch (DateTimeParseException e) {
                 // The same answer.
               }
-              throw SetErrorException.invalid(
-                  "it must be a date such as 2026-01-02T03:04:05Z", name);
+              throw SetErrorException.invalid("must be a date such as 2026-01-02T03:04:05Z", name);
             });
   }
 }

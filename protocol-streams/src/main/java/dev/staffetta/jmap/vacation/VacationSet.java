@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 /** {@code VacationResponse/set} (RFC 8621 8.2). */
 final class VacationSet implements JmapMethod {
   private static final SetError SINGLETON =
-      new SetError("singleton", "there is one, and it stays; change it");
+      new SetError("singleton", "VacationResponse is a singleton and can only be updated");
 
   @Override
   public String name() {

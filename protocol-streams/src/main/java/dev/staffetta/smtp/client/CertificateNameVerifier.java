@@ -26,8 +26,7 @@ public final class CertificateNameVerifier {
     boolean isGood =
         presented.stream().anyMatch(name -> wanted.stream().anyMatch(w -> matches(name, w)));
     if (!isGood) {
-      throw new CertificateException(
-          "the certificate is for " + presented + ", and not for " + wanted);
+      throw new CertificateException("the certificate is for " + presented + ", not for " + wanted);
     }
   }
 

@@ -37,7 +37,7 @@ final class HopTls {
       engine = Optional.of(made);
       return made;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no TLS", e);
+      throw new IllegalStateException("TLS is not available in this JDK", e);
     }
   }
 
@@ -57,7 +57,7 @@ final class HopTls {
   String failure(String why) {
     return trust
         .refusal()
-        .map(refusal -> "the certificate was refused: " + refusal)
+        .map(refusal -> "the certificate was rejected: " + refusal)
         .orElse("TLS failed: " + why);
   }
 

@@ -85,7 +85,7 @@ final class HopTrustManager extends X509ExtendedTrustManager {
     try {
       checkNames(chain, keyExchange);
     } catch (CertificateException e) {
-      LOG.debug("a certificate that is not good is only noted: {}", e.getMessage());
+      LOG.debug("certificate verification failed, continuing anyway: {}", e.getMessage());
     }
   }
 
@@ -137,7 +137,7 @@ final class HopTrustManager extends X509ExtendedTrustManager {
   }
 
   private static CertificateException noClient() {
-    return new CertificateException("this is the client's side");
+    return new CertificateException("this trust manager does not verify client certificates");
   }
 
   @Override

@@ -131,7 +131,7 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
           transaction.decideRest(
               Result.TEMPORARY, reply.remote(), transaction.scopeOfLoss(), false));
     } else if (reply.isIntermediate() != (due.verb() == Verb.DATA && reply.code() < 400)) {
-      outOfSync(turn, "it answered " + reply.code() + " to " + name(due));
+      outOfSync(turn, "the server replied " + reply.code() + " to " + name(due));
     } else {
       answered(turn, due, transaction.afterReply(), reply);
     }
@@ -266,7 +266,7 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
       lost(
           turn,
           transaction,
-          "it answered " + reply.code() + " before it had the whole message",
+          "the server replied " + reply.code() + " before the end of the message",
           true);
     } else {
       close(turn, transaction.decideRest(result(reply), reply.remote(), Scope.MESSAGE, false));
@@ -307,7 +307,7 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
   @Override
   public void unreadable(SmtpClientStepBuilder turn, String why) {
     RemoteReply reply =
-        new RemoteReply(0, "4.3.0", "the message could not be read from the store here: " + why);
+        new RemoteReply(0, "4.3.0", "the message could not be read from local storage: " + why);
     close(turn, transaction.decideRest(Result.TEMPORARY, reply, Scope.MESSAGE, false));
   }
 

@@ -64,7 +64,7 @@ final class MessageDataEncoder {
             (left, chunk) -> {
               long then = left - chunk.size();
               if (then < 0 || (chunk.isEmpty() && then != 0)) {
-                throw new IllegalStateException("the message is not of " + size + " octets");
+                throw new IllegalStateException("the message size is not " + size + " octets");
               }
               if (then == 0) {
                 last.run();

@@ -28,7 +28,7 @@ final class ServerLimitChecker {
             transaction.decide(
                 i,
                 Result.PERMANENT,
-                ours("5.1.3", "the recipient's address cannot be written in SMTP"),
+                ours("5.1.3", "the recipient's address is not valid in SMTP"),
                 Scope.RECIPIENT,
                 false);
       } else if (!SmtpCommandWriter.isAscii(transaction.recipient(i))
@@ -39,8 +39,8 @@ final class ServerLimitChecker {
                 Result.PERMANENT,
                 ours(
                     "5.6.7",
-                    "the recipient's address is not of ASCII, and the server does not offer"
-                        + " SMTPUTF8"),
+                    "the recipient's address is not ASCII, and the server does not"
+                        + " offer SMTPUTF8"),
                 Scope.RECIPIENT,
                 false);
       }
@@ -57,41 +57,41 @@ final class ServerLimitChecker {
       return Optional.of(
           ours(
               "5.7.30",
-              "the sender requires TLS all the way (REQUIRETLS), and the server does not offer"
-                  + " that"));
+              "the sender requires TLS on every hop (REQUIRETLS), and the server"
+                  + " does not offer REQUIRETLS"));
     }
     if (maxSize.isPresent() && mail.size() > maxSize.getAsLong()) {
       return Optional.of(
           ours(
               "5.3.4",
-              "the message is of "
+              "the message size is "
                   + mail.size()
-                  + " octets, and the server takes "
+                  + " octets, and the server accepts "
                   + maxSize.getAsLong()
                   + " at most"));
     }
     if (!mail.reversePath().map(SmtpCommandWriter::isValid).orElse(true)) {
-      return Optional.of(ours("5.1.7", "the sender's address cannot be written in SMTP"));
+      return Optional.of(ours("5.1.7", "the sender's address is not valid in SMTP"));
     }
     if (!offered.hasUtf8() && !mail.reversePath().map(SmtpCommandWriter::isAscii).orElse(true)) {
       return Optional.of(
           ours(
               "5.6.7",
-              "the sender's address is not of ASCII, and the server does not offer SMTPUTF8"));
+              "the sender's address is not ASCII, and the server does not offer" + " SMTPUTF8"));
     }
     if (!offered.hasUtf8() && mail.options().isUtf8() && !content.isHeaderAscii()) {
       return Optional.of(
           ours(
               "5.6.7",
-              "the message's header is not of ASCII, and the server does not offer SMTPUTF8"));
+              "the message's header is not ASCII, and the server does not offer" + " SMTPUTF8"));
     }
     if (!offered.hasEightBit() && !(content.isHeaderAscii() && content.isBodyAscii())) {
       return Optional.of(
           ours(
               "5.6.3",
-              "the message has characters that are not of ASCII, the server does not offer"
-                  + " 8BITMIME, and they cannot be encoded: "
-                  + content.obstacle().orElse("its header is not of ASCII")));
+              "the message has 8-bit content, the server does not offer 8BITMIME,"
+                  + " and it cannot be converted to 7-bit: "
+                  + content.obstacle().orElse("its header is not ASCII")));
     }
     return Optional.empty();
   }

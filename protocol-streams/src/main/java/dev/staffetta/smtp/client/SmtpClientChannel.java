@@ -107,7 +107,7 @@ final class SmtpClientChannel implements MailTransport.Channel {
   public CompletionStage<List<RecipientOutcome>> send(OutboundMessage mail) {
     PendingSend next = new PendingSend(mail, new CompletableFuture<>());
     if (!sending.compareAndSet(Optional.empty(), Optional.of(next))) {
-      throw new IllegalStateException("one message at a time, and another is under way");
+      throw new IllegalStateException("another message is already being sent on this connection");
     }
     whenListening().thenAccept(events -> events.accept(SmtpClientSession.send(mail)));
     if (isGone) {

@@ -12,7 +12,9 @@ sealed interface SmtpClientInputHandler
         SmtpClientInputHandler.Closed {
   /** Takes the reply; here it was not asked for: it says that it closes, or has lost count. */
   default void on(SmtpClientStepBuilder turn, ServerReply reply) {
-    end(turn, new CloseReason("it said unasked: " + reply.remote(), false, false));
+    end(
+        turn,
+        new CloseReason("unsolicited reply from the server: " + reply.remote(), false, false));
   }
 
   /** The server speaks while a message is still being sent. */

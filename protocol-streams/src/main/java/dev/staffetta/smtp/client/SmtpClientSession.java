@@ -87,8 +87,7 @@ final class SmtpClientSession
       if (reading instanceof SmtpClientInputHandler.Idle) {
         turn.quit();
       } else if (!(reading instanceof SmtpClientInputHandler.Quitting)) {
-        reading.end(
-            turn, new CloseReason("the connection was closed from this side", false, false));
+        reading.end(turn, new CloseReason("the connection was closed locally", false, false));
       }
     };
   }
@@ -99,7 +98,7 @@ final class SmtpClientSession
       SmtpClientInputHandler reading = turn.state().reading();
       String limit = reading.timeout(turn.rules().settings()).toString().substring("PT".length());
       reading.outOfSync(
-          turn, reading.awaited() + " did not come within " + limit.toLowerCase(Locale.ROOT));
+          turn, reading.awaited() + " was not received within " + limit.toLowerCase(Locale.ROOT));
     };
   }
 

@@ -180,8 +180,8 @@ record SmtpClientTransaction(
         .map(
             verb ->
                 switch (verb) {
-                  case RSET, MAIL, RCPT, DATA -> "the answer to " + verb;
-                  case END, LONE_DOT -> "the answer to the message";
+                  case RSET, MAIL, RCPT, DATA -> "the reply to " + verb;
+                  case END, LONE_DOT -> "the reply to the message";
                 })
         .orElse("anything");
   }

@@ -24,7 +24,7 @@ record SmtpHandshakeHandler(
   /** The first one. */
   static final SmtpHandshakeHandler GREETING =
       new SmtpHandshakeHandler(
-          "its greeting",
+          "the server greeting",
           Stage.GREETING,
           RelayClientSettings::greeting,
           SmtpHandshakeHandler::greeted);
@@ -54,7 +54,7 @@ record SmtpHandshakeHandler(
       Continuation<SmtpClientStepBuilder, ServerReply> then) {
     turn.sendCommands(command);
     turn.expect(
-        new SmtpHandshakeHandler("the answer to " + verb, stage, RelayClientSettings::hello, then));
+        new SmtpHandshakeHandler("the reply to " + verb, stage, RelayClientSettings::hello, then));
   }
 
   private static void greeted(SmtpClientStepBuilder turn, ServerReply reply) {
@@ -124,7 +124,7 @@ record SmtpHandshakeHandler(
     }
     NextHop.AuthCredentials login = turn.rules().hop().login().get();
     if (!turn.state().isTls()) {
-      failed(turn, Stage.LOGIN, "4.7.11", "a password is not sent without TLS, which there is not");
+      failed(turn, Stage.LOGIN, "4.7.11", "authentication requires TLS, which is not active");
     } else if (turn.state().offered().hasAuthMechanism("PLAIN")) {
       ask(
           turn,
@@ -175,8 +175,7 @@ record SmtpHandshakeHandler(
         stage,
         reply.code() >= 400
             ? remote
-            : new RemoteReply(
-                reply.code(), "4.5.0", "not an answer to expect here: " + remote.text()),
+            : new RemoteReply(reply.code(), "4.5.0", "unexpected reply: " + remote.text()),
         reply.code() != ServerReply.CLOSING);
   }
 

@@ -78,14 +78,14 @@ final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
       text = text.substring(0, text.length() - 1);
     }
     if (!isReplyLine(text)) {
-      return garble("'" + shown(text) + "', which is no answer of SMTP");
+      return garble("'" + shown(text) + "', which is not an SMTP reply");
     }
     int its = Integer.parseInt(text.substring(0, CODE_LENGTH));
     if (!lines.isEmpty() && its != code) {
-      return garble("one answer with the codes " + code + " and " + its);
+      return garble("a multi-line reply with the codes " + code + " and " + its);
     }
     if (lines.size() == maxLines) {
-      return garble("an answer of more than " + maxLines + " lines");
+      return garble("a reply of more than " + maxLines + " lines");
     }
     code = its;
     lines.add(text.length() > CODE_LENGTH ? text.substring(CODE_LENGTH + 1) : "");
@@ -111,7 +111,7 @@ final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
   }
 
   private Optional<SmtpReplyFrame> garble(String what) {
-    garbled = Optional.of(new SmtpReplyFrame.Garbled("it sent " + what));
+    garbled = Optional.of(new SmtpReplyFrame.Garbled("the server sent " + what));
     return garbled;
   }
 
@@ -123,7 +123,7 @@ final class SmtpReplyFramer implements Framer<SmtpReplyFrame> {
 
   @Override
   public void mode(Mode mode) {
-    throw new IllegalArgumentException("not a mode of answers: " + mode);
+    throw new IllegalArgumentException("not an SMTP reply framing mode: " + mode);
   }
 
   @Override

@@ -66,9 +66,9 @@ public final class SmtpTransport implements MailTransport {
           .filter(X509TrustManager.class::isInstance)
           .map(X509TrustManager.class::cast)
           .findFirst()
-          .orElseThrow(() -> new IllegalStateException("this Java trusts no authorities"));
+          .orElseThrow(() -> new IllegalStateException("this JDK has no trusted CAs"));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no trusted authorities", e);
+      throw new IllegalStateException("cannot load the trusted CAs of this JDK", e);
     }
   }
 
@@ -122,6 +122,6 @@ public final class SmtpTransport implements MailTransport {
     return new HopFailedException(
         Stage.CONNECT,
         new RemoteReply(
-            0, "4.4.1", "no connection to " + hop.host() + " " + hop.address() + ": " + why));
+            0, "4.4.1", "cannot connect to " + hop.host() + " " + hop.address() + ": " + why));
   }
 }

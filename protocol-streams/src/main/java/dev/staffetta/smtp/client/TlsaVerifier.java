@@ -25,7 +25,7 @@ final class TlsaVerifier {
   static void check(List<X509Certificate> chain, HopSecurity security) throws CertificateException {
     CertificateException failure =
         new CertificateException(
-            "none of the " + security.tlsa().size() + " TLSA records is of the certificate");
+            "none of the " + security.tlsa().size() + " TLSA records matches the certificate");
     for (Tlsa record : security.tlsa()) {
       try {
         if (record.usage() == END_ENTITY && matches(record, chain.get(0))) {
@@ -102,7 +102,9 @@ final class TlsaVerifier {
       CertPathValidator.getInstance("PKIX").validate(path, parameters);
     } catch (GeneralSecurityException e) {
       throw new CertificateException(
-          "the certificate is not good by the trust anchor of the TLSA record: " + e.getMessage(),
+          "the certificate does not validate against the trust anchor of the TLSA"
+              + " record: "
+              + e.getMessage(),
           e);
     }
   }

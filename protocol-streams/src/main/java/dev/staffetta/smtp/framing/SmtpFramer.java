@@ -70,7 +70,7 @@ public final class SmtpFramer implements Framer<SmtpFrame> {
     } else if (mode instanceof SmtpFramingMode.SkippedBdatChunk skipped) {
       cutter = new BdatDecoder(skipped.octets(), false, false);
     } else {
-      throw new IllegalArgumentException("not a mode of SMTP: " + mode);
+      throw new IllegalArgumentException("not an SMTP framing mode: " + mode);
     }
   }
 

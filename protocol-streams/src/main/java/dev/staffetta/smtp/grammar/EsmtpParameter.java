@@ -20,7 +20,8 @@ record EsmtpParameter(String keyword, boolean hasValue, String value) {
     Set<String> seen = new HashSet<>();
     while (!text.atEnd()) {
       if (text.takeWhile(c -> c == ' ').isEmpty()) {
-        throw syntaxError("parameters are divided from the address and each other by a space");
+        throw syntaxError(
+            "parameters must be separated from the address and each other by a space");
       }
       String keyword = text.takeWhile(c -> c > ' ' && c != '=').toUpperCase(Locale.ROOT);
       boolean hasValue = text.skip('=');
@@ -35,7 +36,7 @@ record EsmtpParameter(String keyword, boolean hasValue, String value) {
 
   void requireNoValue() throws SmtpSyntaxException {
     if (hasValue) {
-      throw syntaxError(keyword + " has no value");
+      throw syntaxError(keyword + " does not accept a value");
     }
   }
 

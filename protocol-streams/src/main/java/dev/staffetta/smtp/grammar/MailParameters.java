@@ -91,7 +91,7 @@ public record MailParameters(
     if (value.isEmpty()
         || value.length() > MAX_SIZE_DIGITS
         || !value.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw EsmtpParameter.syntaxError("SIZE= is followed by a number of octets");
+      throw EsmtpParameter.syntaxError("SIZE= requires a number of octets");
     }
     return value.length() > 18 ? Long.MAX_VALUE : Long.parseLong(value);
   }
@@ -100,8 +100,9 @@ public record MailParameters(
     return switch (value.toUpperCase(Locale.ROOT)) {
       case "7BIT" -> false;
       case "8BITMIME" -> true;
-      case "BINARYMIME" -> throw new SmtpSyntaxException(555, "5.5.4", "BINARYMIME is not offered");
-      default -> throw EsmtpParameter.syntaxError("BODY= is followed by 7BIT or 8BITMIME");
+      case "BINARYMIME" ->
+          throw new SmtpSyntaxException(555, "5.5.4", "BINARYMIME is not supported");
+      default -> throw EsmtpParameter.syntaxError("BODY= must be 7BIT or 8BITMIME");
     };
   }
 
@@ -109,26 +110,25 @@ public record MailParameters(
     return switch (value.toUpperCase(Locale.ROOT)) {
       case "FULL" -> Returned.FULL;
       case "HDRS" -> Returned.HDRS;
-      default -> throw EsmtpParameter.syntaxError("RET= is followed by FULL or HDRS");
+      default -> throw EsmtpParameter.syntaxError("RET= must be FULL or HDRS");
     };
   }
 
   private static String envelopeId(String value) throws SmtpSyntaxException {
     if (value.length() > MAX_ENVELOPE_ID) {
-      throw EsmtpParameter.syntaxError("ENVID= has at most " + MAX_ENVELOPE_ID + " characters");
+      throw EsmtpParameter.syntaxError(
+          "ENVID= may have at most " + MAX_ENVELOPE_ID + " characters");
     }
     return XtextDecoder.decode(value)
         .filter(XtextDecoder::isPrintable)
         .filter(SmtpPathSyntax::isAscii)
         .orElseThrow(
-            () ->
-                EsmtpParameter.syntaxError(
-                    "ENVID= is followed by printable ASCII characters in xtext"));
+            () -> EsmtpParameter.syntaxError("ENVID= must be printable ASCII characters in xtext"));
   }
 
   private static void requireAuth(String value) throws SmtpSyntaxException {
     if (!value.equals("<>") && XtextDecoder.decode(value).isEmpty()) {
-      throw EsmtpParameter.syntaxError("AUTH= is followed by <> or an address in xtext");
+      throw EsmtpParameter.syntaxError("AUTH= must be <> or an address in xtext");
     }
   }
 }

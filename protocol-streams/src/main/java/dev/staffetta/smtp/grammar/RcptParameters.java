@@ -42,11 +42,11 @@ final class RcptParameters {
                 case "DELAY" -> Notify.DELAY;
                 default ->
                     throw EsmtpParameter.syntaxError(
-                        "NOTIFY= is followed by NEVER alone, or SUCCESS, FAILURE, DELAY with"
-                            + " commas");
+                        "NOTIFY= must be NEVER, or a comma-separated list of"
+                            + " SUCCESS, FAILURE and DELAY");
               });
       if (!isNew) {
-        throw EsmtpParameter.syntaxError("NOTIFY= names a report twice");
+        throw EsmtpParameter.syntaxError("NOTIFY= has a duplicate value");
       }
     }
     return reports;
@@ -56,13 +56,12 @@ final class RcptParameters {
   private static String originalRecipient(String value) throws SmtpSyntaxException {
     if (value.length() > MAX_ORIGINAL_RECIPIENT) {
       throw EsmtpParameter.syntaxError(
-          "ORCPT= has at most " + MAX_ORIGINAL_RECIPIENT + " characters");
+          "ORCPT= may have at most " + MAX_ORIGINAL_RECIPIENT + " characters");
     }
     int semicolon = value.indexOf(';');
     String type = value.substring(0, Math.max(semicolon, 0));
     if (type.isEmpty() || !type.chars().allMatch(RcptParameters::isAtom)) {
-      throw EsmtpParameter.syntaxError(
-          "ORCPT= is followed by the type of an address and a semicolon");
+      throw EsmtpParameter.syntaxError("ORCPT= must begin with an address type and a semicolon");
     }
     String encoded = value.substring(semicolon + 1);
     Optional<String> address =
@@ -73,7 +72,8 @@ final class RcptParameters {
         + ";"
         + address
             .filter(XtextDecoder::isPrintable)
-            .orElseThrow(() -> EsmtpParameter.syntaxError("ORCPT= is no address in xtext"));
+            .orElseThrow(
+                () -> EsmtpParameter.syntaxError("ORCPT= is not a valid address in xtext"));
   }
 
   private static boolean isAtom(int c) {

@@ -124,7 +124,7 @@ public final class SmtpCommandParser {
   private static SmtpCommand withoutParameters(
       SmtpCommand command, String verb, CommandLineCursor text) throws SmtpSyntaxException {
     if (!text.atEnd()) {
-      throw parameterFault(verb + " has no parameters");
+      throw parameterFault(verb + " does not accept parameters");
     }
     return command;
   }
@@ -160,7 +160,7 @@ public final class SmtpCommandParser {
 
   private static SmtpCommand vrfy(CommandLineCursor text) throws SmtpSyntaxException {
     if (text.atEnd()) {
-      throw parameterFault("VRFY is followed by a name or an address");
+      throw parameterFault("VRFY requires a name or an address");
     }
     return new SmtpCommand.Vrfy();
   }

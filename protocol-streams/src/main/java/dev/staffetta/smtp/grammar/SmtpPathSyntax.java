@@ -66,7 +66,7 @@ public final class SmtpPathSyntax {
 
   private MailAddress path() throws SmtpSyntaxException {
     if (text.atEnd()) {
-      throw fault("an address must follow: <local-part@domain>");
+      throw fault("expected an address: <local-part@domain>");
     }
     boolean isInBrackets = text.skip('<');
     if (isInBrackets && text.isAt('@')) {
@@ -83,12 +83,12 @@ public final class SmtpPathSyntax {
   private void sourceRoute() throws SmtpSyntaxException {
     do {
       if (!text.skip('@')) {
-        throw fault("a source route is @domain,@domain: before the address");
+        throw fault("a source route must be @domain,@domain: before the address");
       }
       domain();
     } while (text.skip(','));
     if (!text.skip(':')) {
-      throw fault("a source route ends with ':'");
+      throw fault("a source route must end with ':'");
     }
   }
 
@@ -146,7 +146,7 @@ public final class SmtpPathSyntax {
     if (!isAscii(domain)) {
       domain = DomainName.normalize(domain);
       if (!isAscii(domain)) {
-        throw fault("the domain is no internationalized domain name");
+        throw fault("the domain is not a valid internationalized domain name");
       }
     }
     if (domain.length() > MAX_DOMAIN) {
@@ -183,7 +183,7 @@ public final class SmtpPathSyntax {
     text.skip('[');
     String literal = text.takeWhile(c -> c != ']' && c != '>');
     if (!text.skip(']') || !AddressLiteral.isValid(literal)) {
-      throw fault("an address literal is [1.2.3.4] or [IPv6:2001:db8::1]");
+      throw fault("an address literal must have the form [1.2.3.4] or [IPv6:2001:db8::1]");
     }
     return "[" + literal.toLowerCase(Locale.ROOT) + "]";
   }

@@ -62,7 +62,9 @@ public final class AuthorVerifier {
           checked
               .thenCompose(before -> isNobodyElse(address, account))
               .thenAccept(
-                  isSo -> require(isSo, "a name in " + field.name() + " is <", address, account));
+                  isSo ->
+                      require(
+                          isSo, "a display name in " + field.name() + " is <", address, account));
     }
     return checked;
   }
@@ -91,9 +93,9 @@ public final class AuthorVerifier {
   /** Of an address, to follow its opening bracket: what is wrong, and which ones are right. */
   public static String notOwnedText(MailAddress address, AccountId account) {
     return printable(address.toString())
-        + ">, which is not yours; you may write as <"
+        + ">, which is not yours; you may send as <"
         + printable(account.address())
-        + ">, with +anything before its @, or as an alias that leads to you";
+        + ">, with an optional +tag before the @, or as one of your aliases";
   }
 
   /** In a reply nothing but ASCII may stand (RFC 6531 3.7.4.2), and nothing that ends its line. */

@@ -84,7 +84,7 @@ abstract sealed class IncomingHeaderFilter implements HeaderReader.Listener
   final void countHop(String field) {
     receivedFields += field.equals("received") ? 1 : 0;
     if (receivedFields > maxReceivedFields) {
-      throw new Refusal(Refusal.Code.LOOP, "too many hops, a mail loop");
+      throw new Refusal(Refusal.Code.LOOP, "too many hops, possible mail loop");
     }
   }
 

@@ -29,12 +29,10 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
   private static final int MAX_AUTHOR_FIELDS = 50;
 
   private static final SmtpReply MANY_FROM =
-      SmtpReply.of(
-          554, "5.6.0", "the message has more than one From field (RFC 5322 3.6); leave one");
+      SmtpReply.of(554, "5.6.0", "the message has more than one From field (RFC 5322 3.6)");
 
   private static final SmtpReply TOO_LONG =
-      SmtpReply.of(
-          550, "5.7.1", "From, Sender or Resent-From is too long to read all whom it names");
+      SmtpReply.of(550, "5.7.1", "From, Sender or Resent-From is too long to be verified");
 
   private static final SmtpReply BARE_CR =
       SmtpReply.of(554, "5.6.0", "the header has a CR without an LF (RFC 5322 2.2)");

@@ -22,11 +22,12 @@ record MessageDataHandler(
     SmtpTransaction transaction, ReceiveProgress intake, Optional<SmtpCommand.Bdat> bdat)
     implements SmtpInputHandler {
   private static final SmtpReply NO_ROOM =
-      SmtpReply.of(452, "4.3.1", "no room for it now, try again later");
+      SmtpReply.of(452, "4.3.1", "insufficient storage, try again later");
 
   private static final SmtpReply BARE_CR_OR_LF =
       SmtpReply.of(554, "5.6.0", "the message has a CR or LF that is not part of a CRLF");
-  private static final SmtpReply LOOP = SmtpReply.of(554, "5.4.6", "too many hops, a mail loop");
+  private static final SmtpReply LOOP =
+      SmtpReply.of(554, "5.4.6", "too many hops, possible mail loop");
 
   /**
    * Begins a message: the spool takes our trace fields first (RFC 5321 4.4), so that a client is
@@ -157,7 +158,7 @@ record MessageDataHandler(
     return switch (refusal.code()) {
       case UNAVAILABLE -> SmtpReply.of(451, "4.3.0", "cannot deliver now, try again later");
       case INUSE -> SmtpReply.of(450, "4.2.0", "a mailbox is in use, try again later");
-      case NONEXISTENT -> SmtpReply.of(550, "5.1.1", "a recipient does not exist any more");
+      case NONEXISTENT -> SmtpReply.of(550, "5.1.1", "a recipient no longer exists");
       case OVERQUOTA, LIMIT -> SmtpReply.of(552, "5.2.2", "a recipient's mailbox is full");
       case TOOBIG -> SmtpCommandHandler.tooBig(turn);
       case LOOP -> SmtpReply.of(554, "5.4.6", refusal.getMessage());

@@ -71,13 +71,13 @@ final class RcptHandler {
     turn.emit(
         refusal.code() == Refusal.Code.LIMIT
             ? SmtpReply.of(450, "4.7.1", refusal.getMessage() + ", try again later")
-            : SmtpReply.of(451, "4.3.0", "cannot look the recipient up now, try again later"));
+            : SmtpReply.of(451, "4.3.0", "temporary recipient lookup failure, try again later"));
   }
 
   private static SmtpReply unknown(MailAddress address) {
     return SmtpPathSyntax.isDotString(address.localPart())
         ? SmtpReply.of(550, "5.1.1", "no such mailbox here")
-        : SmtpReply.of(501, "5.1.3", "no mailbox here has such a local part");
+        : SmtpReply.of(501, "5.1.3", "invalid local part");
   }
 
   private void take(boolean isKnown) {
@@ -91,11 +91,13 @@ final class RcptHandler {
   private void takeReturn() {
     if (transaction.sender().isPresent()) {
       turn.refuseRecipient(
-          SmtpReply.of(550, "5.7.1", "this address takes reports only, from the null sender"));
+          SmtpReply.of(550, "5.7.1", "this address accepts only bounces, from the null sender"));
     } else if (transaction.asked().isEmpty() || transaction.hasAccount(address)) {
       take(transaction.hasAccount(address));
     } else {
-      turn.emit(SmtpReply.of(452, "4.5.3", "send this recipient's report by itself"));
+      turn.emit(
+          SmtpReply.of(
+              452, "4.5.3", "send the bounce for this recipient in a separate transaction"));
     }
   }
 
@@ -106,7 +108,7 @@ final class RcptHandler {
     } else if (turn.rules().relays()) {
       take(transaction.has(address));
     } else {
-      turn.emit(SmtpReply.of(451, "4.4.4", "mail to other servers cannot be sent from here yet"));
+      turn.emit(SmtpReply.of(451, "4.4.4", "outbound mail is not available on this server"));
     }
   }
 }

@@ -37,7 +37,8 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
       case "PLAIN" -> begin(turn, Mechanism.PLAIN, "", auth.initialResponse());
       case "LOGIN" -> begin(turn, Mechanism.LOGIN, ASK_USER, auth.initialResponse());
       default ->
-          turn.protocolError(SmtpReply.of(504, "5.5.4", "the mechanisms are PLAIN and LOGIN"));
+          turn.protocolError(
+              SmtpReply.of(504, "5.5.4", "supported mechanisms are PLAIN and LOGIN"));
     }
   }
 
@@ -88,7 +89,8 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
     if (credentials.isEmpty()) {
       turn.protocolError(MALFORMED);
     } else if (credentials.get().isImpersonation()) {
-      turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", "nobody may act for another user here"));
+      turn.refuseAuthentication(
+          SmtpReply.of(535, "5.7.8", "logging in as another user (authzid) is not permitted"));
     } else {
       verify(turn, credentials.get().user(), credentials.get().password());
     }
@@ -120,7 +122,7 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
     if (refusal.code() == Refusal.Code.UNAVAILABLE) {
       turn.emit(SmtpReply.of(454, "4.7.0", "temporary authentication failure, try again later"));
     } else {
-      turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", "user or password is wrong"));
+      turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", "invalid user name or password"));
     }
   }
 

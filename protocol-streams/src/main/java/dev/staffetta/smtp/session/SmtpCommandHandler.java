@@ -24,7 +24,7 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   private static final SmtpReply NO_MAIL = SmtpReply.of(503, "5.5.1", "send MAIL first");
   private static final SmtpReply NO_RECIPIENTS = SmtpReply.of(554, "5.5.1", "no valid recipients");
   private static final SmtpReply UNDER_BDAT =
-      SmtpReply.of(503, "5.5.1", "a message is under way by BDAT; go on with it or send RSET");
+      SmtpReply.of(503, "5.5.1", "BDAT transfer in progress; continue it or send RSET");
 
   private final SmtpStepBuilder turn;
   private final SmtpState state;
@@ -81,7 +81,7 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
     } else if (lacksAuthentication()) {
       turn.protocolError(authenticationRequired());
     } else if (transaction.isPresent()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "a transaction is under way; send RSET first"));
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "transaction in progress; send RSET first"));
     } else if (needsUtf8(mail.sender()) && !mail.parameters().utf8()) {
       turn.protocolError(
           SmtpReply.of(553, "5.6.7", "this sender address needs the parameter SMTPUTF8"));
@@ -125,7 +125,7 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
           }
         },
         (t, refusal) ->
-            t.emit(SmtpReply.of(451, "4.3.0", "cannot check the sender now, try again later")));
+            t.emit(SmtpReply.of(451, "4.3.0", "temporary sender lookup failure, try again later")));
   }
 
   @Override
@@ -139,12 +139,14 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
       turn.protocolError(UNDER_BDAT);
     } else if (needsUtf8(recipient) && !transaction.get().utf8()) {
       turn.refuseRecipient(
-          SmtpReply.of(553, "5.6.7", "this address needs the parameter SMTPUTF8 at MAIL"));
+          SmtpReply.of(
+              553, "5.6.7", "this address needs the parameter SMTPUTF8 in the MAIL command"));
     } else if (recipient.isPresent() && transaction.get().has(recipient.get())) {
       turn.emit(RcptHandler.ACCEPTED);
     } else if (!transaction.get().hasRoom(turn.rules().settings().maxRecipients())) {
       // RFC 5321 4.5.3.1.10.
-      turn.emit(SmtpReply.of(452, "4.5.3", "too many recipients; send the rest in another mail"));
+      turn.emit(
+          SmtpReply.of(452, "4.5.3", "too many recipients; send the rest in another transaction"));
     } else {
       turn.ask(
           new RecipientLookup(recipient, state.account()),
@@ -210,7 +212,8 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
     if (lacksAuthentication()) {
       turn.protocolError(authenticationRequired());
     } else {
-      turn.emit(SmtpReply.of(252, "2.0.0", "cannot verify; send mail to it and see"));
+      turn.emit(
+          SmtpReply.of(252, "2.0.0", "cannot verify the user; send a message to attempt delivery"));
     }
   }
 
@@ -236,12 +239,12 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   @Override
   public void startTls() {
     if (state.tls()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "TLS is on already"));
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "TLS is already active"));
     } else if (!state.canStartTls()) {
-      turn.protocolError(SmtpReply.of(502, "5.5.1", "STARTTLS is not offered"));
+      turn.protocolError(SmtpReply.of(502, "5.5.1", "STARTTLS is not available"));
     } else {
       turn.endTransaction();
-      turn.emit(SmtpReply.of(220, "2.0.0", "go ahead"));
+      turn.emit(SmtpReply.of(220, "2.0.0", "ready to start TLS"));
       turn.emit(new SmtpOutput.StartTls());
       state.login().ifPresent(login -> turn.start(login.endEffect()));
       turn.state(turn.state().secured());
@@ -253,15 +256,17 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   public void auth(Auth auth) {
     if (!isSubmission()) {
       turn.protocolError(
-          SmtpReply.of(502, "5.5.1", "AUTH is not offered; mail is submitted on port 587"));
+          SmtpReply.of(502, "5.5.1", "AUTH is not available; submit mail on port 587"));
     } else if (state.hello().filter(Hello::extended).isEmpty()) {
       turn.protocolError(SmtpReply.of(503, "5.5.1", "send EHLO first"));
     } else if (state.account().isPresent()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "authenticated already"));
+      turn.protocolError(SmtpReply.of(503, "5.5.1", "already authenticated"));
     } else if (transaction.isPresent()) {
       turn.protocolError(SmtpReply.of(503, "5.5.1", "AUTH is not allowed in a transaction"));
     } else if (!state.isConfidential()) {
-      turn.protocolError(SmtpReply.of(538, "5.7.11", "start TLS before you send a password"));
+      turn.protocolError(
+          SmtpReply.of(
+              538, "5.7.11", "encryption required for authentication; send STARTTLS first"));
     } else {
       SaslExchange.begin(turn, auth);
     }
@@ -276,9 +281,9 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
     return SmtpReply.of(
         552,
         "5.3.4",
-        "a message may have "
+        "message too large: the limit is "
             + turn.rules().settings().maxMessageSizeInOctets()
-            + " octets, not more");
+            + " octets");
   }
 
   private boolean isSubmission() {
@@ -298,7 +303,9 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
     return SmtpReply.of(
         530,
         "5.7.0",
-        state.isConfidential() ? "authentication required" : "start TLS, then authenticate");
+        state.isConfidential()
+            ? "authentication required"
+            : "authentication required; send STARTTLS first");
   }
 
   private static boolean needsUtf8(Optional<MailAddress> address) {

@@ -7,7 +7,7 @@ import dev.staffetta.smtp.grammar.SmtpReply;
 /** Handles input while the session expects a command line. */
 record SmtpCommandLineHandler() implements SmtpInputHandler {
   static final SmtpReply BARE_CR_OR_LF =
-      SmtpReply.of(500, "5.5.2", "lines end with CRLF, not with CR or LF");
+      SmtpReply.of(500, "5.5.2", "lines must end with CRLF, not bare CR or LF");
 
   @Override
   public void on(SmtpStepBuilder turn, SmtpFrame frame) {

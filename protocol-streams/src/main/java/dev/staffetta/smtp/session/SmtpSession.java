@@ -49,7 +49,7 @@ final class SmtpSession
     return turn -> {
       if (lacksLogin(turn.state())
           && turn.now().isAfter(turn.state().since().plus(rules.settings().loginTimeout()))) {
-        turn.close(421, "4.4.2", "no login in time, closing");
+        turn.close(421, "4.4.2", "login timed out, closing");
       } else {
         turn.state().reading().on(turn, frame);
       }

@@ -211,7 +211,7 @@ public final class DirectSubmission {
         done -> {
           if (!wrong.isEmpty()) {
             throw new SubmissionRejectedException(
-                RejectionReason.RECIPIENTS, "nobody is there", wrong, 0);
+                RejectionReason.RECIPIENTS, "unknown recipients", wrong, 0);
           }
         });
   }

@@ -42,7 +42,7 @@ final class SelectorThread {
       watch.thread.start();
       return watch;
     } catch (IOException e) {
-      throw new UncheckedIOException("no sockets can be watched", e);
+      throw new UncheckedIOException("cannot open the socket selector", e);
     }
   }
 
@@ -92,7 +92,7 @@ final class SelectorThread {
           selector.selectNow(SelectorThread::tell);
         }
       } catch (IOException e) {
-        LOG.error("Sockets cannot be waited for", e);
+        LOG.error("Socket selector failed", e);
       }
       due.forEach(sweep -> sweep.complete(null));
     }
@@ -100,7 +100,7 @@ final class SelectorThread {
     try {
       selector.close();
     } catch (IOException e) {
-      LOG.debug("The watch over sockets does not close", e);
+      LOG.debug("Cannot close the socket selector", e);
     }
     takeSweeps().forEach(sweep -> sweep.complete(null));
   }
@@ -125,7 +125,7 @@ final class SelectorThread {
     } catch (CancelledKeyException e) {
       // Its owner has closed it meanwhile.
     } catch (RuntimeException bug) {
-      LOG.error("A bug in attending to a socket: it is closed", bug);
+      LOG.error("Internal error while handling a socket; closing it", bug);
       watched.close();
     }
   }
@@ -134,7 +134,7 @@ final class SelectorThread {
     try {
       channel.close();
     } catch (IOException e) {
-      LOG.debug("A socket does not close", e);
+      LOG.debug("Cannot close a socket", e);
     }
   }
 

@@ -99,7 +99,7 @@ public final class SocketBinding {
       await();
     } catch (IOException e) {
       if (channel.isOpen()) {
-        LOG.warn("No connection can be accepted at {} just now: {}", address(), e.getMessage());
+        LOG.warn("Cannot accept a connection on {}: {}", address(), e.getMessage());
         CompletableFuture.delayedExecutor(ACCEPT_PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
             .execute(this::await);
       }
@@ -115,10 +115,11 @@ public final class SocketBinding {
       connection.setOption(StandardSocketOptions.SO_SNDBUF, sendBufferInBytes);
       accepted.accept(new TcpConnection(connection, its));
     } catch (IOException e) {
-      LOG.debug("A client at {} has left at once", address(), e);
+      LOG.debug("A client on {} disconnected immediately", address(), e);
       its.close();
     } catch (RuntimeException bug) {
-      LOG.error("A bug in accepting a client at {}: it is closed", address(), bug);
+      LOG.error(
+          "Internal error while accepting a client on {}; closing the connection", address(), bug);
       its.close();
     }
   }

@@ -131,7 +131,7 @@ public final class TcpSockets implements Extension {
   }
 
   private static Void tooLate(CompletableFuture<TcpConnection> connected) {
-    connected.completeExceptionally(new SocketTimeoutException("none came about in time"));
+    connected.completeExceptionally(new SocketTimeoutException("connection timed out"));
     return null;
   }
 

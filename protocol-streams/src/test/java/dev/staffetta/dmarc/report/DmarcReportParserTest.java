@@ -223,7 +223,7 @@ class DmarcReportParserTest {
         out.write(chunk);
       }
     }
-    assertThatThrownBy(() -> read(packed.toByteArray())).hasMessageContaining("too long");
+    assertThatThrownBy(() -> read(packed.toByteArray())).hasMessageContaining("too large");
     assertThatThrownBy(() -> read(octets("<feedback>" + "<a>".repeat(100_000))))
         .hasMessageContaining("too deep");
 

@@ -39,7 +39,7 @@ final class MemoryAccounts implements Accounts {
                 .withCredential(password);
           }
           if (account == null || account.wantsCode || !account.password.equals(password)) {
-            throw new Refusal(Refusal.Code.NOPERM, "user or password is wrong");
+            throw new Refusal(Refusal.Code.NOPERM, "invalid user name or password");
           }
           return admit(account, MemorySessions.PASSWORD, end);
         });

@@ -27,7 +27,7 @@ final class MemoryBrowserSessions implements BrowserSessions {
         () -> {
           MemoryAccount account = mail.accounts.get(user.toLowerCase(Locale.ROOT));
           if (account == null || !account.password.equals(password)) {
-            throw new Refusal(Refusal.Code.NOPERM, "user or password is wrong");
+            throw new Refusal(Refusal.Code.NOPERM, "invalid user name or password");
           }
           if (account.wantsCode && code.isEmpty()) {
             return new Outcome.CodeRequired();

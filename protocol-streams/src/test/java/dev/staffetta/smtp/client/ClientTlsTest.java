@@ -128,7 +128,7 @@ class ClientTlsTest {
     }
     try (SmtpSink sink = sink(Tls.STARTTLS, OTHER)) {
       assertThat(refusal(sink, names(Mode.REQUIRED, "other.example.com")))
-          .startsWith("the certificate was refused");
+          .startsWith("the certificate was rejected");
     }
     SinkCertificate expired = EXPIRED;
     try (SmtpSink sink = sink(Tls.STARTTLS, expired)) {
@@ -138,7 +138,7 @@ class ClientTlsTest {
                   .transport(expired.trust())
                   .open(hop(sink.address(), names(Mode.REQUIRED, "sink.example.net"))));
       assertThat(failure.stage()).isEqualTo(Stage.TLS);
-      assertThat(failure.reply().text()).startsWith("the certificate was refused");
+      assertThat(failure.reply().text()).startsWith("the certificate was rejected");
     }
   }
 
@@ -146,7 +146,7 @@ class ClientTlsTest {
   void speaksTlsFromTheFirstByte() {
     try (SmtpSink sink = sink(Tls.IMPLICIT, GOOD)) {
       assertThat(send(sink, names(Mode.IMPLICIT, "sink.example.net"))).startsWith("TLSv1.3");
-      assertThat(refusal(sink, names(Mode.IMPLICIT, "x.example.net"))).contains("refused");
+      assertThat(refusal(sink, names(Mode.IMPLICIT, "x.example.net"))).contains("rejected");
     }
   }
 

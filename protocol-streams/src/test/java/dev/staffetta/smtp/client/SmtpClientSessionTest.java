@@ -204,7 +204,7 @@ class SmtpClientSessionTest {
       if (!extension.equals("CHUNKING")) {
         assertThat(talk.hear("354 go").said).isEqualTo("<DataContent>");
       } else {
-        assertThat(talk.said).isEqualTo("BDAT 32 LAST\r\n<Counted>");
+        assertThat(talk.said).isEqualTo("BDAT 32 LAST\r\n<BdatContent>");
       }
       assertThat(talk.hear("250 ok").outcomes()).hasSize(2);
     }
@@ -217,7 +217,8 @@ class SmtpClientSessionTest {
     talk.hear("250 ok").hear("550 5.1.1 no");
     assertThat(talk.hear("354 go").outcomes())
         .hasSize(2)
-        .allMatch(told -> told.contains("TEMPORARY CONNECTION 4.4.2 it answered 354 to RCPT"));
+        .allMatch(
+            told -> told.contains("TEMPORARY CONNECTION 4.4.2 the server replied 354 to RCPT"));
     assertThat(talk.said).isEqualTo("<Close>");
   }
 

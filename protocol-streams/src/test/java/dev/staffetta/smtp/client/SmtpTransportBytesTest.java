@@ -42,7 +42,7 @@ class SmtpTransportBytesTest {
             "421 4.3.2 going down" + SinkScript.CLOSE,
             "TEMPORARY CONNECTION 421 4.3.2 going down",
             "250 so soon?" + SinkScript.STALL,
-            "TEMPORARY CONNECTION 4.4.2 it answered 250 before it had the whole message");
+            "TEMPORARY CONNECTION 4.4.2 the server replied 250 before the end of the message");
     told.forEach(
         (answer, outcome) -> {
           SinkScript script = new SinkScript().offer(extensions.split(" ")).early(100_000, answer);

@@ -129,7 +129,7 @@ class SmtpTransportFaultsTest {
       try (SmtpSink sink = SmtpSink.start(new SinkScript().on("RCPT", garbage))) {
         assertThat(CLIENT.send(sink, mail("bob@example.net")).get(0))
             .as(garbage)
-            .startsWith("bob@example.net TEMPORARY CONNECTION 4.4.2 it sent ");
+            .startsWith("bob@example.net TEMPORARY CONNECTION 4.4.2 the server sent ");
       }
     }
   }

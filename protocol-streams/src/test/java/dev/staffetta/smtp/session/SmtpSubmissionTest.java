@@ -46,7 +46,7 @@ class SmtpSubmissionTest {
     busy.connection.elapse(Duration.ofMinutes(2));
     assertThat(busy.lines("NOOP")).startsWith("250 ");
     busy.connection.elapse(Duration.ofSeconds(1));
-    assertThat(busy.lines("NOOP")).isEqualTo("421 4.4.2 mx.example.com no login in time, closing");
+    assertThat(busy.lines("NOOP")).isEqualTo("421 4.4.2 mx.example.com login timed out, closing");
     assertThat(busy.connection.isEnded()).isTrue();
 
     SmtpProtocol protocol = new SmtpProtocol(fixture.service(SmtpRole.SUBMISSION), code -> {});
@@ -237,9 +237,9 @@ class SmtpSubmissionTest {
         .contains("<alice@example.com>");
     assertThat(submit("From: j\u00c3\u00b6rg@example.com", "", "b"))
         .isEqualTo(
-            "550 5.7.1 from names <j\\x{F6}rg@example.com>, which is not yours; you may write as"
-                + " <alice@example.com>, with +anything before its @, or as an alias that leads to"
-                + " you");
+            "550 5.7.1 from names <j\\x{F6}rg@example.com>, which is not yours; you"
+                + " may send as <alice@example.com>, with an optional +tag before the @,"
+                + " or as one of your aliases");
   }
 
   @Test

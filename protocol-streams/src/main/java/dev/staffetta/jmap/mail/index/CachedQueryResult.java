@@ -38,7 +38,7 @@ record CachedQueryResult(AccountEmailSnapshot mails, EmailSearchQuery query, Lis
     if (window.anchor().isPresent()) {
       int anchor = indexOf(window.anchor().get());
       if (anchor < 0) {
-        throw new Refusal(Refusal.Code.CANNOT, "the anchor is not in the list");
+        throw new Refusal(Refusal.Code.CANNOT, "the anchor is not among the results");
       }
       from = Math.max(0, anchor + window.offset());
     } else if (from < 0) {

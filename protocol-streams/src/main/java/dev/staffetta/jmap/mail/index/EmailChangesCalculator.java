@@ -187,7 +187,7 @@ final class EmailChangesCalculator {
         case CREATED -> created.add(one);
         case UPDATED -> updated.add(one);
         case DESTROYED -> destroyed.add(one);
-        case NONE -> throw new IllegalStateException("nothing happened to " + one);
+        case NONE -> throw new IllegalStateException("no change recorded for " + one);
       }
       last = Optional.of(one);
       return true;

@@ -118,7 +118,7 @@ final class EmailFilterMatcher {
   }
 
   private static MatchOutcome nothing(VisibleEmail mail, EmailSearchText text) {
-    throw new IllegalStateException("a term that combines others is no condition");
+    throw new IllegalStateException("a filter operator is not a condition");
   }
 
   /**

@@ -134,6 +134,6 @@ record EmailStateToken(AccountPosition since, Optional<Paging> paging) {
   /** The answer to a state that says nothing, or nothing any more. */
   static Refusal unknownStateRefusal() {
     return new Refusal(
-        Refusal.Code.NONEXISTENT, "what happened since this state is not known: load all anew");
+        Refusal.Code.NONEXISTENT, "changes since this state cannot be calculated: resynchronize");
   }
 }

@@ -43,7 +43,7 @@ record QueryResultChanges(
       }
     }
     if (concerned.size() + added.size() > most) {
-      throw new Refusal(Refusal.Code.LIMIT, "too much has changed: load the list anew");
+      throw new Refusal(Refusal.Code.LIMIT, "too many changes: run the query again");
     }
     return new QueryDelta(changes.now().state(), all.size(), new ArrayList<>(concerned), added);
   }

@@ -26,6 +26,6 @@ final class VarintCodec {
         return value;
       }
     }
-    throw new IllegalArgumentException("a number of more than 64 bits");
+    throw new IllegalArgumentException("varint longer than 64 bits");
   }
 }
