@@ -1,12 +1,13 @@
 package dev.staffetta.mime;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 
 /**
  * quoted-printable (RFC 2045 6.7). CRLF stays a line end; CR and LF that stand alone are encoded.
  * No line begins with a hyphen, so that none can be taken for a delimiter.
  */
-final class QuotedPrintableEncoder implements TransferEncoder {
+public final class QuotedPrintableEncoder implements TransferEncoder {
   /** RFC 2045 6.7 (5): 76 with the equals sign that ends a line. */
   private static final int MAX_TEXT = 75;
 
@@ -19,6 +20,22 @@ final class QuotedPrintableEncoder implements TransferEncoder {
   private byte space;
 
   private boolean isAfterCr;
+
+  QuotedPrintableEncoder() {}
+
+  /**
+   * Encodes a whole text as UTF-8. No line end is added.
+   *
+   * @param text with CRLF line ends, which are kept
+   */
+  public static String encodeText(String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    ByteArrayOutputStream encoded = new ByteArrayOutputStream();
+    QuotedPrintableEncoder encoder = new QuotedPrintableEncoder();
+    encoder.encode(bytes, 0, bytes.length, encoded);
+    encoder.finish(encoded, /* isLast= */ false);
+    return encoded.toString(StandardCharsets.US_ASCII);
+  }
 
   @Override
   public void encode(byte[] bytes, int from, int to, ByteArrayOutputStream encoded) {

@@ -1,6 +1,7 @@
 package dev.staffetta.report;
 
 import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.QuotedPrintableEncoder;
 import dev.staffetta.model.MailAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -154,7 +155,7 @@ public record AutomaticReply(
     return "Content-Type: text/"
         + subtype
         + "; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n"
-        + QuotedPrintable.encode(lines);
+        + QuotedPrintableEncoder.encodeText(lines);
   }
 
   /** With CRLF line ends, the last one, too. */

@@ -1,5 +1,6 @@
 package dev.staffetta.report;
 
+import dev.staffetta.mime.QuotedPrintableEncoder;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.report.DeliveryStatusNotification.RecipientReport;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +89,7 @@ public final class DsnComposer {
         + (isAscii ? "us-ascii" : "utf-8")
         + "\r\nContent-Description: What happened\r\n"
         + (isAscii ? "\r\n" + text : "Content-Transfer-Encoding: quoted-printable\r\n\r\n")
-        + (isAscii ? "" : QuotedPrintable.encode(text))
+        + (isAscii ? "" : QuotedPrintableEncoder.encodeText(text))
         + "\r\n";
   }
 
