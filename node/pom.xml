@@ -206,6 +206,10 @@
                       <includes>README.md,CONTRIBUTING.md,SECURITY.md,LICENSE,THIRD-PARTY-NOTICES.md,docs/*.md,docs/decisions/*.md,docs/images/*</includes>
                       <mapper><type>perm</type><prefix>/usr/share/doc/staffetta</prefix><filemode>644</filemode></mapper>
                     </data>
+                    <data>
+                      <type>file</type><src>${project.basedir}/src/deb/files/staffetta.bash-completion</src>
+                      <dst>/usr/share/bash-completion/completions/staffetta</dst>
+                    </data>
                     <data><type>file</type><src>${project.basedir}/src/deb/files/copyright</src><dst>/usr/share/doc/staffetta/copyright</dst></data>
                     <data>
                       <type>file</type><src>${project.build.directory}/deb/changelog.gz</src>

@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "app-password",
     description = {
-      "Passwords for one program or device each, beside the account's own.",
-      "A lost phone's is removed, and nothing else changes."
+      "Manage app passwords: separate passwords for each mail client or device.",
+      "If a device is lost, remove its app password; other passwords keep working."
     },
     synopsisSubcommandLabel = "COMMAND")
 final class AccountAppPasswordCommand implements Runnable {
@@ -34,17 +34,20 @@ final class AccountAppPasswordCommand implements Runnable {
     throw SubcommandUsage.missing(spec);
   }
 
-  @Command(name = "add", description = "Makes one and prints it; nobody can tell it again.")
+  @Command(
+      name = "add",
+      description = "Create an app password and print it. It is shown only once.")
   void add(
       @Mixin AdminApiOptions access,
       @Option(
               names = "--for",
               paramLabel = "PROTOCOLS",
               description =
-                  "What it opens, such as imap,smtp; without this all: with pop3 and jmap.")
+                  "Protocols it is valid for, comma-separated: imap, smtp, pop3, jmap. Default: all.")
           Optional<String> opens,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "NAME", description = "Such as \"Mia's phone\".") String name)
+      @Parameters(paramLabel = "NAME", description = "A name for it, such as \"Mia's phone\".")
+          String name)
       throws CommandFailedException {
     Optional<List<String>> protocols = opens.map(named -> List.of(named.strip().split("[,\\s]+")));
     spec.commandLine()
@@ -52,10 +55,10 @@ final class AccountAppPasswordCommand implements Runnable {
         .println(access.client().accounts().addAppPassword(address, name, protocols));
   }
 
-  @Command(name = "list", description = "Lists an account's, the oldest first.")
+  @Command(name = "list", description = "List an account's app passwords, oldest first.")
   void list(
       @Mixin AdminApiOptions access,
-      @Option(names = "--json", description = "Writes JSON.") boolean isJson,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
     List<AccountsClient.AppPassword> all = access.client().accounts().appPasswords(address);
@@ -76,16 +79,23 @@ final class AccountAppPasswordCommand implements Runnable {
             one.lastUsed().map(day -> "last used on " + day).orElse("not used yet"));
   }
 
-  @Command(name = "remove", description = "Removes one, and ends the sessions that came by it.")
+  @Command(
+      name = "remove",
+      description = "Remove an app password and close the sessions that use it.")
   void remove(
       @Mixin AdminApiOptions access,
-      @Option(names = "--all", description = "Removes all of the account.") boolean isAll,
+      @Option(names = "--all", description = "Remove all app passwords of the account.")
+          boolean isAll,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "NAME", arity = "0..1", description = "As it was named.")
+      @Parameters(
+              paramLabel = "NAME",
+              arity = "0..1",
+              description = "The name of the app password.")
           Optional<String> name)
       throws CommandFailedException {
     if (isAll == name.isPresent()) {
-      throw new ParameterException(spec.commandLine(), "say which: its NAME, or --all");
+      throw new ParameterException(
+          spec.commandLine(), "specify the NAME of an app password, or --all");
     }
     if (isAll) {
       access.client().accounts().removeAppPasswords(address);

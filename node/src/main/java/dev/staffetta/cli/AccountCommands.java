@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta account}: manages accounts. */
 @Command(
     name = "account",
-    description = "Accounts: people who have mailboxes here and can log in.",
+    description = "Manage accounts: users who have mailboxes here and can log in.",
     subcommands = {
       ForwardCommand.class,
       AccountAppPasswordCommand.class,
@@ -41,21 +41,26 @@ final class AccountCommands implements Runnable {
 
   @Command(
       name = "add",
-      description = "Makes an account with its mailboxes. Asks for the password.")
+      description = "Create an account with its mailboxes. Prompts for the password.")
   void add(
       @Mixin AdminApiOptions access,
       @Mixin PasswordInput password,
-      @Parameters(paramLabel = "ADDRESS", description = "Such as alice@example.com.")
+      @Parameters(
+              paramLabel = "ADDRESS",
+              description = "The new account's address, such as alice@example.com.")
           String address)
       throws CommandFailedException {
     AdminClient client = access.client();
     client.accounts().add(address, password.read(address));
   }
 
-  @Command(name = "list", description = "Lists the accounts, one a line.")
+  @Command(name = "list", description = "List accounts, one per line.")
   void list(
       @Mixin AdminApiOptions access,
-      @Parameters(paramLabel = "DOMAIN", arity = "0..1", description = "Only those of this domain.")
+      @Parameters(
+              paramLabel = "DOMAIN",
+              arity = "0..1",
+              description = "List only the accounts in this domain.")
           Optional<String> domain)
       throws CommandFailedException {
     access.client().accounts().names(domain).forEach(spec.commandLine().getOut()::println);
@@ -64,15 +69,15 @@ final class AccountCommands implements Runnable {
   @Command(
       name = "passwd",
       description = {
-        "Sets an account's password. Asks for it.",
-        "Who is logged in by the one before is not any more."
+        "Set an account's password. Prompts for the new password.",
+        "Sessions that logged in with the old password are closed."
       })
   void passwd(
       @Mixin AdminApiOptions access,
       @Mixin PasswordInput password,
       @Option(
               names = "--remove-app-passwords",
-              description = "Removes the account's app passwords too; without this they go on.")
+              description = "Also remove the account's app passwords. By default they stay valid.")
           boolean removesAppPasswords,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
@@ -86,12 +91,12 @@ final class AccountCommands implements Runnable {
   @Command(
       name = "two-factor",
       description = {
-        "Tells whether pages ask an account's owner for codes of a device beside the password.",
-        "Who has lost the device and the recovery codes gets in again after --off."
+        "Show whether an account uses two-factor authentication (TOTP) for web logins.",
+        "Use --off to restore access for a user who has lost the device and the recovery codes."
       })
   void twoFactor(
       @Mixin AdminApiOptions access,
-      @Option(names = "--off", description = "The password is enough again.") boolean isOff,
+      @Option(names = "--off", description = "Turn two-factor authentication off.") boolean isOff,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
     AdminClient client = access.client();
@@ -109,8 +114,9 @@ final class AccountCommands implements Runnable {
   @Command(
       name = "quota",
       description = {
-        "Tells how much mail an account has and may have, after setting that if a SIZE is given.",
-        "A full account gets no mail and can save none; senders are asked to try again later."
+        "Show an account's storage usage and quota, or set the quota to SIZE.",
+        "An account that is over quota cannot receive or save mail; senders get a"
+            + " temporary failure."
       })
   void quota(
       @Mixin AdminApiOptions access,
@@ -118,7 +124,8 @@ final class AccountCommands implements Runnable {
       @Parameters(
               paramLabel = "SIZE",
               arity = "0..1",
-              description = "Such as 5GiB; 'unlimited'; or 'usual', for what the settings say.")
+              description =
+                  "A size such as 5GiB, 'unlimited', or 'usual' for the configured default.")
           Optional<String> size)
       throws CommandFailedException {
     AdminClient client = access.client();
@@ -151,10 +158,12 @@ final class AccountCommands implements Runnable {
             () ->
                 new ParameterException(
                     spec.commandLine(),
-                    "'" + size + "' is no size; write it as 5GiB or 500MB, or 'unlimited'"));
+                    "'"
+                        + size
+                        + "' is not a size; use a value such as 5GiB, 500MB or 'unlimited'"));
   }
 
-  @Command(name = "last-login", description = "Tells on which day an account was used last.")
+  @Command(name = "last-login", description = "Show the date of an account's last login.")
   void lastLogin(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
@@ -172,7 +181,7 @@ final class AccountCommands implements Runnable {
                         last.protocol().orElse("").toUpperCase(Locale.ROOT)));
   }
 
-  @Command(name = "remove", description = "Removes an account with all its mail.")
+  @Command(name = "remove", description = "Remove an account and all its mail.")
   void remove(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
@@ -183,30 +192,31 @@ final class AccountCommands implements Runnable {
   @Command(
       name = "import",
       description = {
-        "Makes the accounts of a CSV file with lines 'address,password'.",
-        "Semicolons and tabs do as well, and a heading may name the columns. A field with a comma"
-            + " is put in double quotes, and one that begins or ends with a space. Who has an"
-            + " account already keeps it, and its password.",
-        "A password may be a hash as other servers export it: what begins with $y$, $6$, $5$, $2a$,"
-            + " $2b$, $2y$, $7$, $1$, $apr1$ or $argon2, or has its scheme before it: {ARGON2ID},"
-            + " {BLF-CRYPT}, {CRYPT}, {SHA512-CRYPT}, {SHA256-CRYPT}, {MD5-CRYPT}, {PBKDF2},"
-            + " {SSHA512}, {SSHA256}, {SSHA}, {SHA512}, {SHA256}, {SHA}, {SMD5}, {PLAIN-MD5}."
-            + " {PLAIN} before a password says that it is none.",
-        "Passwords are hashed quickly first, and with Argon2id in the background, soon after.",
-        "A line that fails is told and costs only itself; the exit code is 1 then."
+        "Create accounts from a CSV file with 'address,password' lines.",
+        "Semicolons and tabs also work as separators, and a header row may name the"
+            + " columns. Put a field in double quotes if it contains a comma, or begins or ends"
+            + " with a space. Existing accounts and their passwords are not changed.",
+        "A password may be a hash exported from another server. A hash begins with $y$,"
+            + " $6$, $5$, $2a$, $2b$, $2y$, $7$, $1$, $apr1$ or $argon2, or with a scheme"
+            + " prefix: {ARGON2ID}, {BLF-CRYPT}, {CRYPT}, {SHA512-CRYPT}, {SHA256-CRYPT},"
+            + " {MD5-CRYPT}, {PBKDF2}, {SSHA512}, {SSHA256}, {SSHA}, {SHA512}, {SHA256}, {SHA},"
+            + " {SMD5}, {PLAIN-MD5}. The prefix {PLAIN} marks a password as plain text.",
+        "Passwords get a fast hash first and are rehashed with Argon2id in the background"
+            + " soon after.",
+        "A line that fails is reported and skipped, and the exit code is 1."
       })
   void importCsv(
       @Mixin AdminApiOptions access,
-      @Option(names = "--make-domains", description = "Makes the domains that are missing.")
+      @Option(names = "--make-domains", description = "Create domains that do not exist yet.")
           boolean makesDomains,
       @Option(
               names = "--encoding",
               paramLabel = "NAME",
               description =
-                  "What the file is in, such as windows-1252. Without it: UTF-8, or UTF-16 where it"
-                      + " shows.")
+                  "The file's character encoding, such as windows-1252. Default: UTF-8, or UTF-16"
+                      + " if detected.")
           Optional<Charset> encoding,
-      @Parameters(paramLabel = "FILE.csv", description = "The file.") Path file)
+      @Parameters(paramLabel = "FILE.csv", description = "The CSV file to import.") Path file)
       throws CommandFailedException {
     AccountImportUploader requests = new AccountImportUploader(access.client(), makesDomains);
     long began = System.nanoTime();
@@ -217,24 +227,24 @@ final class AccountCommands implements Runnable {
     }
     if (requests.added() + requests.present() + requests.failed() == 0) {
       throw new CommandFailedException(
-          file + " has no account in it; a line is 'address,password'");
+          file + " contains no accounts; each line must be 'address,password'");
     }
     double seconds = (System.nanoTime() - began) / 1e9;
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         String.format(
             Locale.ROOT,
-            "%s added in %.1f s, %.0f a second",
+            "%s added in %.1f s, %.0f per second",
             QuantityFormat.count(requests.added(), "account"),
             seconds,
             requests.added() / seconds));
     if (requests.present() > 0) {
       out.println(
-          QuantityFormat.count(requests.present(), "account") + " there before, left as they are");
+          QuantityFormat.count(requests.present(), "account") + " already existed, left unchanged");
     }
     if (requests.failed() > 0) {
       throw new CommandFailedException(
-          "%s of %s failed; correct what is named above, and import it again"
+          "%s of %s failed; fix the lines listed above and import the file again"
               .formatted(QuantityFormat.count(requests.failed(), "line"), file));
     }
   }

@@ -24,22 +24,23 @@ final class AdminApiOptions {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Data directory of the cluster on this machine; its token and ports are read from it."
-              + " Default: ${DEFAULT-VALUE}.",
+          "Data directory of the cluster on this machine; the admin token and ports are"
+              + " read from it. Default: $STAFFETTA_DATA if set, otherwise ./data.",
       defaultValue = "${env:STAFFETTA_DATA:-data}")
   private Path data = Path.of("data");
 
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "Admin API of any node, such as http://127.0.0.1:10080, instead of --data.")
+      description =
+          "Admin API URL of any node, such as http://127.0.0.1:10080. Use instead of --data.")
   private Optional<URI> url = Optional.empty();
 
   @Option(
       names = "--token",
       paramLabel = "TOKEN",
       description =
-          "Token of the admin API, which others see in the list of processes. Default:"
+          "Admin API token. Other users can see it in the process list. Default:"
               + " $STAFFETTA_TOKEN, or the file admin-token in the data directory.")
   private Optional<String> token = Optional.empty();
 
@@ -63,9 +64,9 @@ final class AdminApiOptions {
     List<URI> running = runningNodes(data);
     if (running.isEmpty()) {
       throw new CommandFailedException(
-          "no node runs on "
+          "no node is running on "
               + data.toAbsolutePath().normalize()
-              + "; start one ('staffetta cluster' or 'staffetta serve') or name another with"
+              + "; start one ('staffetta cluster' or 'staffetta serve') or select another with"
               + " --data or --url");
     }
     String known = token();
@@ -78,9 +79,9 @@ final class AdminApiOptions {
       return answering;
     }
     throw new CommandFailedException(
-        "no answer from the admin API at "
+        "no response from the admin API at "
             + running.get(0)
-            + "; look at 'node.log' in the node's directory below "
+            + "; check 'node.log' in the node's directory under "
             + data.toAbsolutePath().normalize());
   }
 
@@ -101,7 +102,7 @@ final class AdminApiOptions {
       return Files.readString(file).strip();
     } catch (NoSuchFileException e) {
       throw new CommandFailedException(
-          "no token: " + file + " does not exist; give --data, --token or STAFFETTA_TOKEN", e);
+          "no token: " + file + " does not exist; use --data, --token or STAFFETTA_TOKEN", e);
     } catch (IOException e) {
       throw new CommandFailedException(
           "cannot read the token in " + file + ": " + e.getMessage(), e);

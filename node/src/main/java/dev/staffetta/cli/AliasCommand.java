@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta alias}: manages aliases. */
 @Command(
     name = "alias",
-    description = "Aliases: addresses whose mail goes to others, here or elsewhere.",
+    description = "Manage aliases: addresses that deliver to local accounts or external addresses.",
     synopsisSubcommandLabel = "COMMAND")
 final class AliasCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -28,9 +28,8 @@ final class AliasCommand implements Runnable {
   @Command(
       name = "add",
       description = {
-        "Leads an address to others.",
-        "Where it leads already it still does, and all of it is told; with --replace it leads to"
-            + " these only."
+        "Create an alias, or add targets to an existing one.",
+        "Existing targets are kept unless --replace is given. Prints all targets of the alias."
       })
   void add(
       @Mixin AdminApiOptions access,
@@ -38,16 +37,15 @@ final class AliasCommand implements Runnable {
               index = "0",
               paramLabel = "ADDRESS",
               description =
-                  "Such as info@example.com; *@example.com takes what nobody else there has.")
+                  "The alias, such as info@example.com. Use *@example.com for a catch-all.")
           String address,
       @Parameters(
               index = "1..*",
               arity = "1..*",
               paramLabel = "TARGET",
-              description = "Accounts, aliases, or addresses elsewhere.")
+              description = "Accounts, aliases or external addresses.")
           List<String> targets,
-      @Option(names = "--replace", description = "Leads it no more to where it led before.")
-          boolean replaces)
+      @Option(names = "--replace", description = "Replace the existing targets.") boolean replaces)
       throws CommandFailedException {
     if (replaces) {
       access.client().addresses().setAlias(address, targets);
@@ -63,10 +61,13 @@ final class AliasCommand implements Runnable {
     return alias.address() + ": " + String.join(", ", alias.targets());
   }
 
-  @Command(name = "list", description = "Lists the aliases: 'ADDRESS: TARGET, TARGET' a line.")
+  @Command(name = "list", description = "List aliases, one 'ADDRESS: TARGET, TARGET' per line.")
   void list(
       @Mixin AdminApiOptions access,
-      @Parameters(paramLabel = "DOMAIN", arity = "0..1", description = "Only those of this domain.")
+      @Parameters(
+              paramLabel = "DOMAIN",
+              arity = "0..1",
+              description = "List only the aliases in this domain.")
           Optional<String> domain)
       throws CommandFailedException {
     for (AliasesClient.Alias alias : access.client().addresses().aliases(domain)) {
@@ -74,7 +75,7 @@ final class AliasCommand implements Runnable {
     }
   }
 
-  @Command(name = "remove", description = "Removes an alias.")
+  @Command(name = "remove", description = "Remove an alias.")
   void remove(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The alias.") String address)

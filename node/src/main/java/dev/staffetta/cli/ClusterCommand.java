@@ -26,11 +26,20 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cluster",
     description = {
-      "Runs a local cluster, a process a node, until Ctrl-C or SIGTERM.",
-      "A node that dies is started again after a second. On an empty DIR it makes the domain"
-          + " example.com with accounts alice and bob and prints their passwords; on a DIR that has"
-          + " a cluster it starts that one, with more nodes than it had if N is larger.",
-      "Settings in DIR/staffetta.conf, if there is such a file, hold for every node."
+      "Run a local cluster, one process per node, until Ctrl-C or SIGTERM.",
+      "Prints each node's addresses, ports and pid. A node that exits is restarted"
+          + " after one second. If DIR is empty, creates the domain example.com with the"
+          + " accounts alice and bob and prints their passwords. If DIR contains a cluster,"
+          + " starts it: a larger N adds nodes, and a smaller N is a usage error.",
+      "Settings in DIR/staffetta.conf, if it exists, apply to every node.",
+      "Node K listens on the standard port + 10000 times K. Node 1: SMTP 10025, submission"
+          + " 10587 (STARTTLS) and 10465 (TLS), POP3 10110 and 10995 (TLS), IMAP 10143 and"
+          + " 10993 (TLS), ManageSieve 14190, web 10443 (TLS) and 10081, admin API 10080,"
+          + " admin console 10082, and for other nodes, on 127.0.0.1, actors 10071 and Raft"
+          + " 10072.",
+      "DIR/nodeK holds node K's data, node.log and pid. DIR/admin-token is the admin"
+          + " API's bearer token, DIR/metrics-token can only read /metrics, and"
+          + " DIR/cluster-key authenticates the nodes to each other."
     })
 final class ClusterCommand implements Callable<Integer> {
   private static final int MAX_NODES = 5;
@@ -43,14 +52,14 @@ final class ClusterCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       description =
-          "How many nodes, 1 to 5. Default: as many as DIR has, 3 on an empty one. Of three or more"
-              + " any one may die.")
+          "Number of nodes, 1 to 5. Default: as many as DIR has, or 3 if it is empty. A"
+              + " cluster of three or more tolerates the failure of any one node.")
   private Optional<Integer> nodes = Optional.empty();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where all data is kept. Default: ${DEFAULT-VALUE}.",
+      description = "Data directory. Default: $STAFFETTA_DATA if set, otherwise ./data.",
       defaultValue = "${env:STAFFETTA_DATA:-data}")
   private Path data = Path.of("data");
 
@@ -60,7 +69,7 @@ final class ClusterCommand implements Callable<Integer> {
     int present = nodesIn(directory);
     int wanted = nodes.orElse(present == 0 ? DEFAULT_NODES : present);
     if (wanted < 1 || wanted > MAX_NODES) {
-      throw usage("--nodes is from 1 to " + MAX_NODES + ", not " + wanted);
+      throw usage("--nodes must be from 1 to " + MAX_NODES + ", not " + wanted);
     }
     if (wanted < present) {
       throw usage(
@@ -69,8 +78,7 @@ final class ClusterCommand implements Callable<Integer> {
               + present
               + " nodes, and --nodes "
               + wanted
-              + " would leave some of them out; leave --nodes away, or take one out: 'staffetta"
-              + " node"
+              + " would leave some of them out; omit --nodes, or remove a node: 'staffetta node"
               + " remove node%d' while it runs, then stop it and delete ".formatted(present)
               + directory.resolve("node" + present));
     }
@@ -85,9 +93,9 @@ final class ClusterCommand implements Callable<Integer> {
       throws CommandFailedException {
     List<AdminClient> clients = cluster.start(token);
     makeFirstAccounts(new DemoAccounts(directory, out), clients);
-    out.println("Mail in a browser: " + LocalNodeSettings.webmailUrl(1));
+    out.println("Webmail: " + LocalNodeSettings.webmailUrl(1));
     out.printf(
-        "The cluster in a browser: %s/ with the token in %s%n",
+        "Admin console: %s/ with the token in %s%n",
         AdminConsolePort.url(clients.get(0).url().toString()), directory.resolve("admin-token"));
     out.flush();
     cluster.reportWhenReplicated(clients.get(0));

@@ -42,8 +42,8 @@ record ClusterDiagnosis(ClusterStatus status) {
   Optional<String> caveat() {
     return status.partitions().stream().anyMatch(partition -> partition.replicas().size() == 2)
         ? Optional.of(
-            "with two replicas, no mail is taken or read while either node is stopped; add a third"
-                + " node")
+            "with two replicas, mail cannot be received or read while either node is stopped;"
+                + " add a third node")
         : Optional.empty();
   }
 
@@ -83,13 +83,14 @@ record ClusterDiagnosis(ClusterStatus status) {
             .collect(Collectors.joining(", "));
     return List.of(
         numbers(stuck)
-            + " without a majority of replicas, so no mail is taken or read there; missing: "
+            + " without a quorum of replicas, so mail cannot be received or read there; missing: "
             + missing,
-        "bring enough of the missing nodes back, with their data, and all goes on by itself",
-        "only if they are gone for good: stop the node that is left, run 'staffetta recover"
-            + " --config FILE --others-are-gone' on its machine, and start it. It goes on alone"
-            + " with what it has; what the others had taken in the last moments before they went is"
-            + " lost, and so are partitions that it has no replica of");
+        "restart enough of the missing nodes, with their data, and service resumes"
+            + " automatically",
+        "only if they are permanently lost: stop the remaining node, run 'staffetta"
+            + " recover --config FILE --others-are-gone' on its machine, and start it. It"
+            + " continues alone with the data it has; mail that the others accepted just before"
+            + " they failed is lost, and so are partitions that it has no replica of");
   }
 
   private boolean hasMajority(PartitionStatus partition) {
@@ -105,7 +106,7 @@ record ClusterDiagnosis(ClusterStatus status) {
   private static String since(NodeStatus node) {
     return node.lastHeard()
         .filter(time -> MISSING_STATES.contains(node.state()))
-        .map(time -> " (last heard of at " + time + ")")
+        .map(time -> " (last seen at " + time + ")")
         .orElse("");
   }
 
@@ -122,8 +123,8 @@ record ClusterDiagnosis(ClusterStatus status) {
             partition.replicas().size()
                 + " of "
                 + wanted
-                + " replicas; one is being made, or fits on no disk, or waits for a node that is"
-                + " down");
+                + " replicas; a replica is being created, fits on no disk, or is waiting for a node"
+                + " that is down");
   }
 
   private List<String> illReplicas() {

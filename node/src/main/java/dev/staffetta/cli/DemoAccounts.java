@@ -70,7 +70,7 @@ final class DemoAccounts {
       TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandFailedException("interrupted while making the first accounts", e);
+      throw new CommandFailedException("interrupted while creating the demo accounts", e);
     }
   }
 
@@ -87,7 +87,7 @@ final class DemoAccounts {
       }
       passwords.put(address, password);
     }
-    out.println("Two accounts to try, with passwords that are shown only now:");
+    out.println("Two demo accounts; their passwords are shown only once:");
     passwords.forEach((address, password) -> out.printf("  %-18s %s%n", address, password));
     out.flush();
     try {

@@ -20,8 +20,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "reports",
     description = {
-      "Tells what other servers reported of mail in our domains' names (DMARC), the latest first.",
-      "They write to where the domain's DMARC record says, which must be an account here."
+      "Show the DMARC aggregate reports received for local domains, newest first.",
+      "Other servers send reports to the address in the domain's DMARC record, which"
+          + " must be a local account."
     })
 final class DmarcReportsCommand implements Callable<Integer> {
   private static final List<String> HEADING =
@@ -29,10 +30,13 @@ final class DmarcReportsCommand implements Callable<Integer> {
 
   @Mixin private AdminApiOptions access;
 
-  @Parameters(paramLabel = "NAME", arity = "0..1", description = "Only what is about this domain.")
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "0..1",
+      description = "Show only the reports for this domain.")
   private Optional<String> domain = Optional.empty();
 
-  @Option(names = "--json", description = "Writes JSON.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
 
   @Spec private CommandSpec spec;

@@ -22,13 +22,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "check",
     description = {
-      "Asks DNS for every record that a domain should have, and says which are right, missing or"
-          + " wrong, and what to write.",
-      "It also tries what other servers would: whether the nodes are reached on the port of SMTP,"
-          + " whether the policy on TLS (MTA-STS) can be fetched by HTTPS with a certificate that"
-          + " others believe, and whether the nodes are on a list that 'incoming.lists' names.",
-      "The exit code is 1 when something is missing or wrong without which mail does not come or is"
-          + " taken for junk, and when no name server answers."
+      "Check a domain's DNS records: show which are correct, missing or wrong, and what"
+          + " to publish.",
+      "Also checks that the nodes are reachable on the SMTP port, that the MTA-STS"
+          + " policy can be fetched over HTTPS with a trusted certificate, and that the nodes"
+          + " are not on a DNS blocklist named in 'incoming.lists'.",
+      "The exit code is 1 if a problem would stop mail from arriving or get it"
+          + " classified as spam, or if no name server responds."
     })
 final class DomainCheckCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -37,7 +37,7 @@ final class DomainCheckCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "The domain.")
   private String name = "";
 
-  @Option(names = "--json", description = "Writes JSON.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
 
   @Override
@@ -54,8 +54,8 @@ final class DomainCheckCommand implements Callable<Integer> {
     out.flush();
     if (!isAnswered) {
       throw new CommandFailedException(
-          ("no name server answers, so nothing can be said of %s: %s; mend the node's way to DNS,"
-                  + " or name other servers in 'relay.dns.servers', and type the same again")
+          ("cannot check %s because no name server responds: %s; fix the node's DNS access"
+                  + " or set other servers in 'relay.dns.servers', then try again")
               .formatted(
                   name,
                   report.findings().stream()
@@ -75,13 +75,15 @@ final class DomainCheckCommand implements Callable<Integer> {
         report.findings().stream().flatMap(one -> one.write().stream()).distinct().toList();
     if (!lines.isEmpty()) {
       out.println();
-      out.println("To write, in the place of what is there of the same name and type:");
+      out.println("Publish these records, replacing any with the same name and type:");
       lines.forEach(line -> out.println("  " + line));
     }
     if (!report.silent().isEmpty()) {
       out.println();
       out.println(
-          "Not checked, since they do not answer now: " + String.join(", ", report.silent()));
+          "Not checked, since they do not answer now: "
+              + String.join(
+                  "Not checked because these nodes are not responding: ", report.silent()));
     }
   }
 
@@ -89,7 +91,7 @@ final class DomainCheckCommand implements Callable<Integer> {
     String state = finding.state().name().toLowerCase(Locale.ROOT);
     boolean isRight = finding.state() == DomainCheckFinding.State.RIGHT;
     return List.of(
-        isRight || finding.needed() ? state : state + " (better with it)",
+        isRight || finding.needed() ? state : state + " (recommended)",
         finding.what(),
         finding.name(),
         finding.remark());

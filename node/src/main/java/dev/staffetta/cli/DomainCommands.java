@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta domain}: manages the domains for which mail is accepted. */
 @Command(
     name = "domain",
-    description = "Domains that this cluster takes mail for.",
+    description = "Manage the domains that this cluster accepts mail for.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {DomainRecordsCommand.class, DomainCheckCommand.class, DmarcReportsCommand.class})
 final class DomainCommands implements Runnable {
@@ -30,9 +30,7 @@ final class DomainCommands implements Runnable {
     throw SubcommandUsage.missing(spec);
   }
 
-  @Command(
-      name = "add",
-      description = "Takes mail for a domain from now on, and tells who gets its postmaster's.")
+  @Command(name = "add", description = "Add a domain and show who receives its postmaster mail.")
   void add(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The domain, such as example.com.")
@@ -44,16 +42,16 @@ final class DomainCommands implements Runnable {
     try {
       out.println(PostmasterFormatter.line(client.domains().postmaster(name)));
     } catch (CommandFailedException notNow) {
-      out.println("postmaster@" + name + ": not known now");
+      out.println("postmaster@" + name + ": currently unknown");
     }
   }
 
   @Command(
       name = "postmaster",
       description = {
-        "Tells who gets the mail for a domain's postmaster, or has others get it.",
-        "Who is named may also write as postmaster. Until somebody is, the domain's first account"
-            + " gets the mail."
+        "Show or set who receives a domain's postmaster mail.",
+        "These recipients may also send as postmaster. Until one is set, the domain's"
+            + " first account receives the mail."
       })
   void postmaster(
       @Mixin AdminApiOptions access,
@@ -62,7 +60,7 @@ final class DomainCommands implements Runnable {
               index = "1..*",
               arity = "0..*",
               paramLabel = "ADDRESS",
-              description = "Who gets it from now on, and nobody else.")
+              description = "The new recipients. They replace the current ones.")
           List<String> targets)
       throws CommandFailedException {
     AdminClient client = access.client();
@@ -74,7 +72,7 @@ final class DomainCommands implements Runnable {
         .println(PostmasterFormatter.line(client.domains().postmaster(name)));
   }
 
-  @Command(name = "list", description = "Lists the domains, one a line.")
+  @Command(name = "list", description = "List domains, one per line.")
   void list(@Mixin AdminApiOptions access) throws CommandFailedException {
     access.client().domains().names().forEach(spec.commandLine().getOut()::println);
   }
@@ -82,8 +80,9 @@ final class DomainCommands implements Runnable {
   @Command(
       name = "dkim",
       description = {
-        "Makes a key that the domain's mail is signed with, and prints the DNS record to publish.",
-        "A domain's first key of an algorithm signs at once, a later one when it is activated."
+        "Generate a DKIM signing key and print the DNS record to publish.",
+        "A domain's first key for an algorithm is active immediately; later keys must be"
+            + " activated."
       })
   void dkim(
       @Mixin AdminApiOptions access,
@@ -91,7 +90,7 @@ final class DomainCommands implements Runnable {
       @Option(
               names = "--selector",
               paramLabel = "S",
-              description = "Name of the key; as default its algorithm and the day.")
+              description = "DKIM selector of the new key. Default: the algorithm and the date.")
           Optional<String> selector,
       @Option(
               names = "--algorithm",
@@ -110,17 +109,17 @@ final class DomainCommands implements Runnable {
       out.println(record(key));
       out.println(
           key.active()
-              ? "; signs from now on: publish the record"
-              : "; signs after: staffetta domain dkim %s --activate %s"
+              ? "; active now: publish this record"
+              : "; activate with: staffetta domain dkim %s --activate %s"
                   .formatted(name, key.selector()));
     } else if (wish.get().remove.isPresent()) {
       List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
       client.domains().removeDkimKey(name, wish.get().remove.get());
-      tellWhatSignsNoMore(name, before, wish.get().remove.get(), true);
+      printDeactivatedKeys(name, before, wish.get().remove.get(), true);
     } else if (wish.get().activate.isPresent()) {
       List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
       client.domains().activateDkimKey(name, wish.get().activate.get());
-      tellWhatSignsNoMore(name, before, wish.get().activate.get(), false);
+      printDeactivatedKeys(name, before, wish.get().activate.get(), false);
     } else if (wish.get().list) {
       for (DomainsClient.DkimKey key : client.domains().dkimKeys(name)) {
         out.println(record(key) + (key.active() ? " ; signs" : " ; does not sign"));
@@ -129,7 +128,7 @@ final class DomainCommands implements Runnable {
   }
 
   /** Tells what stops to sign when a key begins to, or goes. */
-  private void tellWhatSignsNoMore(
+  private void printDeactivatedKeys(
       String domain, List<DomainsClient.DkimKey> before, String selector, boolean isRemoved) {
     List<DomainsClient.DkimKey> changed =
         before.stream().filter(key -> key.selector().equals(selector)).toList();
@@ -139,7 +138,7 @@ final class DomainCommands implements Runnable {
         spec.commandLine()
             .getOut()
             .println(
-                "%s: %s signs no more, %s does"
+                "%s: %s no longer signs; %s is active"
                     .formatted(
                         domain,
                         key.selector(),
@@ -150,16 +149,16 @@ final class DomainCommands implements Runnable {
 
   /** Something else than a new key. */
   static final class DkimAction {
-    @Option(names = "--list", description = "Lists the domain's keys.")
+    @Option(names = "--list", description = "List the domain's keys.")
     private boolean list;
 
     @Option(
         names = "--activate",
         paramLabel = "S",
-        description = "Signs with this key, and no other of its algorithm.")
+        description = "Sign with this key instead of any other key of the same algorithm.")
     private Optional<String> activate = Optional.empty();
 
-    @Option(names = "--remove", paramLabel = "S", description = "Forgets this key.")
+    @Option(names = "--remove", paramLabel = "S", description = "Remove this key.")
     private Optional<String> remove = Optional.empty();
   }
 
@@ -175,7 +174,7 @@ final class DomainCommands implements Runnable {
 
   @Command(
       name = "remove",
-      description = "Takes no more mail for a domain. Its accounts must be removed first.")
+      description = "Remove a domain and stop accepting mail for it. Remove its accounts first.")
   void remove(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The domain.") String name)

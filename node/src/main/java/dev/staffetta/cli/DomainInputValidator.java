@@ -12,7 +12,7 @@ final class DomainInputValidator {
   }
 
   static String host(String typed) {
-    return name(typed, "a machine's whole name such as node1.example.com");
+    return name(typed, "a fully qualified host name such as node1.example.com");
   }
 
   /** A name beside a machine's, or below it where that is a whole domain's. */

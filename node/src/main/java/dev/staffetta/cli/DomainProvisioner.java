@@ -85,15 +85,15 @@ final class DomainProvisioner {
       out.println("Start the node:");
       out.println("  " + startCommand(file));
     }
-    out.println("Mail in a browser; the second address does before DNS knows the first:");
+    out.println("Webmail (the second URL works before DNS is set up):");
     out.println(
         "  "
             + page(settings.domains().clientHost().orElse(domain))
             + "  "
             + page(settings.cluster().actors().host()));
-    out.println("When the records are published, this says whether all is right:");
+    out.println("After publishing the records, check them with:");
     out.println(command("domain check " + domain));
-    out.println("A further machine joins by the line that this prints, here, while the node runs:");
+    out.println("To add another machine, run this here while the node is running:");
     out.println(command("node invite"));
     out.flush();
   }
@@ -106,7 +106,8 @@ final class DomainProvisioner {
   private Node begin() throws CommandFailedException {
     if (!ExistingSettings.isFounder(settings)) {
       throw new CommandFailedException(
-          "this is a node of a cluster, and does not run; start it and type the same again: "
+          "this node belongs to a cluster and is not running; start it and run this command"
+              + " again: "
               + startCommand(file));
     }
     Optional<String> prohibition = new FoundingPolicy(settings).prohibition();
@@ -138,18 +139,18 @@ final class DomainProvisioner {
               + address
               + (password.isPresent()
                   ? " (new)"
-                  : " (new), with this password, which is shown only now: " + secret));
+                  : " (new), with this password, which is shown only once: " + secret));
     } else {
       String address = account.orElse(accounts.get(0));
       out.println(
-          "Account:  %s (kept); 'staffetta account passwd %s' gives it another password"
+          "Account:  %s (kept); change its password with 'staffetta account passwd %s'"
               .formatted(address, address));
     }
     if (admin.domains().dkimKeys(domain).isEmpty()) {
       admin.domains().addDkimKey(domain, Optional.empty(), "rsa");
     }
     out.println();
-    out.println("; Every DNS record of " + domain + ", for its zone file:");
+    out.println("; Every DNS record of " + domain + "; DNS records for ");
     DomainRecordsCommand.print(admin.domains().records(domain), out);
     out.println();
   }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta domain records}: what to paste into a domain's zone file. */
 @Command(
     name = "records",
-    description = "Prints every DNS record that a domain should have, for its zone file.")
+    description = "Print all DNS records that a domain needs, in zone file format.")
 final class DomainRecordsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private AdminApiOptions access;
@@ -36,7 +36,7 @@ final class DomainRecordsCommand implements Callable<Integer> {
   private static void sayWhoIsSilent(java.util.List<String> silent, PrintWriter out) {
     if (!silent.isEmpty()) {
       out.println(
-          "; What is of these nodes is missing here, since they do not answer now: "
+          "; Records for these nodes are missing because the nodes are not responding: "
               + String.join(", ", silent));
     }
   }

@@ -44,8 +44,8 @@ final class ExistingSettings {
     try {
       if (file.exists() && isSame(file.load().node().dataDirectory(), data)) {
         err.printf(
-            "staffetta: %s is of the node that 'staffetta setup' made, and starts without its"
-                + " settings now; with them: %s%n",
+            "staffetta: %s belongs to the node created by 'staffetta setup', but is starting"
+                + " without its settings; to use them, run: %s%n",
             data.toAbsolutePath().normalize(), DomainProvisioner.startCommand(file));
         err.flush();
       }
@@ -76,8 +76,8 @@ final class ExistingSettings {
       throws SetupException {
     if (given.isPresent() && !given.get().equals(there)) {
       throw new SetupException(
-          ("%s changes no settings that are there; write the line 'staffetta.%s = %s' at the end of"
-                  + " %s, start the node again, and type this without the option")
+          ("%s does not change existing settings; add the line 'staffetta.%s = %s' at the"
+                  + " end of %s, restart the node, and run this command without the option")
               .formatted(option, key, given.get(), file.path()));
     }
     return this;
@@ -88,7 +88,8 @@ final class ExistingSettings {
       throws SetupException {
     if (given.isPresent() && !given.get().equals(there)) {
       throw new SetupException(
-          "%s is %s already, by %s; leave it out, or make another node with another --config"
+          ("%s is already set to %s in %s; omit the option, or create another node with a"
+                  + " different --config")
               .formatted(option, there, file.path()));
     }
     return this;

@@ -21,9 +21,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "forward",
     description = {
-      "Sends an account's mail elsewhere, and tells where it goes.",
-      "Without TO it only tells; without ADDRESS it lists all accounts whose mail goes elsewhere.",
-      "Where it goes already it still does, unless --replace is given."
+      "Show or set where an account's mail is forwarded.",
+      "Without TO, shows the current targets. Without ADDRESS, lists all accounts that"
+          + " forward mail.",
+      "Existing targets are kept unless --replace is given."
     })
 final class ForwardCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions access;
@@ -35,19 +36,21 @@ final class ForwardCommand implements Callable<Integer> {
       index = "1..*",
       arity = "0..*",
       paramLabel = "TO",
-      description = "Accounts, aliases, or addresses elsewhere.")
+      description = "Accounts, aliases or external addresses.")
   private List<String> targets = List.of();
 
-  @Option(names = "--keep", description = "Leaves a copy in the account's mailbox.")
+  @Option(names = "--keep", description = "Keep a copy in the account's mailbox.")
   private boolean keeps;
 
-  @Option(names = "--replace", description = "Sends it to these only, and to nobody from before.")
+  @Option(names = "--replace", description = "Replace the existing targets.")
   private boolean replaces;
 
-  @Option(names = "--end", description = "Sends it nowhere any more: it is in the mailbox again.")
+  @Option(
+      names = "--end",
+      description = "Stop forwarding and deliver to the account's mailbox again.")
   private boolean ends;
 
-  @Option(names = "--json", description = "Writes JSON.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
 
   @Spec private CommandSpec spec;
@@ -56,7 +59,7 @@ final class ForwardCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     if (targets.isEmpty() && (keeps || replaces)) {
       throw new ParameterException(
-          spec.commandLine(), "say where the mail goes: ADDRESS TO, with --keep or --replace");
+          spec.commandLine(), "--keep and --replace require ADDRESS and TO");
     }
     if (ends && (address.isEmpty() || !targets.isEmpty())) {
       throw new ParameterException(spec.commandLine(), "--end takes an ADDRESS and nothing else");

@@ -56,7 +56,8 @@ final class ImportFileReader {
       }
       if (result.isError()) {
         throw new CommandFailedException(
-            "%s:%d: not in %s; save the file as 'CSV UTF-8', or say what it is in, as --encoding windows-1252"
+            ("%s:%d: not valid %s; save the file as 'CSV UTF-8', or specify its encoding, such"
+                    + " as --encoding windows-1252")
                 .formatted(file, line, charset));
       }
     }

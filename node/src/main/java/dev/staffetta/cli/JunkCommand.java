@@ -14,12 +14,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account junk}: explains why a message is classified as spam. */
+/** {@code staffetta account spam}: explains why a message is classified as spam. */
 @Command(
-    name = "junk",
+    name = "spam",
+    aliases = "junk",
     description = {
-      "Tells why a message of an account is taken for junk, or is not.",
-      "What was found when it came in is told first, then what the account's reader has taught."
+      "Explain why a message was or was not classified as spam.",
+      "Shows the results of the checks at delivery, then the evidence from the user's"
+          + " training."
     })
 final class JunkCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions access;
@@ -31,10 +33,10 @@ final class JunkCommand implements Callable<Integer> {
       names = "--why",
       required = true,
       paramLabel = "MESSAGE-ID",
-      description = "The message, as its field Message-ID names it.")
+      description = "The Message-ID header of the message.")
   private String messageId;
 
-  @Option(names = "--json", description = "Writes JSON.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
 
   @Spec private CommandSpec spec;
@@ -49,10 +51,10 @@ final class JunkCommand implements Callable<Integer> {
     } else {
       out.println(
           "in " + ControlCharacterEscaper.escape(reasons.folder()) + ": " + subject(reasons));
-      print(out, "when it came in:", reasons.found());
+      print(out, "at delivery:", reasons.found());
       out.println(verdict(reasons));
-      print(out, "for junk:", reasons.forJunk());
-      print(out, "for good mail:", reasons.forGood());
+      print(out, "evidence of spam:", reasons.forJunk());
+      print(out, "evidence of legitimate mail:", reasons.forGood());
     }
     out.flush();
     return Staffetta.DONE;
@@ -66,11 +68,11 @@ final class JunkCommand implements Callable<Integer> {
 
   private static String verdict(AccountsClient.SpamExplanation reasons) {
     if (reasons.isOwn()) {
-      return "no junk: the reader writes to its author, or it answers him";
+      return "not spam: the user writes to its author, or it is a reply to the user";
     }
     return reasons.isJunk()
-        ? "junk, by what the reader taught"
-        : "not junk, by what the reader taught";
+        ? "spam, based on the user's training"
+        : "not spam, based on the user's training";
   }
 
   private static void print(PrintWriter out, String heading, List<String> lines) {

@@ -33,7 +33,7 @@ final class MachineOptions {
   /** Who types this makes do with certificates that programs warn of. */
   private static final String NO_ADDRESS = "none";
 
-  private static final String HOST = "Name of this machine in DNS";
+  private static final String HOST = "DNS name of this machine";
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -41,20 +41,20 @@ final class MachineOptions {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Directory for all mail. Default: ${DEFAULT-VALUE}.",
+      description = "Data directory. Default: $STAFFETTA_DATA if set, otherwise ./data.",
       defaultValue = "${env:STAFFETTA_DATA:-data}")
   private Path data = Path.of("data");
 
   @Option(
       names = "--host",
       paramLabel = "NAME",
-      description = "This machine's name in DNS, such as node1.example.com.")
+      description = "This machine's DNS name, such as node1.example.com.")
   private Optional<String> host = Optional.empty();
 
   @Option(
       names = "--client-host",
       paramLabel = "NAME",
-      description = "Name that people's mail programs connect to, such as mail.example.com.")
+      description = "Host name that mail clients connect to, such as mail.example.com.")
   private Optional<String> clientHost = Optional.empty();
 
   @Option(
@@ -62,32 +62,32 @@ final class MachineOptions {
       paramLabel = "ADDRESS",
       split = ",",
       description =
-          "Addresses that the world reaches this machine under. Default: those of the machine that"
-              + " are public.")
+          "Public IP addresses of this machine. Default: the public addresses of its"
+              + " network interfaces.")
   private List<String> addresses = List.of();
 
   @Option(
       names = "--cluster-address",
       paramLabel = "ADDRESS",
       description =
-          "Address or name under which other nodes reach this machine. Default: one that it has, of"
-              + " a private network if possible.")
+          "Address or host name at which other nodes reach this machine. Default: one of"
+              + " its addresses, preferably a private one.")
   private Optional<String> place = Optional.empty();
 
   @Option(
       names = "--port-offset",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Adds N to all ports, for a try without privileges: 10000, say.")
+      description = "Add N, such as 10000, to all ports, to run without privileges.")
   private int portOffset;
 
   @Option(
       names = "--certificates",
       paramLabel = "ADDRESS",
       description =
-          "Gets certificates from Let's Encrypt, and renews them; ADDRESS is where it may write to."
-              + " With this you agree to its terms of service. Default: the node makes its own,"
-              + " which programs warn of.")
+          "Obtain and renew certificates from Let's Encrypt, with ADDRESS as the contact"
+              + " address. Using this option accepts its terms of service. Default: a locally issued"
+              + " certificate, which mail clients warn about.")
   private Optional<String> certificates = Optional.empty();
 
   /** Fails with what no answer would mend: an option that is wrong, or a machine that cannot be. */
@@ -121,8 +121,7 @@ final class MachineOptions {
   NodeSetupOptions founder(String domain, TerminalPrompter questions)
       throws CommandFailedException, SetupException {
     String hostName = host(questions, HostInspector.fullName().orElse("node1." + domain));
-    String clients =
-        chosen(clientHost, questions, "Name that mail programs connect to", "mail." + domain);
+    String clients = chosen(clientHost, questions, "Host name for mail clients", "mail." + domain);
     List<String> known = addresses(questions);
     return choices("node1", place.orElseGet(HostInspector::likeliestAddress), authority(questions))
         .withPublicNames(hostName, clients, known);
@@ -182,7 +181,7 @@ final class MachineOptions {
     }
     String known =
         questions.ask(
-            "Address by which the world reaches this machine",
+            "Public IP address of this machine",
             UNKNOWN,
             typed ->
                 typed.equalsIgnoreCase(UNKNOWN)
@@ -199,7 +198,7 @@ final class MachineOptions {
     }
     String contact =
         questions.ask(
-            "Your address, for certificates by Let's Encrypt, whose terms you accept with it",
+            "Your email address for Let's Encrypt certificates (entering one accepts its terms)",
             NO_ADDRESS,
             typed ->
                 typed.toLowerCase(Locale.ROOT).equals(NO_ADDRESS)

@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code staffetta node}: manages the nodes of the cluster. */
-@Command(name = "node", description = "Nodes of this cluster.", synopsisSubcommandLabel = "COMMAND")
+@Command(
+    name = "node",
+    description = "Manage the nodes of this cluster.",
+    synopsisSubcommandLabel = "COMMAND")
 final class NodeCommand implements Runnable {
   @Spec private CommandSpec spec;
 
@@ -30,10 +33,12 @@ final class NodeCommand implements Runnable {
     throw SubcommandUsage.missing(spec);
   }
 
-  @Command(name = "list", description = "Lists the nodes, what they have, and what is being moved.")
+  @Command(
+      name = "list",
+      description = "List nodes with their replicas, disk usage and data moves in progress.")
   void list(
       @Mixin AdminApiOptions access,
-      @Option(names = "--json", description = "Writes JSON.") boolean isJson)
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
     ClusterStatus status = access.client().status();
     PrintWriter out = spec.commandLine().getOut();
@@ -53,27 +58,29 @@ final class NodeCommand implements Runnable {
   @Command(
       name = "invite",
       description = {
-        "Lets a new machine join this cluster: prints the line to type there.",
-        "It is good for one machine and one hour. Whoever has it can read all mail: show it to"
-            + " nobody."
+        "Create an invitation and print the command that joins a new machine to this cluster.",
+        "An invitation is valid for one machine and one hour. Keep it secret: anyone who"
+            + " has it can read all mail."
       })
   void invite(
       @Mixin AdminApiOptions access,
       @Option(
               names = "--name",
               paramLabel = "NAME",
-              description = "Name of the new node; default: the first free of node1, node2 …")
+              description =
+                  "Name of the new node. Default: the first unused of node1, node2 and so on.")
           Optional<String> name)
       throws CommandFailedException {
     NodeInvitation invited = access.client().inviteNode(name);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "On the new machine, once, within %d minutes; it will be %s:%n",
+        "Run this once on the new machine within %d minutes; it will join as %s:%n",
         invited.minutes(), invited.node());
     out.println("  staffetta setup --join " + invited.invitation());
     if (invited.others().orElse(0) > 0) {
       out.printf(
-          "What was printed before is still good, for another machine: the first to join is %s.%n",
+          "Earlier invitations are still valid for other machines; the first to join"
+              + " becomes %s.%n",
           invited.node());
     }
     out.flush();
@@ -142,20 +149,20 @@ final class NodeCommand implements Runnable {
             + QuantityFormat.bytes(move.bytes())
             + " of "
             + QuantityFormat.bytes(move.ofBytes())
-            + (move.secondsLeft() < 0 ? "" : ", some " + move.secondsLeft() + " s left");
+            + (move.secondsLeft() < 0 ? "" : ", about " + move.secondsLeft() + " s left");
   }
 
   @Command(
       name = "drain",
       description = {
-        "Has a node hand over what it leads and say farewell to its sessions, as before"
-            + " maintenance. Its replicas stay; 'resume' takes it in again.",
-        "It waits until that is done; when it is interrupted, the drain goes on."
+        "Drain a node for maintenance: transfer its leadership and close its client sessions.",
+        "Its replicas stay in place; 'resume' returns it to service. Waits for the drain"
+            + " to finish. If this command is interrupted, the drain continues."
       })
   void drain(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The node.") String name,
-      @Option(names = "--no-wait", description = "Returns at once.") boolean isBrief)
+      @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
       throws CommandFailedException {
     tell(access.client().drainNode(name));
     if (!isBrief) {
@@ -165,7 +172,7 @@ final class NodeCommand implements Runnable {
 
   @Command(
       name = "resume",
-      description = "Takes a node in again that was drained or removed, or was to be removed.")
+      description = "Return a drained or removed node to service, or cancel its removal.")
   void resume(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "NAME", description = "The node.") String name)
@@ -176,9 +183,9 @@ final class NodeCommand implements Runnable {
   @Command(
       name = "remove",
       description = {
-        "Rebuilds a node's replicas elsewhere and takes it out of the cluster. A dead node is"
-            + " replaced only when it is removed.",
-        "It waits until that is done; when it is interrupted, the removal goes on."
+        "Rebuild a node's replicas on other nodes and remove it from the cluster.",
+        "A failed node is not replaced until it is removed. Waits for the removal to"
+            + " finish. If this command is interrupted, the removal continues."
       })
   void remove(
       @Mixin AdminApiOptions access,
@@ -186,10 +193,10 @@ final class NodeCommand implements Runnable {
       @Option(
               names = "--force",
               description =
-                  "Also where partitions are left with fewer replicas than they should have, or"
-                      + " have no majority now. Says what is lost.")
+                  "Remove the node even if partitions would have too few replicas or have no quorum"
+                      + " now. Reports what is lost.")
           boolean force,
-      @Option(names = "--no-wait", description = "Returns at once.") boolean isBrief)
+      @Option(names = "--no-wait", description = "Return without waiting.") boolean isBrief)
       throws CommandFailedException {
     tell(access.client().removeNode(name, force));
     if (!isBrief) {

@@ -31,7 +31,7 @@ final class NodeProgressPrinter {
         name,
         node -> node.wanted().equals("draining") && node.leads() == 0,
         node -> node.name() + " still leads " + node.leads() + " partitions");
-    out.println(name + " leads nothing any more");
+    out.println(name + " no longer leads any partition");
     out.flush();
   }
 
@@ -59,7 +59,8 @@ final class NodeProgressPrinter {
         heardAt = System.nanoTime();
         print(sentence.apply(node.get()), status.get());
       } else if (System.nanoTime() - heardAt > NO_RESPONSE_TIMEOUT.toNanos()) {
-        throw new CommandFailedException("no node has answered for a minute; it goes on by itself");
+        throw new CommandFailedException(
+            "no node has responded for a minute; the operation continues in the background");
       }
       pause();
     }
@@ -90,7 +91,7 @@ final class NodeProgressPrinter {
       Thread.sleep(POLL_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandFailedException("interrupted; it goes on by itself", e);
+      throw new CommandFailedException("interrupted; the operation continues in the background", e);
     }
   }
 }

@@ -22,7 +22,7 @@ final class PasswordInput {
 
   @Option(
       names = "--password-stdin",
-      description = "Read the password from the first line of standard input, instead of asking.")
+      description = "Read the password from the first line of standard input instead of prompting.")
   private boolean isFromInput;
 
   /** The one on standard input, if it is to be there; nobody is asked. */
@@ -53,12 +53,13 @@ final class PasswordInput {
     Console console = System.console();
     if (console == null) {
       throw new ParameterException(
-          command.commandLine(), "there is no terminal to ask on; use --password-stdin");
+          command.commandLine(),
+          "cannot prompt for a password without a terminal; use --password-stdin");
     }
     char[] password = console.readPassword("New password for %s: ", address);
-    char[] again = console.readPassword("Once more: ");
+    char[] again = console.readPassword("Repeat password: ");
     if (password == null || !Arrays.equals(password, again)) {
-      throw new CommandFailedException("the two passwords differ; nothing was changed");
+      throw new CommandFailedException("the passwords do not match; nothing was changed");
     }
     return new String(password);
   }

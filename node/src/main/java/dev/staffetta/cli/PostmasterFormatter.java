@@ -16,7 +16,7 @@ final class PostmasterFormatter {
 
   private static String who(PostmasterLookup.PostmasterBody postmaster) {
     if (postmaster.targets().isEmpty()) {
-      return "the first account that is made";
+      return "the first account to be created";
     }
     return String.join(", ", postmaster.targets())
         + (postmaster.named() ? "" : " (the first account)");
@@ -26,7 +26,7 @@ final class PostmasterFormatter {
   static void print(PrintWriter out, Optional<PostmasterLookup.PostmasterList> known) {
     if (known.isEmpty()) {
       out.println();
-      out.println("postmasters: not known now");
+      out.println("postmasters: currently unknown");
       return;
     }
     if (known.get().domains() == 0) {
@@ -41,7 +41,7 @@ final class PostmasterFormatter {
     TablePrinter.print(out, rows);
     int others = known.get().domains() - known.get().postmasters().size();
     if (others > 0) {
-      out.println("not shown: " + others + " domains; ask 'staffetta domain postmaster NAME'");
+      out.println("not shown: " + others + " domains; use 'staffetta domain postmaster NAME'");
     }
   }
 }

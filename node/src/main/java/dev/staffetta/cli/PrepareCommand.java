@@ -21,10 +21,11 @@ import picocli.CommandLine.Command;
 @Command(
     name = "prepare",
     description = {
-      "Makes later starts of this installation quicker, with the Java that runs this.",
-      "Runs a server on free ports of loopback for some seconds and keeps what Java had to load."
-          + " Once after unpacking, and again after Java was updated; without it all works, but"
-          + " starts take twice as long."
+      "Speed up later starts of this installation with the current Java runtime.",
+      "Runs a server on free loopback ports for a few seconds and archives the classes"
+          + " that Java loads. Run it once after unpacking and again after a Java update; the"
+          + " build of a source checkout does this automatically. It is optional, but starts"
+          + " take twice as long without it."
     })
 final class PrepareCommand implements Callable<Integer> {
   @Override

@@ -143,7 +143,7 @@ final class ProtocolWarmUp {
             || read.startsWith("-ERR")
             || read.matches("[45]\\d\\d .*")) {
           throw new IOException(
-              "'" + line.lines().findFirst().orElse("") + "' is answered: " + read);
+              "'" + line.lines().findFirst().orElse("") + "' got the response: " + read);
         }
       }
     }
@@ -186,7 +186,7 @@ final class ProtocolWarmUp {
       context.init(null, new TrustManager[] {all}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException("there is no TLS", e);
+      throw new IOException("TLS is unavailable", e);
     }
   }
 }

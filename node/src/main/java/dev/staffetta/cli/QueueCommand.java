@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta queue}: manages the outbound queue. */
 @Command(
     name = "queue",
-    description = "Mail that waits for other servers.",
+    description = "Manage the queue of outbound mail.",
     synopsisSubcommandLabel = "COMMAND")
 final class QueueCommand implements Runnable {
   private static final String DEFAULT_LIMIT = "1000";
@@ -28,19 +28,19 @@ final class QueueCommand implements Runnable {
 
   /** One message, all of a domain, or all that an account submitted. */
   static final class MessageSelector {
-    @Parameters(index = "0", paramLabel = "ID", description = "A message, as 'queue list' has it.")
+    @Parameters(index = "0", paramLabel = "ID", description = "A message ID from 'queue list'.")
     private Optional<String> id = Optional.empty();
 
     @Option(
         names = "--domain",
         paramLabel = "D",
-        description = "All messages that wait for this destination.")
+        description = "All messages queued for this destination.")
     private Optional<String> domain = Optional.empty();
 
     @Option(
         names = "--submitter",
         paramLabel = "ADDRESS",
-        description = "All messages that this account submitted, whatever sender they name.")
+        description = "All messages submitted by this account, regardless of sender address.")
     private Optional<String> submitter = Optional.empty();
   }
 
@@ -49,21 +49,21 @@ final class QueueCommand implements Runnable {
     throw SubcommandUsage.missing(spec);
   }
 
-  @Command(name = "list", description = "Lists the messages that wait, in no particular order.")
+  @Command(name = "list", description = "List queued messages, in no particular order.")
   void list(
       @Mixin AdminApiOptions access,
       @Option(
               names = "--domain",
               paramLabel = "D",
-              description = "Only those that wait for this destination.")
+              description = "List only the messages queued for this destination.")
           Optional<String> domain,
       @Option(
               names = "--limit",
               paramLabel = "N",
               defaultValue = DEFAULT_LIMIT,
-              description = "How many at most. Default: ${DEFAULT-VALUE}.")
+              description = "Maximum number of messages to list. Default: ${DEFAULT-VALUE}.")
           int limit,
-      @Option(names = "--json", description = "Writes JSON.") boolean isJson)
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
     if (limit < 1) {
       throw new ParameterException(spec.commandLine(), "--limit must be at least 1, not " + limit);
@@ -80,14 +80,14 @@ final class QueueCommand implements Runnable {
 
   @Command(
       name = "show",
-      description =
-          "Shows a message: its envelope, how far it has come, the answers of other servers."
-              + " Also one that has left the queue, as long as it is remembered.")
+      description = {
+        "Show a message's envelope, delivery status and responses from remote servers.",
+        "Also works for a message that has left the queue, while its history is retained."
+      })
   void show(
       @Mixin AdminApiOptions access,
-      @Parameters(paramLabel = "ID", description = "The message, as 'queue list' has it.")
-          String id,
-      @Option(names = "--json", description = "Writes JSON.") boolean isJson)
+      @Parameters(paramLabel = "ID", description = "A message ID from 'queue list'.") String id,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
     QueueMessage message = access.client().queue().message(id);
     PrintWriter out = spec.commandLine().getOut();
@@ -101,9 +101,11 @@ final class QueueCommand implements Runnable {
 
   @Command(
       name = "retry",
-      description =
-          "Tries messages now: one, a domain's, an account's, or, with none of these, all. Those"
-              + " that are held stay.")
+      description = {
+        "Retry delivery now.",
+        "Select messages by ID, --domain or --submitter; the default is all messages."
+            + " Held messages are not retried."
+      })
   void retry(@Mixin AdminApiOptions access, @ArgGroup MessageSelector given)
       throws CommandFailedException {
     // Picocli leaves a group out that nothing of was given.
@@ -111,13 +113,13 @@ final class QueueCommand implements Runnable {
     change(access, Change.RETRY, which, "due now");
   }
 
-  @Command(name = "hold", description = "Keeps messages until they are released.")
+  @Command(name = "hold", description = "Put messages on hold until they are released.")
   void hold(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
       throws CommandFailedException {
     change(access, Change.HOLD, which, "held");
   }
 
-  @Command(name = "release", description = "Lets messages go that were held.")
+  @Command(name = "release", description = "Release held messages.")
   void release(@Mixin AdminApiOptions access, @ArgGroup(multiplicity = "1") MessageSelector which)
       throws CommandFailedException {
     change(access, Change.RELEASE, which, "released");
@@ -125,13 +127,13 @@ final class QueueCommand implements Runnable {
 
   @Command(
       name = "cancel",
-      description = "Takes messages out of the queue. Their senders hear of it only by --bounce.")
+      description = "Remove messages from the queue. Senders are notified only with --bounce.")
   void cancel(
       @Mixin AdminApiOptions access,
       @ArgGroup(multiplicity = "1") MessageSelector which,
-      @Option(names = "--bounce", description = "Sends a report of failure to the sender.")
+      @Option(names = "--bounce", description = "Send a bounce message to the sender.")
           boolean isBounced,
-      @Option(names = "--json", description = "Writes JSON.") boolean isJson)
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
       throws CommandFailedException {
     QueueAdmin.Changed changed = changed(access, isBounced ? Change.BOUNCE : Change.CANCEL, which);
     if (isJson) {
@@ -142,7 +144,7 @@ final class QueueCommand implements Runnable {
     }
   }
 
-  @Command(name = "flush", description = "Tries all messages now that are not held.")
+  @Command(name = "flush", description = "Retry all messages that are not on hold.")
   void flush(@Mixin AdminApiOptions access) throws CommandFailedException {
     change(access, Change.RETRY, new MessageSelector(), "due now");
   }
@@ -160,7 +162,7 @@ final class QueueCommand implements Runnable {
     QueueAdmin.Changed changed = access.client().queue().change(change, which.id.get());
     if (changed.busy() > 0) {
       throw new CommandFailedException(
-          which.id.get() + " is being sent just now; see what becomes of it with 'queue show'");
+          which.id.get() + " is being delivered right now; check the result with 'queue show'");
     }
     return changed;
   }
@@ -173,7 +175,7 @@ final class QueueCommand implements Runnable {
             + result
             + (changed.busy() == 0
                 ? ""
-                : "; " + changed.busy() + " left alone that are being sent just now"));
+                : "; " + changed.busy() + " skipped because delivery is in progress"));
     QueueFormatter.printUnavailableQueues(out, changed.silent());
     out.flush();
   }

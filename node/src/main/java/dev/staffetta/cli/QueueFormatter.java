@@ -95,10 +95,10 @@ final class QueueFormatter {
   static void printUnavailableQueues(PrintWriter out, int silent) {
     if (silent > 0) {
       out.println(
-          "passed over: "
+          "skipped: "
               + silent
               + (silent == 1 ? " queue" : " queues")
-              + " that did not answer; see 'staffetta status'");
+              + " that did not respond; see 'staffetta status'");
     }
   }
 
@@ -116,7 +116,7 @@ final class QueueFormatter {
         + tries
         + message.nextAttempt().map(at -> ", next attempt " + at).orElse("")
         + (message.nextAttempt().isPresent() && message.waitsForDestination()
-            ? " or when the destination is back"
+            ? " or when the destination is reachable again"
             : "");
   }
 

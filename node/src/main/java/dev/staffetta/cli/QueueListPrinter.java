@@ -37,7 +37,8 @@ final class QueueListPrinter {
     TablePrinter table = new TablePrinter(out, QueueFormatter.HEADING);
     Instant now = Instant.now();
     if (fetch(page -> table.add(QueueFormatter.rows(page, now)))) {
-      out.println("and more: see --limit and --domain, and 'staffetta status' for the numbers");
+      out.println(
+          "more messages are queued: use --limit or --domain, or 'staffetta status' for totals");
     }
     QueueFormatter.printUnavailableQueues(out, silent);
   }

@@ -21,37 +21,40 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "Makes a cluster of the one node that is left, when most of its nodes are gone for good; or,"
-          + " with --restored, prepares data that was restored from a backup for its first start.",
-      "Either way every mailbox gets a new UIDVALIDITY and all JMAP states become invalid, so that"
-          + " mail clients resynchronize.",
-      "The node must not run. With --others-are-gone: of what was acknowledged it has all but perhaps the last moments"
-          + " before the others went. If those come back with their old data, they are refused:"
-          + " give them an empty data directory, and they fetch what the cluster has. Interrupted,"
-          + " it is finished by the next start, or by running it again."
+      "Recover from the permanent loss of most nodes, or from a backup.",
+      "With --others-are-gone, turns the remaining node into a single-node cluster."
+          + " With --restored, prepares data restored from a backup for its first start."
+          + " Either way, every mailbox gets a new UIDVALIDITY and all JMAP states become"
+          + " invalid, so that mail clients resynchronize and no UID or state is used twice.",
+      "Stop the node first. With --others-are-gone, mail acknowledged just before the"
+          + " other nodes failed may be lost. If those nodes return with their old data they"
+          + " are rejected; give them an empty data directory and they copy the cluster's"
+          + " data. An interrupted recovery is completed by the next start, or by running"
+          + " this command again."
     })
 final class RecoverCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Option(names = "--config", paramLabel = "FILE", description = "The node's settings.")
+  @Option(names = "--config", paramLabel = "FILE", description = "The node's configuration file.")
   private Optional<Path> file = Optional.empty();
 
   @Option(
       names = "--others-are-gone",
-      description = "Says that you know it: they will never come back.")
+      description = "Confirm that the other nodes are permanently lost.")
   private boolean areOthersGone;
 
   @Option(
       names = "--restored",
       description =
-          "The data directory is a restored copy. Replicas stay on the nodes they are on.")
+          "The data directory was restored from a backup. Replicas stay on their current nodes.")
   private boolean isRestored;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
       description =
-          "With --restored, on each further node of a restored cluster: what the first printed.")
+          "With --restored, on each additional node of a restored cluster: the ID that the"
+              + " first node printed.")
   private Optional<String> id = Optional.empty();
 
   @Override
@@ -59,11 +62,11 @@ final class RecoverCommand implements Callable<Integer> {
     if (!areOthersGone && !isRestored) {
       throw new ParameterException(
           spec.commandLine(),
-          "this is for when the other nodes never come back; if so, say --others-are-gone. For data"
-              + " that was restored from a backup, say --restored");
+          "specify --others-are-gone if the other nodes are permanently lost, or --restored"
+              + " for data that was restored from a backup");
     }
     if (id.isPresent() && areOthersGone) {
-      throw new ParameterException(spec.commandLine(), "--id is for --restored alone");
+      throw new ParameterException(spec.commandLine(), "--id can only be used with --restored");
     }
     Settings settings = ServeCommand.settings(file);
     SingleNodeRecovery.Outcome outcome;
@@ -76,7 +79,7 @@ final class RecoverCommand implements Callable<Integer> {
     } catch (NodeStartException | StoreException e) {
       throw new CommandFailedException(e.getMessage(), e);
     } catch (IOException e) {
-      throw new CommandFailedException("the store cannot be changed: " + e, e);
+      throw new CommandFailedException("cannot update the store: " + e, e);
     }
     PrintWriter out = spec.commandLine().getOut();
     if (areOthersGone) {
@@ -90,7 +93,8 @@ final class RecoverCommand implements Callable<Integer> {
 
   private void printRestored(PrintWriter out, SingleNodeRecovery.Outcome outcome) {
     out.printf(
-        "%s may be started; its data is of cluster %s now.%n", outcome.node(), outcome.cluster());
+        "%s can be started; its data now belongs to cluster %s.%n",
+        outcome.node(), outcome.cluster());
     if (id.isEmpty()) {
       out.println("If other nodes were restored with it, run this on each before it starts:");
       out.printf("  staffetta recover --config FILE --restored --id %s%n", outcome.cluster());
@@ -99,18 +103,17 @@ final class RecoverCommand implements Callable<Integer> {
 
   private static void printSoleSurvivor(PrintWriter out, SingleNodeRecovery.Outcome outcome) {
     out.printf(
-        "%s is the only node of its cluster now, with %d of %d partitions.%n",
+        "%s is now the only node of its cluster, with %d of %d partitions.%n",
         outcome.node(), outcome.kept().size(), outcome.kept().size() + outcome.lost().size());
     if (!outcome.lost().isEmpty()) {
-      out.printf(
-          "It had no replica of partitions %s that can be used: they begin empty.%n",
-          outcome.lost());
+      out.printf("It had no usable replica of partitions %s; they start empty.%n", outcome.lost());
     }
     outcome
         .setAside()
-        .forEach(place -> out.printf("What cannot be used of a replica lies in %s.%n", place));
+        .forEach(place -> out.printf("Unusable replica data is kept in %s.%n", place));
     out.printf(
-        "Its data is of cluster %s from now on, and no other node's is.%n", outcome.cluster());
-    out.println("Start it, then 'staffetta node remove NAME --force' each node that is gone.");
+        "Its data now belongs to cluster %s; the data of the other nodes does not.%n",
+        outcome.cluster());
+    out.println("Start it, then run 'staffetta node remove NAME --force' for each lost node.");
   }
 }

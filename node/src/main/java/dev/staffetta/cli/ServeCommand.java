@@ -24,10 +24,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "serve",
     description = {
-      "Runs one node in the foreground, until Ctrl-C or SIGTERM.",
-      "Without --config: a server of its own with data in ./data and ports from 10025 up; on an"
-          + " empty ./data it makes the domain example.com with accounts alice and bob and prints"
-          + " their passwords."
+      "Run one node in the foreground until Ctrl-C or SIGTERM.",
+      "Without --config, runs a standalone server with data in ./data and the ports of"
+          + " node 1 of 'staffetta cluster' (10025 and up). If ./data is empty, creates the"
+          + " domain example.com with the accounts alice and bob and prints their passwords."
     })
 final class ServeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -36,8 +36,8 @@ final class ServeCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "Settings in HOCON. Every key with its default and meaning is in conf/reference.conf;"
-              + " name only what you change.")
+          "Configuration file in HOCON. Set only what you change; conf/reference.conf"
+              + " documents every key and its default.")
   private Optional<Path> file = Optional.empty();
 
   /** The command 'cluster' holds the other end; a node must not outlive it. */
@@ -97,7 +97,7 @@ final class ServeCommand implements Callable<Integer> {
     }
     if (Files.notExists(file.get())) {
       throw new CommandFailedException(
-          "there is no file " + file.get() + "; 'staffetta setup example.com' makes one");
+          "there is no file " + file.get() + "; create one with 'staffetta setup example.com'");
     }
     try {
       return SettingsLoader.load(file.get());

@@ -27,12 +27,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "setup",
     description = {
-      "Makes this machine a mail server: writes its settings, makes a domain with its first account"
-          + " and its signing key, and prints the domain's DNS records.",
-      "What it cannot know it asks, or takes from the options; without a terminal it takes what it"
-          + " would propose. Typed again it goes on where it stopped, or makes one more domain.",
-      "With --join this machine becomes a further node of a cluster; 'staffetta node invite' there"
-          + " prints the line to type here."
+      "Set up this machine as a mail server.",
+      "Writes the configuration file, creates a domain with its first account and DKIM"
+          + " key, and prints the domain's DNS records.",
+      "Prompts for values that are not given as options; without a terminal it uses the"
+          + " defaults. Run it again to resume an interrupted setup or to add another domain.",
+      "With --join, adds this machine to an existing cluster. Run 'staffetta node"
+          + " invite' on that cluster to get the command."
     })
 final class SetupCommand implements Callable<Integer> {
   private final Supplier<Optional<TerminalPrompter.Terminal>> terminal;
@@ -41,19 +42,24 @@ final class SetupCommand implements Callable<Integer> {
   @Mixin private PasswordInput password;
   @Mixin private MachineOptions machine;
 
-  @Parameters(arity = "0..1", paramLabel = "DOMAIN", description = "Such as example.com.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "DOMAIN",
+      description = "The mail domain, such as example.com.")
   private Optional<String> domain = Optional.empty();
 
   @Option(
       names = "--join",
       paramLabel = "INVITATION",
-      description = "Joins the cluster that gave it.")
+      description = "Join the cluster that issued this invitation.")
   private Optional<String> invitation = Optional.empty();
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The settings file to make. Default: ${DEFAULT-VALUE}.",
+      description =
+          "The configuration file to create. Default: $STAFFETTA_CONFIG if set, otherwise"
+              + " ./staffetta.conf.",
       defaultValue = "${env:STAFFETTA_CONFIG:-staffetta.conf}")
   private Path config = Path.of("staffetta.conf");
 
@@ -78,15 +84,14 @@ final class SetupCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     if (domain.isEmpty() == invitation.isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "say either DOMAIN, or --join with an invitation");
+          spec.commandLine(), "specify either DOMAIN or --join with an invitation");
     }
     SettingsFile file = new SettingsFile(config);
     PrintWriter out = spec.commandLine().getOut();
     TerminalPrompter questions = new TerminalPrompter(terminal.get(), out);
     try (InterruptMessageHook word =
         new InterruptMessageHook(
-            spec.commandLine().getErr(),
-            "stopped; type the same again, and it goes on with what is there")) {
+            spec.commandLine().getErr(), "interrupted; run the command again to resume")) {
       if (invitation.isPresent()) {
         join(file, Invitation.parse(invitation.get()), questions, out);
       } else {
@@ -98,7 +103,7 @@ final class SetupCommand implements Callable<Integer> {
     } catch (CommandFailedException e) {
       throw e.isTransient()
           ? new CommandFailedException(
-              e.getMessage() + "; type the same again, and it goes on", e, true)
+              e.getMessage() + "; run the command again to resume", e, true)
           : e;
     }
   }
@@ -139,8 +144,8 @@ final class SetupCommand implements Callable<Integer> {
     if (file.exists()) {
       if (ExistingSettings.isFounder(kept(file, out))) {
         throw new SetupException(
-            ("this machine has a cluster of its own, by %s and the file beside it; to join another,"
-                    + " move both away, and the data directory")
+            ("this machine already has its own cluster, configured in %s and the file next to"
+                    + " it; to join another, move both files and the data directory away")
                 .formatted(file.path()));
       }
     } else {
@@ -148,17 +153,18 @@ final class SetupCommand implements Callable<Integer> {
       InvitationClient joining = new InvitationClient(invited);
       NodeSetupOptions joined = joining.join(machine.joiner(joining.ownAddress()));
       file.write(machine.withPublicNames(joined, questions));
-      out.println("Settings: " + file.path() + " (new); this will be " + joined.name());
+      out.println("Settings: " + file.path() + " (new); this node will be " + joined.name());
       file.load();
     }
     out.println();
-    out.println("Start it; it joins and gets its share of the mail by itself:");
+    out.println(
+        "Start the node; it joins the cluster and receives its share of the mail automatically:");
     out.println("  " + DomainProvisioner.startCommand(file));
     out.println(
-        "Then publish what 'staffetta domain records DOMAIN' prints anew. Settings of your own that"
-            + " the other nodes have belong into "
+        "Then publish the updated records from 'staffetta domain records DOMAIN'. Copy"
+            + " any custom settings of the other nodes to "
             + file.path()
-            + " too.");
+            + " as well.");
     out.flush();
   }
 }

@@ -17,12 +17,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code staffetta account rules}: manages an account's Sieve scripts. */
+/** {@code staffetta account sieve}: manages an account's Sieve scripts. */
 @Command(
-    name = "rules",
+    name = "sieve",
+    aliases = "rules",
     description = {
-      "Scripts in Sieve by which an account has the mail sorted that comes in.",
-      "It may keep several; one at a time is active."
+      "Manage the Sieve scripts that filter an account's incoming mail.",
+      "An account can have several scripts; only one is active at a time."
     },
     synopsisSubcommandLabel = "COMMAND")
 final class SieveScriptCommand implements Runnable {
@@ -33,10 +34,10 @@ final class SieveScriptCommand implements Runnable {
     throw SubcommandUsage.missing(spec);
   }
 
-  @Command(name = "list", description = "Lists an account's, and tells which is active.")
+  @Command(name = "list", description = "List an account's scripts and show which is active.")
   void list(
       @Mixin AdminApiOptions access,
-      @Option(names = "--json", description = "Writes JSON.") boolean isJson,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
     List<SieveScriptsClient.ScriptSummary> all = access.client().rules().list(address);
@@ -51,11 +52,11 @@ final class SieveScriptCommand implements Runnable {
     }
   }
 
-  @Command(name = "show", description = "Prints one as it is kept.")
+  @Command(name = "show", description = "Print a script.")
   void show(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "NAME", description = "As 'list' tells it.") String name)
+      @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
     PrintWriter out = spec.commandLine().getOut();
     access.client().rules().show(address, name).text().lines().forEach(out::println);
@@ -64,15 +65,15 @@ final class SieveScriptCommand implements Runnable {
   @Command(
       name = "put",
       description = {
-        "Keeps a script from a file, in place of one that has the name.",
-        "One that cannot be read is refused, and the line named."
+        "Upload a script from a file, replacing any script with the same name.",
+        "An invalid script is rejected, and the error gives the line number."
       })
   void put(
       @Mixin AdminApiOptions access,
-      @Option(names = "--activate", description = "Has it sort mail from now on.")
-          boolean isActivated,
+      @Option(names = "--activate", description = "Also activate the script.") boolean isActivated,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "NAME", description = "Such as \"holidays\".") String name,
+      @Parameters(paramLabel = "NAME", description = "A name for the script, such as \"holidays\".")
+          String name,
       @Parameters(paramLabel = "FILE", description = "The script, in UTF-8.") Path file)
       throws CommandFailedException {
     SieveScriptsClient rules = access.client().rules();
@@ -86,22 +87,22 @@ final class SieveScriptCommand implements Runnable {
     try {
       return Files.readString(file);
     } catch (CharacterCodingException e) {
-      throw new CommandFailedException(file + " is not in UTF-8; save it so", e);
+      throw new CommandFailedException(file + " is not valid UTF-8; save it as UTF-8", e);
     } catch (IOException e) {
       throw new CommandFailedException(file + " cannot be read: " + e.getMessage(), e);
     }
   }
 
-  @Command(name = "activate", description = "Has one sort mail from now on, and no other.")
+  @Command(name = "activate", description = "Make a script the active one.")
   void activate(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "NAME", description = "As 'list' tells it.") String name)
+      @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
     access.client().rules().activate(address, name);
   }
 
-  @Command(name = "off", description = "Has none sort mail; all stay as they are.")
+  @Command(name = "off", description = "Deactivate the active Sieve script. Scripts are kept.")
   void turnOff(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
@@ -109,11 +110,11 @@ final class SieveScriptCommand implements Runnable {
     access.client().rules().deactivate(address);
   }
 
-  @Command(name = "remove", description = "Removes one that is not active.")
+  @Command(name = "remove", description = "Remove an inactive script.")
   void remove(
       @Mixin AdminApiOptions access,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address,
-      @Parameters(paramLabel = "NAME", description = "As 'list' tells it.") String name)
+      @Parameters(paramLabel = "NAME", description = "The name of the script.") String name)
       throws CommandFailedException {
     access.client().rules().remove(address, name);
   }

@@ -3,6 +3,7 @@ package dev.staffetta.cli;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.node.ControlCharacterEscaper;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** The entry point of the command line: its subcommands and their exit codes. */
 @Command(
     name = "staffetta",
-    description = "A mail server that can be a cluster: SMTP, POP3 and IMAP.",
+    description = "A clustered mail server for SMTP, IMAP, POP3 and JMAP.",
     scope = CommandLine.ScopeType.INHERIT,
     mixinStandardHelpOptions = true,
     versionProvider = Staffetta.VersionProvider.class,
@@ -32,9 +33,10 @@ import picocli.CommandLine.Spec;
       TraceCommand.class,
       TlsCommand.class,
       RecoverCommand.class,
-      PrepareCommand.class
+      PrepareCommand.class,
+      CompletionCommand.class
     },
-    footer = {"", "Exit codes: 0 done; 1 failed, one line says why; 2 wrong usage."})
+    footer = {"", "Exit codes: 0 success, 1 failure, 2 usage error."})
 public final class Staffetta implements Runnable {
   static final int DONE = 0;
   static final int FAILED = 1;
@@ -60,7 +62,7 @@ public final class Staffetta implements Runnable {
    */
   static CommandLine commandLine(CommandLine.IFactory parts) {
     CommandLine commandLine = new CommandLine(new Staffetta(), parts);
-    tellWhoExplains(commandLine);
+    addHelpHint(commandLine);
     // One for both: over a second reference to the method Java 17 dies, where 'prepare' has it keep
     // the classes of a start.
     CommandLine.ITypeConverter<Integer> numbers = Staffetta::number;
@@ -73,14 +75,15 @@ public final class Staffetta implements Runnable {
   }
 
   /** A command that has others says how to learn more of them. */
-  private static void tellWhoExplains(CommandLine command) {
+  private static void addHelpHint(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
     if (!spec.subcommands().isEmpty()) {
       List<String> footer = new ArrayList<>(List.of(spec.usageMessage().footer()));
-      footer.add("'" + spec.qualifiedName() + " COMMAND --help' explains a command.");
+      footer.add("Run '" + spec.qualifiedName() + " COMMAND --help' for details of a command.");
       spec.usageMessage().footer(footer.toArray(String[]::new));
-      for (CommandLine part : spec.subcommands().values()) {
-        tellWhoExplains(part);
+      // A command with an alias is in the map twice.
+      for (CommandLine part : new LinkedHashSet<>(spec.subcommands().values())) {
+        addHelpHint(part);
       }
     }
   }
@@ -89,13 +92,13 @@ public final class Staffetta implements Runnable {
     try {
       return Integer.valueOf(typed);
     } catch (NumberFormatException e) {
-      throw new CommandLine.TypeConversionException("'" + typed + "' is no number");
+      throw new CommandLine.TypeConversionException("'" + typed + "' is not a number");
     }
   }
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say which COMMAND");
+    throw new ParameterException(spec.commandLine(), "missing COMMAND");
   }
 
   private static int run(CommandLine.ParseResult parsed) {

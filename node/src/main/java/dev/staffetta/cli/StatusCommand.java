@@ -28,17 +28,19 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "How the cluster stands: nodes, partitions of the store with leader and lag, listeners with"
-          + " their connections, mail that waits for other servers, who gets postmasters' mail.",
-      "The exit code is 1 when a node is not up, a partition has no leader, or a replica is missing,"
-          + " being copied or more than a few seconds behind; what is wrong and what can be done"
-          + " stands below. With three nodes or more, exit code 0 means that any one node may be"
-          + " stopped now."
+      "Show the status of the cluster.",
+      "Lists nodes, partitions with their leader and lag, listeners with their"
+          + " connections, the size and age of the outbound queue, postmaster recipients, and"
+          + " data moves in progress.",
+      "The exit code is 1 if a node is not up, a partition has no leader, or a replica"
+          + " is missing, being copied or more than a few seconds behind; the problems and"
+          + " remedies are printed last. With three or more nodes, exit code 0 means that any"
+          + " one node can be stopped now."
     })
 final class StatusCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions access;
 
-  @Option(names = "--json", description = "Writes JSON.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
 
   @Spec private CommandSpec spec;
@@ -51,7 +53,7 @@ final class StatusCommand implements Callable<Integer> {
     if (isJson) {
       out.println(AdminJson.write(new StatusOutput(status, postmasters(client))));
       out.flush();
-      return isWell(status) ? Staffetta.DONE : Staffetta.FAILED;
+      return isHealthy(status) ? Staffetta.DONE : Staffetta.FAILED;
     }
     List<List<String>> nodes = new ArrayList<>();
     nodes.add(
@@ -118,7 +120,7 @@ final class StatusCommand implements Callable<Integer> {
     PostmasterFormatter.print(out, postmasters(client));
     NodeCommand.printMoves(out, status.moves());
     out.flush();
-    return isWell(status) ? Staffetta.DONE : Staffetta.FAILED;
+    return isHealthy(status) ? Staffetta.DONE : Staffetta.FAILED;
   }
 
   /**
@@ -141,7 +143,7 @@ final class StatusCommand implements Callable<Integer> {
   private static void printQueue(PrintWriter out, Optional<QueueStatus> known) {
     out.println();
     if (known.isEmpty()) {
-      out.println("mail for other servers: not known now");
+      out.println("outbound queue: currently unknown");
       return;
     }
     QueueStatus queue = known.get();
@@ -158,7 +160,7 @@ final class StatusCommand implements Callable<Integer> {
     queue.top().forEach(destination -> rows.add(row(destination)));
     TablePrinter.print(out, rows);
     if (queue.silent() > 0) {
-      out.println("not counted: " + queue.silent() + " queues that do not answer");
+      out.println("not counted: " + queue.silent() + " queues that are not responding");
     }
   }
 
@@ -184,16 +186,16 @@ final class StatusCommand implements Callable<Integer> {
         .collect(Collectors.joining(", "));
   }
 
-  private boolean isWell(ClusterStatus status) {
+  private boolean isHealthy(ClusterStatus status) {
     ClusterDiagnosis diagnosis = new ClusterDiagnosis(status);
-    List<String> ills = diagnosis.all();
+    List<String> problems = diagnosis.all();
     PrintWriter err = spec.commandLine().getErr();
-    if (ills.isEmpty()) {
+    if (problems.isEmpty()) {
       diagnosis.caveat().filter(text -> !isJson).ifPresent(text -> err.println("note: " + text));
     } else {
       err.println("staffetta: not all nodes are up and all replicas ready:");
-      ills.forEach(ill -> err.println("  " + ill));
+      problems.forEach(problem -> err.println("  " + problem));
     }
-    return ills.isEmpty();
+    return problems.isEmpty();
   }
 }

@@ -1,6 +1,7 @@
 package dev.staffetta.cli;
 
-import java.util.TreeSet;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -12,9 +13,13 @@ final class SubcommandUsage {
   static ParameterException missing(CommandSpec spec) {
     return new ParameterException(
         spec.commandLine(),
-        "say what to do: "
+        "missing subcommand: "
             + spec.qualifiedName()
             + " "
-            + String.join("|", new TreeSet<>(spec.subcommands().keySet())));
+            + spec.subcommands().values().stream()
+                .map(CommandLine::getCommandName)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining("|")));
   }
 }

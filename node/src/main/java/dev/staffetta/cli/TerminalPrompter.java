@@ -57,7 +57,7 @@ final class TerminalPrompter {
       if (typed.isEmpty()) {
         out.println();
         throw new CommandFailedException(
-            "nobody answers '%s'; type the same again, or say it by an option that --help names"
+            "no answer to '%s'; run the command again, or pass the value as an option (see --help)"
                 .formatted(question));
       }
       try {

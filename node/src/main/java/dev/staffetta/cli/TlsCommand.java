@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta tls}: manages the certificate presented to clients. */
 @Command(
     name = "tls",
-    description = "The certificate that mail clients see.",
+    description = "Manage the TLS certificate that mail clients see.",
     synopsisSubcommandLabel = "COMMAND")
 final class TlsCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -22,9 +22,11 @@ final class TlsCommand implements Runnable {
 
   @Command(
       name = "reload",
-      description =
-          "Has all nodes on the data directory, or the one that --url names, read the certificate's"
-              + " files again, for connections from now on.")
+      description = {
+        "Reload the certificate files for new connections.",
+        "Applies to all nodes that use the data directory, or to the node given by --url."
+            + " Run it on each machine of the cluster."
+      })
   void reload(@Mixin AdminApiOptions access) throws CommandFailedException {
     for (AdminClient node : access.reachableClients()) {
       spec.commandLine().getOut().println(node.reloadTls());

@@ -17,9 +17,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "trace",
     description = {
-      "Tells the way of a message to other servers: who submitted it, its queues, each attempt with"
-          + " the server's answer, and how it ended.",
-      "It is remembered for 'relay.schedule.trace-days'."
+      "Trace an outbound message.",
+      "Shows who submitted it, its queues, each delivery attempt with the server's"
+          + " response, and the outcome. History is kept for 'relay.schedule.trace-days'."
     })
 final class TraceCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions access;
@@ -27,10 +27,11 @@ final class TraceCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "MESSAGE-ID",
       description =
-          "Of the header, with angle brackets or without; or an id of the log or of 'queue list'.")
+          "A Message-ID header, with or without angle brackets, or an ID from the log or"
+              + " 'queue list'.")
   private String message = "";
 
-  @Option(names = "--json", description = "Writes JSON.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean isJson;
 
   @Spec private CommandSpec spec;
@@ -46,12 +47,12 @@ final class TraceCommand implements Callable<Integer> {
     }
     if (found.isEmpty()) {
       throw new CommandFailedException(
-          "nothing is known of "
+          "no record of "
               + message
-              + " on its way to other servers; "
+              + " in outbound mail; "
               + (page.silent() == 0
                   ? "it may be too old"
-                  : "but queues did not answer: " + page.silent()));
+                  : "but some queues did not respond: " + page.silent()));
     }
     if (!isJson) {
       for (int i = 0; i < found.size(); i++) {

@@ -58,7 +58,7 @@ final class WebmailWarmUp {
         "Cookie: "
             + begun
                 .header("set-cookie")
-                .orElseThrow(() -> new IOException("nobody is logged in"))
+                .orElseThrow(() -> new IOException("the login returned no session cookie"))
                 .replaceFirst(";.*", "")
             + "\r\n";
     ask(
@@ -79,7 +79,7 @@ final class WebmailWarmUp {
     String find(Pattern pattern) throws IOException {
       Matcher found = pattern.matcher(body);
       if (!found.find()) {
-        throw new IOException("the answer to a login has no " + pattern);
+        throw new IOException("the login response has no " + pattern);
       }
       return found.group(1);
     }
@@ -102,7 +102,7 @@ final class WebmailWarmUp {
       String answer = all(socket.getInputStream());
       if (!answer.startsWith("HTTP/1.1 200 ")) {
         throw new IOException(
-            "'" + request + "' is answered: " + answer.lines().findFirst().orElse("nothing"));
+            "'" + request + "' got the response: " + answer.lines().findFirst().orElse("nothing"));
       }
       int end = answer.indexOf("\r\n\r\n");
       return new Reply(answer.substring(0, end), answer.substring(end));

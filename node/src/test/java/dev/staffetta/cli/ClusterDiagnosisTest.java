@@ -61,13 +61,8 @@ class ClusterDiagnosisTest {
             partition(1, "no leader", "node1", "node2", "node3"));
     assertThat(diagnosis.outage()).hasSize(3);
     assertThat(diagnosis.outage().get(0))
-        .startsWith("all partitions without a majority of replicas")
-        .endsWith(
-            "missing: node2 (last heard of at "
-                + TIME
-                + "), node3 (last heard of at "
-                + TIME
-                + ")");
+        .startsWith("all partitions without a quorum of replicas")
+        .endsWith("missing: node2 (last seen at " + TIME + "), node3 (last seen at " + TIME + ")");
     assertThat(diagnosis.outage().get(2)).contains("staffetta recover", "is lost");
     assertThat(diagnosis.all()).contains("node1 is starting").containsAll(diagnosis.outage());
   }

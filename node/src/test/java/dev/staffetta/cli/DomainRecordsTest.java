@@ -120,7 +120,7 @@ class DomainRecordsTest {
   void whatIsPrintedIsRightOnceItIsServed() {
     assertThat(run("check", DOMAIN)).as(out.toString()).isZero();
     assertThat(complaints()).isEmpty();
-    assertThat(out.toString()).contains("port ", "lists").doesNotContain("To write");
+    assertThat(out.toString()).contains("port ", "lists").doesNotContain("Publish these records");
   }
 
   /** One look takes a second: all of a kind at once. */
@@ -174,9 +174,7 @@ class DomainRecordsTest {
     replace("_imap._tcp.example.com", "SRV", "0 1 143 imap.example.com.");
     replace("_smtp._tls.example.com", "TXT", "v=TLSRPTv1");
     assertThat(run("check", DOMAIN)).as(out.toString()).isZero();
-    assertThat(complaints())
-        .hasSize(3)
-        .allMatch(line -> line.startsWith("wrong (better with it) "));
+    assertThat(complaints()).hasSize(3).allMatch(line -> line.startsWith("wrong (recommended) "));
   }
 
   @Test
@@ -198,9 +196,7 @@ class DomainRecordsTest {
     zone.remove("example.com", "CAA");
     out.getBuffer().setLength(0);
     assertThat(run("check", DOMAIN)).as(out.toString()).isZero();
-    assertThat(complaints())
-        .hasSize(3)
-        .allMatch(line -> line.startsWith("missing (better with it) "));
+    assertThat(complaints()).hasSize(3).allMatch(line -> line.startsWith("missing (recommended) "));
   }
 
   @Test
@@ -229,7 +225,7 @@ class DomainRecordsTest {
     try {
       assertThat(run("check", DOMAIN)).isEqualTo(1);
       assertThat(out.toString())
-          .startsWith("staffetta: no name server answers, so nothing can be said of example.com: ")
+          .startsWith("staffetta: cannot check example.com because no name server responds: ")
           .contains("'relay.dns.servers'")
           .hasLineCount(1);
     } finally {

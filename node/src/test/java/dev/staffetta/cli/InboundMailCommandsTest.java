@@ -29,7 +29,7 @@ class InboundMailCommandsTest {
     assertThat(node.out().lines())
         .contains(
             "  mx.example.com; spf=fail",
-            "junk, by what the reader taught",
+            "spam, based on the user's training",
             "  the word 'pills' (in 9 junk and 0 good mails)");
     assertThat(node.run("account", "junk", "alice@example.com", "--why", "<2@x>")).isEqualTo(1);
     assertThat(node.err()).contains("alice@example.com has no message <2@x>");

@@ -29,7 +29,7 @@ class NewDomainsTest {
   /** A record as it is printed; those for other zones are comments. */
   private static final Pattern RECORD = Pattern.compile("(?m)^(?:; )?(\\S+)\\. IN ([A-Z]+) (.+)$");
 
-  private static final Pattern PASSWORD = Pattern.compile("shown only now: (\\S+)");
+  private static final Pattern PASSWORD = Pattern.compile("shown only once: (\\S+)");
 
   @TempDir private Path directory;
 

@@ -38,7 +38,7 @@ class NodeCommandTest {
                           n -> n.replicas() == 3 && n.leads() == 1 && n.state().equals("up")));
 
       assertThat(run("node", "drain", "node2")).as(() -> err.toString()).isZero();
-      assertThat(out.toString()).contains("node2 leads nothing any more");
+      assertThat(out.toString()).contains("node2 no longer leads any partition");
       await().atMost(TIMEOUT).until(() -> cluster.node(2).node().listeners().isEmpty());
       assertThat(run("node", "resume", "node2")).isZero();
       await().atMost(TIMEOUT).until(() -> !cluster.node(2).node().listeners().isEmpty());

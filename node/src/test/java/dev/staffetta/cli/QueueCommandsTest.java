@@ -24,7 +24,7 @@ class QueueCommandsTest {
             StubQueueAdmin.BUSY
                 + "  AGE  1.2 KiB  1      due   alice@example.com  bob@one.example  450 4.2.0"
                 + " greylisted",
-            "and more: see --limit and --domain, and 'staffetta status' for the numbers");
+            "more messages are queued: use --limit or --domain, or 'staffetta status' for totals");
     node.forgetOutput();
     assertThat(node.run("queue", "list", "--json")).isZero();
     assertThat(node.out()).contains("\"hasMore\":false").contains("\"state\":\"held\"");
@@ -64,7 +64,7 @@ class QueueCommandsTest {
   @Test
   void queuesThatDidNotAnswerAreTold() {
     node.queues.silent = 2;
-    String told = "passed over: 2 queues that did not answer; see 'staffetta status'";
+    String told = "skipped: 2 queues that did not respond; see 'staffetta status'";
     assertThat(node.run("queue", "list")).isZero();
     assertThat(node.out().lines()).last().isEqualTo(told);
     node.forgetOutput();
@@ -75,7 +75,7 @@ class QueueCommandsTest {
     assertThat(node.run("trace", "<m1@example.com>")).isZero();
     assertThat(node.err().lines()).containsExactly(told);
     assertThat(node.run("trace", "<m9@example.com>")).isEqualTo(1);
-    assertThat(node.err()).contains("but queues did not answer: 2");
+    assertThat(node.err()).contains("but some queues did not respond: 2");
   }
 
   /** They are shown, but do not clear the screen, begin a line or turn what stands beside them. */
@@ -123,10 +123,10 @@ class QueueCommandsTest {
     assertThat(node.out().lines())
         .startsWith(
             "1 message held",
-            "2 messages released; 1 left alone that are being sent just now",
+            "2 messages released; 1 skipped because delivery is in progress",
             "1 message cancelled",
             "1 message cancelled and bounced",
-            "2 messages due now; 1 left alone that are being sent just now");
+            "2 messages due now; 1 skipped because delivery is in progress");
   }
 
   @Test
@@ -139,7 +139,7 @@ class QueueCommandsTest {
             "CANCEL OfSubmitter[account=thief@example.com]",
             "CANCEL OfSubmitter[account=thief@example.com] after half");
     assertThat(node.out().lines())
-        .containsExactly("2 messages cancelled; 1 left alone that are being sent just now");
+        .containsExactly("2 messages cancelled; 1 skipped because delivery is in progress");
     node.forgetOutput();
     assertThat(node.run("queue", "cancel", "--submitter", "thief@example.com", "--json")).isZero();
     assertThat(node.out().strip())

@@ -68,7 +68,7 @@ class RestoreTest {
       lost = work(node, data, "lost");
     }
 
-    assertThat(recover(copy, "--restored")).contains("node1 may be started", "--restored --id ");
+    assertThat(recover(copy, "--restored")).contains("node1 can be started", "--restored --id ");
 
     Told restored;
     List<String> standing;
@@ -116,7 +116,7 @@ class RestoreTest {
       imap.ok("DELETE Sent");
     }
 
-    assertThat(recover(copy, "--others-are-gone")).contains("node1 is the only node");
+    assertThat(recover(copy, "--others-are-gone")).contains("node1 is now the only node");
 
     try (TestNode node = TestNode.start(copy, SETTINGS)) {
       assertThat(uidls(node)).hasSize(14).doesNotContainAnyElementsOf(restored.uidls());

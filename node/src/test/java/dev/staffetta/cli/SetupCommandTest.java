@@ -137,12 +137,12 @@ class SetupCommandTest {
     // What it would have to change it does not pass over.
     assertThat(setUp("one", offset, "example.com", "--certificates=admin@example.com"))
         .isEqualTo(1);
-    assertThat(out.toString()).contains("write the line 'staffetta.tls.acme = { directory = ");
+    assertThat(out.toString()).contains("add the line 'staffetta.tls.acme = { directory = ");
     assertThat(setUp("one", offset, "example.com", "--address=192.0.2.2")).isEqualTo(1);
     assertThat(out.toString())
-        .contains("write the line 'staffetta.domains.addresses = [\"192.0.2.2\"]'");
+        .contains("add the line 'staffetta.domains.addresses = [\"192.0.2.2\"]'");
     assertThat(setUp("one", offset + 1, "example.com")).isEqualTo(1);
-    assertThat(out.toString()).contains("--port-offset is " + offset + " already");
+    assertThat(out.toString()).contains("--port-offset is already set to " + offset);
 
     Node one = Node.start(SettingsLoader.load(config("one")));
     try {
@@ -156,7 +156,7 @@ class SetupCommandTest {
       assertThat(setUp("two", second, "--join", ticket, "--host=mail2.example.com"))
           .as(out.toString())
           .isZero();
-      assertThat(out.toString()).contains("this will be node2");
+      assertThat(out.toString()).contains("this node will be node2");
 
       // As if it had died before it wrote its settings: the same line is good again.
       for (String file : List.of("staffetta.conf", "setup.conf", "data/metrics-token")) {
@@ -165,10 +165,10 @@ class SetupCommandTest {
       assertThat(setUp("two", second, "--join", ticket, "--host=mail2.example.com"))
           .as(out.toString())
           .isZero();
-      assertThat(out.toString()).contains("this will be node2");
+      assertThat(out.toString()).contains("this node will be node2");
 
       assertThat(setUp("one", offset, "--join", ticket)).isEqualTo(1);
-      assertThat(out.toString()).contains("this machine has a cluster of its own");
+      assertThat(out.toString()).contains("this machine already has its own cluster");
       String mistyped =
           ticket.substring(0, ticket.length() - 1) + (ticket.endsWith("A") ? "B" : "A");
       for (String useless : List.of(ticket, mistyped)) {
@@ -248,7 +248,7 @@ class SetupCommandTest {
       }
     }
     if (process.waitFor() != 0) { // It may be quicker than the signal.
-      assertThat(said).contains("(new)", "staffetta: stopped; type the same again");
+      assertThat(said).contains("(new)", "staffetta: interrupted; run the command again");
     }
 
     assertThat(setUp("one", offset, more)).as(out.toString()).isZero();
@@ -261,7 +261,7 @@ class SetupCommandTest {
     assertThat(setUp("bad", 0, "no_domain!")).isEqualTo(1);
     assertThat(out.toString()).contains("'no_domain!' is not a domain such as example.com");
     assertThat(setUp("bad", 0, "example.com", "--host=1.2.3.4")).isEqualTo(1);
-    assertThat(out.toString()).contains("'1.2.3.4' is not a machine's whole name");
+    assertThat(out.toString()).contains("'1.2.3.4' is not a fully qualified host name");
     assertThat(setUp("bad", 0, "--join", "mail1.example.com")).isEqualTo(1);
     assertThat(out.toString()).contains("is not a complete invitation");
     assertThat(setUp("bad", 0)).isEqualTo(2);

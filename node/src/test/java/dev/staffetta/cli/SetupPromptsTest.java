@@ -26,10 +26,10 @@ import picocli.CommandLine;
 
 /** What {@code staffetta setup} says to who answers wrongly, or has no place for a node. */
 class SetupPromptsTest {
-  private static final String HOST = "Name of this machine in DNS";
-  private static final String CLIENTS = "Name that mail programs connect to";
-  private static final String ADDRESS = "Address by which the world reaches this machine";
-  private static final String CONTACT = "Your address, for certificates by Let's Encrypt";
+  private static final String HOST = "DNS name of this machine";
+  private static final String CLIENTS = "Host name for mail clients";
+  private static final String ADDRESS = "Public IP address of this machine";
+  private static final String CONTACT = "Your email address for Let's Encrypt certificates";
   private static final String ACCOUNT = "First account";
 
   @TempDir private Path directory;
@@ -100,16 +100,16 @@ class SetupPromptsTest {
     assertThat(setUp(typing(lines), "Example.COM.")).as(out.toString()).isEqualTo(1);
     assertThat(out.toString())
         .contains(
-            "'mail' is not a machine's whole name such as node1.example.com",
-            "'http://mail.example.com/' is not a machine's",
-            "'mail 1.example.com' is not a machine's",
-            "'192.0.2.1' is not a machine's",
-            "'-.example.com' is not a machine's",
+            "'mail' is not a fully qualified host name such as node1.example.com",
+            "'http://mail.example.com/' is not a fully qualified host name",
+            "'mail 1.example.com' is not a fully qualified host name",
+            "'192.0.2.1' is not a fully qualified host name",
+            "'-.example.com' is not a fully qualified host name",
             "'alice smith' cannot be the name before the @",
             "'alice@' is not an address",
             "'alice@elsewhere.example' is not an address of example.com",
             "'@example.com' is not an address",
-            "staffetta: nobody answers 'First account'; type the same again");
+            "staffetta: no answer to 'First account'; run the command again");
     if (asked.stream().anyMatch(question -> question.startsWith(ADDRESS))) {
       assertThat(out.toString())
           .contains("not 'mail.example.com'", "not '192.0.2'", "not '192.0.2.256'");
@@ -154,7 +154,7 @@ class SetupPromptsTest {
         "192.0.2.1 | is not a domain such as example.com",
         "example | is not a domain such as example.com",
         "'' | is not a domain such as example.com",
-        "example.com, --host, mail | is not a machine's whole name",
+        "example.com, --host, mail | is not a fully qualified host name",
         "example.com, --address, mail.example.com | --address must be an address such as",
         "example.com, --certificates, me | is not a contact address such as admin@example.com",
         "example.com, --account, a@b.example | is not an address of example.com",
@@ -199,7 +199,7 @@ class SetupPromptsTest {
             List.of(),
             Optional.empty()));
     assertThat(warning(data))
-        .contains("starts without its settings now; with them: staffetta serve --config")
+        .contains("starting without its settings; to use them, run: staffetta serve --config")
         .contains(file.path().toString());
     assertThat(warning(directory.resolve("other"))).isEmpty();
     Files.writeString(file.path(), "no settings {");

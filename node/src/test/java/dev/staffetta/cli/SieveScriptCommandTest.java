@@ -67,7 +67,7 @@ class SieveScriptCommandTest {
     assertThat(node.err()).contains("line 2");
     file("# Gr\u00fc\u00dfe\nkeep;");
     assertThat(node.run(put)).isEqualTo(1);
-    assertThat(node.err()).contains("not in UTF-8");
+    assertThat(node.err()).contains("not valid UTF-8");
     put[3] = "nobody@example.com";
     file("keep;");
     assertThat(node.run(put)).isEqualTo(1);

@@ -31,14 +31,14 @@ class StaffettaTest {
         .isZero();
     assertThat(node.out())
         .contains("one._domainkey.example.com. IN TXT ( \"v=DKIM1; k=rsa; p=MII")
-        .contains("signs from now on");
+        .contains("active now");
     assertThat(node.out().lines().flatMap(line -> Stream.of(line.split("\""))))
         .allMatch(text -> text.length() <= 255);
     assertThat(node.run("domain", "dkim", "example.com", "--selector", "two")).isZero();
     assertThat(node.out()).contains("dkim example.com --activate two");
     node.forgetOutput();
     assertThat(node.run("domain", "dkim", "example.com", "--activate", "two")).isZero();
-    assertThat(node.out()).isEqualTo("example.com: one signs no more, two does\n");
+    assertThat(node.out()).isEqualTo("example.com: one no longer signs; two is active\n");
     assertThat(node.run("domain", "dkim", "example.com", "--remove", "one")).isZero();
     assertThat(node.run("domain", "dkim", "example.com", "--remove", "one")).isEqualTo(1);
     assertThat(node.run("domain", "dkim", "example.com", "--algorithm", "md5")).isEqualTo(1);
@@ -64,7 +64,7 @@ class StaffettaTest {
             "0 B, no limit",
             "0 B, no limit");
     assertThat(node.run("account", "quota", "alice@example.com", "much")).isEqualTo(2);
-    assertThat(node.err()).contains("'much' is no size; write it as 5GiB or 500MB");
+    assertThat(node.err()).contains("'much' is not a size; use a value such as 5GiB, 500MB");
     assertThat(node.run("account", "quota", "bob@example.com")).isEqualTo(1);
     assertThat(node.err()).contains("there is no account bob@example.com");
   }
@@ -90,7 +90,7 @@ class StaffettaTest {
     assertThat(node.run("domain", "remove", "example.com")).as(() -> node.err()).isZero();
     assertThat(node.out().lines())
         .containsExactly(
-            "postmaster@example.com: the first account that is made",
+            "postmaster@example.com: the first account to be created",
             "alice@example.com",
             "alice@example.com",
             "info@example.com: alice@example.com",
@@ -104,28 +104,28 @@ class StaffettaTest {
     "'domain add no_host', 1, is not a domain",
     "'account remove nobody@example.com', 1, nobody@example.com",
     "'account import /no/such/file.csv', 1, /no/such/file.csv",
-    "'', 2, say which COMMAND",
-    "'domain', 2, say what to do: staffetta domain add|check|dkim|list|postmaster|records|remove",
+    "'', 2, missing COMMAND",
+    "'domain', 2, missing subcommand: staffetta domain add|check|dkim|list|postmaster|records|remove",
     "'domain add', 2, Missing required parameter: 'NAME'",
-    "'queue', 2, say what to do: staffetta queue cancel|flush|hold|list|release|retry|show",
+    "'queue', 2, missing subcommand: staffetta queue cancel|flush|hold|list|release|retry|show",
     "'queue hold', 2, ID",
     "'queue hold 1 --domain one.example', 2, mutually exclusive",
     "'queue list --limit 0', 2, --limit must be at least 1",
     "'queue show xyz', 1, is not the id of a message",
     "'queue cancel ffffffffffffffff0000000000000000', 1, no message ffff",
-    "'queue retry 00000000000000020000000000000000', 1, is being sent just now",
+    "'queue retry 00000000000000020000000000000000', 1, is being delivered right now",
     "'trace', 2, MESSAGE-ID",
-    "'trace nothing@example.com', 1, nothing is known of nothing@example.com",
+    "'trace nothing@example.com', 1, no record of nothing@example.com",
     "'domian list', 2, Unmatched argument",
     "'domain list --nonsense', 2, Unknown option: '--nonsense'",
     "'alias add info@example.com', 2, TARGET",
     "'cluster --nodes 6', 2, from 1 to 5",
     "'cluster --nodes 0', 2, from 1 to 5",
-    "'cluster --nodes many', 2, 'many' is no number",
-    "'setup example.com --port-offset ten', 2, 'ten' is no number",
+    "'cluster --nodes many', 2, 'many' is not a number",
+    "'setup example.com --port-offset ten', 2, 'ten' is not a number",
     "'serve --config', 2, --config",
     "'domain list --url ftp://x --token y', 2, --url must start with http",
-    "'domain list --url http://127.0.0.1:1 --token y', 1, nobody listens at http://127.0.0.1:1",
+    "'domain list --url http://127.0.0.1:1 --token y', 1, cannot connect to http://127.0.0.1:1",
   })
   void aFailureIsOneLineAndAnExitCode(String command, int exitCode, String message) {
     String[] words = command.isEmpty() ? new String[0] : command.split(" ");
@@ -151,7 +151,7 @@ class StaffettaTest {
     CommandLine command = node.commandLine();
     assertThat(command.execute("domain", "list", "--data", node.data().resolve("none").toString()))
         .isEqualTo(1);
-    assertThat(node.err()).contains("no node runs on").contains("staffetta serve");
+    assertThat(node.err()).contains("no node is running on").contains("staffetta serve");
   }
 
   @Test
@@ -170,7 +170,7 @@ class StaffettaTest {
     }
     Path file = Files.writeString(node.data().resolve("people.csv"), csv + "bad line\n");
     assertThat(node.run("account", "import", file.toString())).isEqualTo(1);
-    assertThat(node.out()).matches("120 accounts added in [0-9]+\\.[0-9] s, [0-9]+ a second\n");
+    assertThat(node.out()).matches("120 accounts added in [0-9]+\\.[0-9] s, [0-9]+ per second\n");
     assertThat(node.err().lines())
         .first()
         .isEqualTo(file + ":122: no comma; a line is 'address,password'");
@@ -189,7 +189,7 @@ class StaffettaTest {
     if (told != null) {
       assertThat(node.run("account", "import", file.toString())).isEqualTo(1);
       assertThat(node.err())
-          .contains("people.csv:2: not in UTF-8")
+          .contains("people.csv:2: not valid UTF-8")
           .contains("--encoding windows-1252");
     }
     List<String> command = new ArrayList<>(List.of("account", "import", file.toString()));
@@ -202,7 +202,7 @@ class StaffettaTest {
     node.forgetOutput();
     Files.writeString(file, "alice@example.com,another\ncarol@example.com,new\n");
     assertThat(node.run("account", "import", file.toString())).isZero();
-    assertThat(node.out()).contains("1 account added").contains("1 account there before");
+    assertThat(node.out()).contains("1 account added").contains("1 account already existed");
     assertThat(node.logsIn("alice@example.com", "Grüße")).isTrue();
   }
 
@@ -304,6 +304,7 @@ class StaffettaTest {
   void helpSaysWhereThereIsMoreOfIt(String command, String more) {
     assertThat(node.commandLine().execute(command.split(" "))).isZero();
     assertThat(node.out().lines().filter(line -> line.contains(" COMMAND --help")))
-        .isEqualTo(more == null ? List.of() : List.of("'" + more + "' explains a command."));
+        .isEqualTo(
+            more == null ? List.of() : List.of("Run '" + more + "' for details of a command."));
   }
 }

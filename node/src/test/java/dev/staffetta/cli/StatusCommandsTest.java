@@ -30,10 +30,10 @@ class StatusCommandsTest {
             "WAITING FOR  MESSAGES  RECIPIENTS  HELD  OLDEST",
             "all (2)      12        15          1     1h2m",
             "one.example  11        14          1     1m5s",
-            "not counted: 1 queues that do not answer",
+            "not counted: 1 queues that are not responding",
             "",
-            "moving: partition 0, copying to node2: 1.0 MiB of 4.0 MiB, some 6 s left");
-    assertThat(node.err()).startsWith("note: with two replicas, no mail is taken");
+            "moving: partition 0, copying to node2: 1.0 MiB of 4.0 MiB, about 6 s left");
+    assertThat(node.err()).startsWith("note: with two replicas, mail cannot be received");
   }
 
   @Test

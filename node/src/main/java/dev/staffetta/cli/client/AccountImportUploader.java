@@ -90,7 +90,7 @@ public final class AccountImportUploader {
       if (e.getCause() instanceof CommandFailedException failure) {
         throw failure;
       }
-      throw new IllegalStateException("an import's request is broken", e.getCause());
+      throw new IllegalStateException("an import request failed unexpectedly", e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted", e);

@@ -93,9 +93,9 @@ final class AdminConnection {
       return http.send(request.build(), BodyHandlers.ofString());
     } catch (ConnectException e) {
       throw new CommandFailedException(
-          "nobody listens at " + node + "; is the node running?", e, true);
+          "cannot connect to " + node + "; is the node running?", e, true);
     } catch (IOException e) {
-      throw new CommandFailedException("no answer from " + node + ": " + e.getMessage(), e, true);
+      throw new CommandFailedException("no response from " + node + ": " + e.getMessage(), e, true);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailedException("interrupted while waiting for " + node, e);
@@ -113,7 +113,7 @@ final class AdminConnection {
     } catch (IllegalArgumentException e) {
       // Not our API; the status has to say it.
     }
-    return new CommandFailedException(node + " answered with HTTP status " + status);
+    return new CommandFailedException(node + " responded with HTTP status " + status);
   }
 
   static String query(Optional<String> domain) {

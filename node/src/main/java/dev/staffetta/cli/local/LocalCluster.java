@@ -119,7 +119,7 @@ public final class LocalCluster {
         .forEach(this::say);
     say(String.format("  %-12s %s", "admin", started.client().url()));
     if (!started.client().isReady()) {
-      say("  It takes no new mail now; 'staffetta status' says why.");
+      say("  It is not accepting new mail; run 'staffetta status' for the reason.");
     }
   }
 

@@ -163,7 +163,7 @@ public final class NodeProcess {
   private String lastWords() {
     try {
       String words = Files.readString(errors()).strip().replaceFirst("^staffetta: ", "");
-      return words.isEmpty() ? "it said nothing; see " + directory.resolve("node.log") : words;
+      return words.isEmpty() ? "no error output; see " + directory.resolve("node.log") : words;
     } catch (IOException e) {
       return "see " + directory.resolve("node.log");
     }
@@ -183,7 +183,7 @@ public final class NodeProcess {
         if (isStopping()) {
           return;
         }
-        said.accept(name() + " ended with status " + status + "; it is started again in a second");
+        said.accept(name() + " exited with status " + status + "; restarting in one second");
         startAgain();
         said.accept(name() + " is started again, pid " + pid());
       }
@@ -205,7 +205,7 @@ public final class NodeProcess {
       } catch (CommandFailedException e) {
         if (!told.equals(e.getMessage())) {
           told = e.getMessage();
-          said.accept(told + "; it is tried again every second");
+          said.accept(told + "; retrying every second");
         }
       }
     }
@@ -239,7 +239,7 @@ public final class NodeProcess {
         ended.await();
       } else if (current() != null
           && !current().waitFor(stopTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
-        said.accept(name() + " does not stop; it is killed");
+        said.accept(name() + " did not stop; killing it");
         current().destroyForcibly().waitFor();
       }
     } catch (InterruptedException e) {

@@ -97,7 +97,7 @@ class LocalClusterTest {
   void nodesThatTakeNoMailNowHaveStartedAllTheSame() throws Exception {
     node.takesMail = false;
     assertThat(cluster.start(token)).hasSize(2);
-    assertThat(out.toString()).contains("It takes no new mail now");
+    assertThat(out.toString()).contains("It is not accepting new mail");
   }
 
   @Test
