@@ -31,22 +31,23 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 
 /**
- * One mailbox. Owns its messages, flags and UIDs; every {@link MailboxChange} changes them, and
- * nothing else does. Many messages for a busy INBOX cost one fsync, see {@link StoredEntity}.
+ * The persistent actor of one mailbox. It owns the messages, flags and UIDs, which change only
+ * through a {@link MailboxChange}. Deliveries to a busy INBOX share one fsync; see {@link
+ * StoredEntity}.
  *
- * <p><b>Existence.</b> An empty mailbox has written nothing. One that finds nothing of itself asks
- * its account whether it exists before it takes a command, so that nobody can make a mailbox by
- * writing to it. So does one that has written nothing since the store was rolled back: its account
- * has a new UIDVALIDITY for it.
+ * <p><b>Existence.</b> An empty mailbox has no stored state. An actor that finds none asks its
+ * account whether the mailbox exists before it handles a command, so that a write cannot create a
+ * mailbox. It also asks if it has written nothing since the store was restored from a backup,
+ * because the account then has a new UIDVALIDITY for it.
  *
- * <p><b>Moves.</b> A move notes what it is about to do ({@code MoveStarted}), copies at the target
- * under its operation id, and only then removes ({@code MoveFinished}): found started after a
- * crash, it is done again from the copy on, and the target knows the id. While messages move,
- * commands that touch them wait.
+ * <p><b>Moves.</b> A move persists its intent ({@code MoveStarted}), copies to the target under its
+ * operation id, and only then removes the messages ({@code MoveFinished}). After a crash, an
+ * unfinished move is repeated from the copy step, which the target deduplicates by that id.
+ * Commands that touch the moving messages wait.
  *
- * <p><b>Deletion.</b> Its messages go a few at a time; a deletion found unfinished goes on. Mostly
- * its name goes first. One that is deleted only if it is empty goes before its name does, so that
- * nothing can come in between.
+ * <p><b>Deletion.</b> Messages are deleted in batches, and an interrupted deletion resumes.
+ * Normally the account removes the name first. For "delete only if empty" the mailbox is deleted
+ * before its name, so that no message can arrive in between.
  */
 public final class Mailbox
     extends StoredEntity<MailboxCommand, MailboxChange, MailboxState, MailboxContext> {

@@ -5,10 +5,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.staffetta.wire.SessionMachine;
 import java.util.Arrays;
 
@@ -132,16 +135,33 @@ class LayersTest {
           .resideInAnyPackage("org.apache.pekko..", "org.apache.ratis..");
 
   @ArchTest
-  static final ArchRule topicsHaveNoCycles =
+  static final ArchRule topLevelPackagesHaveNoCycles =
       slices().matching("dev.staffetta.(*)..").should().beFreeOfCycles();
 
-  @ArchTest
-  static final ArchRule roomsOfTheStoreHaveNoCycles =
-      slices().matching("dev.staffetta.store.(*)..").should().beFreeOfCycles();
+  @ArchTest static final ArchRule storePackagesHaveNoCycles = noCyclesIn("dev.staffetta.store");
 
-  @ArchTest
-  static final ArchRule roomsOfSmtpHaveNoCycles =
-      slices().matching("dev.staffetta.smtp.(*)..").should().beFreeOfCycles();
+  @ArchTest static final ArchRule smtpPackagesHaveNoCycles = noCyclesIn("dev.staffetta.smtp");
+
+  /** Covers the root package too, which the pattern {@code root.(*)..} would leave out. */
+  private static ArchRule noCyclesIn(String root) {
+    return slices()
+        .assignedFrom(
+            new SliceAssignment() {
+              @Override
+              public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return (type.getPackageName() + ".").startsWith(root + ".")
+                    ? SliceIdentifier.of(type.getPackageName())
+                    : SliceIdentifier.ignore();
+              }
+
+              @Override
+              public String getDescription() {
+                return root + " and its subpackages";
+              }
+            })
+        .should()
+        .beFreeOfCycles();
+  }
 
   private static String[] join(String[]... packages) {
     return Arrays.stream(packages).flatMap(java.util.Arrays::stream).toArray(String[]::new);

@@ -15,17 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the replicas of one node the only ones: for when most of the nodes that had them are gone
- * for good, and no majority can ever agree on anything again. What only those had is lost.
+ * Disaster recovery after a permanent loss of quorum: makes this node's replicas the only members
+ * of their Raft groups. Writes that only the lost nodes had are lost.
  *
- * <p>From then on its data is of another {@link ClusterLineage}, and so are its Raft groups: if the
- * others came back with what they had, nobody would take their word for the cluster's.
+ * <p>The data gets a new {@link ClusterLineage} and new Raft group ids, so that the lost nodes are
+ * refused if they come back with their old data.
  *
- * <p>A cluster whose nodes are all restored from copies needs the new history too, but keeps its
- * replicas where they are: {@link #restored}.
+ * <p>A cluster whose nodes are all restored from backups needs a new lineage too, but keeps its
+ * replica placement: {@link #restored}.
  *
- * <p>What is to be is written down first. Whatever the process dies in, the next one that opens the
- * directory, to recover or to start, does the rest: a node that is half of either would be of none.
+ * <p>The plan is written to disk first. If the process dies at any step, the next one to open the
+ * directory, to recover or to start, completes it: a half-recovered node would belong to neither
+ * cluster.
  */
 public final class SingleNodeRecovery {
   private static final Logger log = LoggerFactory.getLogger(SingleNodeRecovery.class);

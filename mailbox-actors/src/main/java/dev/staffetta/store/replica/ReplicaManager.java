@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The partitions as this node has them, with a replica or without: how replicas come and go and who
- * leads them. What each promises is said at {@code Store}, which passes it on.
+ * This node's view of all partitions, whether or not it holds a replica: adds and removes replicas,
+ * and tracks and transfers leadership. {@code Store} delegates to it and documents the guarantees.
  */
 public final class ReplicaManager implements AutoCloseable {
   private static final long OPEN_TIMEOUT_SECONDS = 60;

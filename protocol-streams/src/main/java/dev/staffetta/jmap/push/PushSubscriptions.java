@@ -18,12 +18,12 @@ import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The devices of an account that are to be told of changes, as they are noted: by their ids, with
- * what the client said, and {@code code} (what it has to repeat) and {@code isAsked} besides.
+ * An account's stored push subscriptions, by id. Each holds the properties that the client set, the
+ * verification {@code code} that it has to send back, and {@code isAsked}.
  *
  * <p>A subscription is tied to the credential that created it (RFC 8620 7.2), whose id it keeps.
- * The account deletes the whole note when its password changes. Those of a removed app password or
- * an ended browser session are destroyed by {@link #withoutRevoked}, before anything is pushed.
+ * The account deletes all subscriptions when its password changes. Those of a removed app password
+ * or an ended browser session are destroyed by {@link #withoutRevoked}, before anything is pushed.
  */
 public record PushSubscriptions(ObjectNode byId) {
   /** The name of the note. */
