@@ -95,8 +95,11 @@ public final class WeakHashUpgrader implements AutoCloseable {
       Duration interval,
       MeterRegistry meters) {
     WeakHashUpgrader stronger = new WeakHashUpgrader(store, shards, passwords, interval);
+    Gauge.builder("staffetta.passwords.weak.hashes", stronger, all -> all.left)
+        .description("Imported password hashes not yet wrapped in Argon2id")
+        .register(meters);
     Gauge.builder("staffetta.passwords.quick", stronger, all -> all.left)
-        .description("Imported passwords whose hash is still to be wrapped in Argon2id")
+        .description("Deprecated: use staffetta_passwords_weak_hashes")
         .register(meters);
     var unused =
         stronger.thread.scheduleWithFixedDelay(

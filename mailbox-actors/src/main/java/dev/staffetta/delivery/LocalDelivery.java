@@ -65,7 +65,7 @@ final class LocalDelivery {
 
   private static Timer timer(MeterRegistry meters, String result) {
     return Timer.builder("staffetta.local.deliveries")
-        .description("Placing a message in one mailbox here")
+        .description("Time to deliver a message to one local mailbox")
         .tag("result", result)
         .serviceLevelObjectives(
             IntStream.of(2, 5, 10, 20, 50, 100, 250, 500, 1000, 2500, 10_000)

@@ -3,6 +3,7 @@ package dev.staffetta.incoming;
 import dev.staffetta.dnsbl.DnsListChecker;
 import dev.staffetta.ports.InboundChecker.CheckResult;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -21,16 +22,25 @@ final class InboundMetrics {
     this.junk = counter(meters, "junk");
     this.refused = counter(meters, "refused");
     this.deferred = counter(meters, "deferred");
+    Gauge.builder("staffetta.incoming.dnsbl.suspended", lists, DnsListChecker::suspendedCount)
+        .description("DNS lists that are not queried because their answers are invalid")
+        .register(meters);
     Gauge.builder("staffetta.incoming.lists.aside", lists, DnsListChecker::suspendedCount)
-        .description("Lists in DNS that do not answer as lists do, and so are not asked")
+        .description("Deprecated: use staffetta_incoming_dnsbl_suspended")
         .register(meters);
   }
 
   private static Counter counter(MeterRegistry meters, String result) {
-    return Counter.builder("staffetta.incoming.mails")
-        .description("Mail from other servers, by what its judgement came to")
+    Counter counter =
+        Counter.builder("staffetta.incoming.messages")
+            .description("Inbound messages, by the result of their checks")
+            .tag("result", result)
+            .register(meters);
+    FunctionCounter.builder("staffetta.incoming.mails", counter, Counter::count)
+        .description("Deprecated: use staffetta_incoming_messages_total")
         .tag("result", result)
         .register(meters);
+    return counter;
   }
 
   /** One that has to come again, as its client behaves badly. */

@@ -40,7 +40,7 @@ final class DestinationStats {
 
     private static Counter counter(MeterRegistry registry, String label, String result) {
       return Counter.builder(NAME)
-          .description("Recipients tried, by what came of it, of the destinations with most")
+          .description("Delivery attempts per recipient for the busiest destinations, by result")
           .tag("destination", label)
           .tag("result", result)
           .register(registry);

@@ -49,23 +49,24 @@ final class QueueGauges {
     this.store = store;
     this.clock = clock;
     this.busiest = busiest;
-    gauge(registry, "messages", "Messages that wait", DestinationSize::waiting);
-    gauge(registry, "recipients", "Recipients that wait", DestinationSize::recipients);
-    gauge(registry, "held", "Messages that an administrator holds", DestinationSize::held);
+    gauge(registry, "messages", "Queued outbound messages", DestinationSize::waiting);
+    gauge(registry, "recipients", "Queued outbound recipients", DestinationSize::recipients);
+    gauge(
+        registry, "held", "Queued messages put on hold by an administrator", DestinationSize::held);
     Gauge.builder("staffetta.relay.queue.destinations", this, QueueGauges::destinations)
-        .description("Destinations that mail waits for")
+        .description("Destinations with queued mail")
         .register(registry);
     Gauge.builder("staffetta.relay.queue.oldest", this, all -> all.age(all.all()))
-        .description("Since the oldest message that waits was accepted; 0: none waits")
+        .description("Age of the oldest queued message; 0 if the queue is empty")
         .baseUnit("seconds")
         .register(registry);
     this.messagesByDestination =
         MultiGauge.builder("staffetta.relay.queue.destination.messages")
-            .description("Messages that wait for a destination, of those with most")
+            .description("Queued messages per destination, for the largest queues")
             .register(registry);
     this.agesByDestination =
         MultiGauge.builder("staffetta.relay.queue.destination.oldest")
-            .description("Age of the oldest of them")
+            .description("Age of the oldest queued message per destination, for the largest queues")
             .baseUnit("seconds")
             .register(registry);
   }

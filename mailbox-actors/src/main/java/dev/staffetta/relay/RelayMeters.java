@@ -45,7 +45,7 @@ final class RelayMeters {
    * @param busiest destinations that are counted by name
    */
   RelayMeters(MeterRegistry registry, int busiest) {
-    String recipients = "Recipients tried, by what came of it";
+    String recipients = "Delivery attempts per recipient, by result";
     this.delivered = counter(registry, RECIPIENTS, recipients, "result", "delivered");
     this.deferred = counter(registry, RECIPIENTS, recipients, "result", "deferred");
     for (BounceReason reason : BounceReason.values()) {
@@ -54,7 +54,7 @@ final class RelayMeters {
           counter(
               registry,
               "staffetta.relay.bounces",
-              "Recipients that were given up, by reason",
+              "Bounced recipients, by reason",
               "reason",
               reason.label()));
     }
@@ -64,27 +64,27 @@ final class RelayMeters {
           counter(
               registry,
               "staffetta.relay.reports",
-              "Reports to senders that were sent",
+              "Delivery status notifications sent, by kind",
               "kind",
               kind.name().toLowerCase(Locale.ROOT)));
     }
     this.reportsFailed =
         Counter.builder("staffetta.relay.reports.failed")
-            .description("Attempts to send a report that failed, and are repeated")
+            .description("Failed attempts to send a delivery status notification")
             .register(registry);
     this.accepted =
         Counter.builder("staffetta.relay.accepted")
-            .description("Messages taken into the queues, once for each destination")
+            .description("Messages added to the outbound queue, once per destination")
             .register(registry);
-    String connect = "From the search for a way to a connection that takes mail, or none";
+    String connect = "Time from route lookup until a connection is ready or has failed";
     this.connected = timer(registry, CONNECT, connect, "opened", REMOTE_LATENCY_BUCKETS);
     this.notConnected = timer(registry, CONNECT, connect, "failed", REMOTE_LATENCY_BUCKETS);
-    String transaction = "One message over an open connection, to the last answer";
+    String transaction = "Duration of one outbound SMTP transaction";
     this.answered = timer(registry, TRANSACTION, transaction, "answered", REMOTE_LATENCY_BUCKETS);
     this.lost = timer(registry, TRANSACTION, transaction, "lost", REMOTE_LATENCY_BUCKETS);
     this.window =
         Timer.builder("staffetta.relay.duplicate.window")
-            .description("From a destination's 250 to its durable record (RFC 1047)")
+            .description("Time from a destination's 250 reply until it is persisted (RFC 1047)")
             .serviceLevelObjectives(WRITE_LATENCY_BUCKETS)
             .register(registry);
     this.destinations = new TopDestinationMetrics(registry, busiest);
@@ -113,13 +113,13 @@ final class RelayMeters {
     for (OutboundConnectionLimiter.DestinationHealth standing :
         OutboundConnectionLimiter.DestinationHealth.values()) {
       Gauge.builder("staffetta.relay.connections", limits, all -> all.open(standing))
-          .description("Connections to other servers, open or being opened")
+          .description("Outbound connections, open or being opened")
           .tag("destination", standing.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
     Gauge.builder(
             "staffetta.relay.connections.max", limits, OutboundConnectionLimiter::maxConnections)
-        .description("Connections to other servers that there may be")
+        .description("Maximum number of outbound connections")
         .register(registry);
   }
 

@@ -49,7 +49,9 @@ class BruteForceLoginTest {
       }
       await()
           .atMost(Duration.ofMinutes(5))
-          .until(() -> running.meters().get("staffetta.accounts.guessed").gauge().value() == 1);
+          .until(
+              () -> running.meters().get("staffetta.accounts.under.attack").gauge().value() == 1);
+      assertThat(running.meters().get("staffetta.accounts.guessed").gauge().value()).isEqualTo(1);
 
       for (AccountId other : others) {
         logIn(accounts, other, "127.0.2." + others.indexOf(other));

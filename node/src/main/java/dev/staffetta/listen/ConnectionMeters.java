@@ -13,7 +13,7 @@ record ConnectionMeters(Counter admitted, Counter refused) {
 
   private static Counter counter(MeterRegistry registry, ListenerService service, String result) {
     return Counter.builder("staffetta.connections")
-        .description("Connections of clients; refused: there were too many")
+        .description("Client connections; refused means that a connection limit was reached")
         .tag("service", service.key())
         .tag("result", result)
         .register(registry);

@@ -26,7 +26,7 @@ public final class MeteredAccounts implements Accounts {
 
   private static Counter counter(MeterRegistry registry, String protocol, String result) {
     return Counter.builder("staffetta.logins")
-        .description("Attempts to log in, by what came of them")
+        .description("Login attempts, by result")
         .tag("protocol", protocol)
         .tag("result", result)
         .register(registry);

@@ -33,7 +33,7 @@ public final class MeteredDeliveryService implements DeliveryService {
 
   private static Timer timer(MeterRegistry registry, String service, String result) {
     return Timer.builder("staffetta.smtp.messages")
-        .description("Messages received, by what came of them: from their end to the answer")
+        .description("Time from the end of a received message to the reply, by result")
         .tag("service", service)
         .tag("result", result)
         .serviceLevelObjectives(

@@ -39,7 +39,7 @@ public final class NodeMetrics implements AutoCloseable {
     new FileDescriptorMetrics().bindTo(registry);
     new DiskSpaceMetrics(directory.toFile()).bindTo(registry);
     Gauge.builder("staffetta.build", () -> 1)
-        .description("Always 1; which version runs is its label")
+        .description("Always 1; the version label is the running version")
         .tag("version", version)
         .strongReference(true)
         .register(registry);
@@ -53,9 +53,17 @@ public final class NodeMetrics implements AutoCloseable {
    */
   public void registerCertificateExpiry(String use, Supplier<X509Certificate> certificate) {
     Gauge.builder(
+            "staffetta.certificate.expiry.timestamp",
+            () -> certificate.get().getNotAfter().toInstant().getEpochSecond())
+        .description("Expiry time of the certificate, in seconds since the Unix epoch")
+        .baseUnit("seconds")
+        .tag("use", use)
+        .strongReference(true)
+        .register(registry);
+    Gauge.builder(
             "staffetta.certificate.end",
             () -> certificate.get().getNotAfter().toInstant().getEpochSecond())
-        .description("When the certificate ends, in seconds since 1970")
+        .description("Deprecated: use staffetta_certificate_expiry_timestamp_seconds")
         .baseUnit("seconds")
         .tag("use", use)
         .strongReference(true)

@@ -36,7 +36,7 @@ public final class SmtpReplyCounter {
   /** Two threads that make it both get the same one. */
   private Counter counter(int code) {
     return Counter.builder("staffetta.smtp.replies")
-        .description("Replies to clients, by code")
+        .description("SMTP replies to clients, by code")
         .tag("service", service)
         .tag("code", Integer.toString(code))
         .register(registry);

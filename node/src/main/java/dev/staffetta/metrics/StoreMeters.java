@@ -37,11 +37,15 @@ public final class StoreMeters implements MeterBinder {
     counter(
         registry,
         "entries",
-        "Entries put into the Raft logs of led partitions",
+        "Raft log entries appended to partitions that this node leads",
         PartitionStatus::entries);
-    counter(registry, "batches", "Batches of writes in these entries", PartitionStatus::batches);
+    counter(
+        registry,
+        "batches",
+        "Write batches appended to partitions that this node leads",
+        PartitionStatus::batches);
     FunctionCounter.builder("staffetta.store.written", this, all -> all.sum(PartitionStatus::bytes))
-        .description("Bytes in these entries")
+        .description("Bytes of Raft log entries appended by this node")
         .baseUnit("bytes")
         .register(registry);
     FunctionTimer.builder(
@@ -50,22 +54,26 @@ public final class StoreMeters implements MeterBinder {
             all -> all.traffic().answeredEntries(),
             all -> all.traffic().nanosToAnswer(),
             TimeUnit.NANOSECONDS)
-        .description("An entry's way into the logs of a majority, and its answer")
+        .description("Time to commit a Raft log entry on a quorum and get the reply")
         .register(registry);
     FunctionCounter.builder("staffetta.store.applied", store, all -> all.traffic().appliedBytes())
-        .description("Bytes of entries applied to the replicas here, whoever wrote them")
+        .description("Bytes of entries applied to this node's replicas, from any leader")
         .baseUnit("bytes")
         .register(registry);
     gauge(
         registry,
         "replicas",
-        "Replicas that run here",
+        "Replicas running on this node",
         all -> all.count(PartitionStatus::hasReplica));
+    ToDoubleFunction<StoreMeters> unhealthy =
+        all -> all.count(partition -> partition.ailment().isPresent());
+    gauge(
+        registry, "replicas.unhealthy", "Replicas stored on this node that cannot run", unhealthy);
     gauge(
         registry,
         "replicas.ailing",
-        "Replicas on the disk here that cannot run",
-        all -> all.count(partition -> partition.ailment().isPresent()));
+        "Deprecated: use staffetta_store_replicas_unhealthy",
+        unhealthy);
     gauge(
         registry,
         "partitions.led",
@@ -74,33 +82,33 @@ public final class StoreMeters implements MeterBinder {
     gauge(
         registry,
         "partitions.leaderless",
-        "Partitions with a replica here of which it knows no leader",
+        "Partitions whose replica on this node has no known leader",
         all -> all.count(partition -> partition.hasReplica() && partition.leader().isEmpty()));
     gauge(
         registry,
         "lag.apply",
-        "Entries that a majority has and that are not yet applied here, of the worst replica",
+        "Committed entries not yet applied, maximum over this node's replicas",
         all -> all.largest(PartitionStatus::lag));
     gauge(
         registry,
         "lag.follower",
-        "Entries that a follower of a partition led here has not confirmed, of the worst one",
+        "Unacknowledged entries, maximum over the followers of partitions that this node leads",
         all ->
             all.largest(
                 partition ->
                     partition.followers().stream().mapToLong(f -> f.lag()).max().orElse(0)));
     Gauge.builder("staffetta.store.queued", this, all -> all.sum(PartitionStatus::queuedBytes))
-        .description("Bytes of writes that wait for their turn")
+        .description("Bytes of queued writes")
         .baseUnit("bytes")
         .register(registry);
     Gauge.builder("staffetta.store.disk", this, all -> all.sum(PartitionStatus::diskBytes))
-        .description("Bytes of the replicas' files")
+        .description("Disk space used by this node's replicas")
         .baseUnit("bytes")
         .register(registry);
     gauge(
         registry,
         "disk.state",
-        "0: there is room; 1: nearly full, no new mail is taken; 2: full, the node stops",
+        "0: enough free space; 1: nearly full, new mail is deferred; 2: full, the node stops",
         all -> number(all.store.diskState()));
   }
 

@@ -305,7 +305,7 @@ final class NodeIncarnation {
             settings.node().shutdownDeadline());
     for (ListenerService service : ListenerService.values()) {
       Gauge.builder("staffetta.sessions", started, all -> sessions(all, service))
-          .description("Sessions open now")
+          .description("Open sessions")
           .tag("service", service.key())
           .register(metrics.registry());
     }

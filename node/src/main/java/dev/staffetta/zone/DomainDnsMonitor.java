@@ -34,6 +34,7 @@ public final class DomainDnsMonitor {
   private final Supplier<CompletionStage<List<String>>> domains;
   private final BooleanSupplier isMine;
   private final MultiGauge gauge;
+  private final MultiGauge deprecatedGauge;
   private final AtomicBoolean isLooking = new AtomicBoolean();
 
   /** What was wrong with each domain, as one text; none: nothing was. */
@@ -52,8 +53,12 @@ public final class DomainDnsMonitor {
     this.domains = domains;
     this.isMine = isMine;
     this.gauge =
+        MultiGauge.builder("staffetta.domain.dns.problems")
+            .description("Missing or incorrect required DNS records, per affected domain")
+            .register(meters);
+    this.deprecatedGauge =
         MultiGauge.builder("staffetta.domain.troubles")
-            .description("Needed DNS records that are missing or wrong, of domains that have such")
+            .description("Deprecated: use staffetta_domain_dns_problems")
             .register(meters);
   }
 
@@ -132,7 +137,7 @@ public final class DomainDnsMonitor {
           }
         });
     before = Map.copyOf(now);
-    gauge.register(
+    List<MultiGauge.Row<?>> rows =
         now.keySet().stream()
             .sorted()
             .limit(MAX_REPORTED_DOMAINS)
@@ -143,8 +148,9 @@ public final class DomainDnsMonitor {
                         reports.get(domain).findings().stream()
                             .filter(DomainCheckFinding::affectsMail)
                             .count()))
-            .collect(Collectors.toList()),
-        true);
+            .collect(Collectors.toList());
+    gauge.register(rows, true);
+    deprecatedGauge.register(rows, true);
   }
 
   private static String troubles(DomainCheckReport report) {

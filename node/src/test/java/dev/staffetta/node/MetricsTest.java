@@ -77,7 +77,11 @@ class MetricsTest {
             "staffetta_certificate_end_seconds{use=\"mail\"}",
             end -> assertThat(end).isGreaterThan((double) Instant.now().getEpochSecond()))
         // One that never ends.
-        .containsEntry("staffetta_certificate_end_seconds{use=\"nodes\"}", 253_402_300_799.0);
+        .containsEntry("staffetta_certificate_end_seconds{use=\"nodes\"}", 253_402_300_799.0)
+        .containsEntry(
+            "staffetta_certificate_expiry_timestamp_seconds{use=\"nodes\"}", 253_402_300_799.0)
+        .containsEntry("staffetta_store_replicas_unhealthy", 0.0)
+        .containsEntry("staffetta_passwords_weak_hashes", 0.0);
     assertThat(before.keySet()).anyMatch(name -> name.startsWith("jvm_memory_used_bytes{"));
 
     try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {

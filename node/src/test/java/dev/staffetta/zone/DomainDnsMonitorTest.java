@@ -50,7 +50,13 @@ class DomainDnsMonitorTest {
   }
 
   private Map<String, Double> told() {
-    return meters.find("staffetta.domain.troubles").gauges().stream()
+    Map<String, Double> problems = gauges("staffetta.domain.dns.problems");
+    assertThat(gauges("staffetta.domain.troubles")).as("the deprecated name").isEqualTo(problems);
+    return problems;
+  }
+
+  private Map<String, Double> gauges(String name) {
+    return meters.find(name).gauges().stream()
         .collect(Collectors.toMap(gauge -> gauge.getId().getTag("domain"), Gauge::value));
   }
 

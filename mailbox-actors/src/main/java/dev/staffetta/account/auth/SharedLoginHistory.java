@@ -43,8 +43,11 @@ final class SharedLoginHistory {
             "logins-here",
             Props.empty());
     everywhere.tell(Topic.subscribe(here));
+    Gauge.builder("staffetta.accounts.under.attack", history, LoginHistory::accountsUnderAttack)
+        .description("Accounts currently targeted by brute-force attempts, on any node")
+        .register(meters);
     Gauge.builder("staffetta.accounts.guessed", history, LoginHistory::accountsUnderAttack)
-        .description("Accounts at whose passwords somebody guesses just now, on any node")
+        .description("Deprecated: use staffetta_accounts_under_attack")
         .register(meters);
   }
 

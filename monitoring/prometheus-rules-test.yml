@@ -1,0 +1,313 @@
+# Run with: promtool test rules monitoring/prometheus-rules-test.yml
+rule_files:
+  - prometheus-rules.yml
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: 'up{instance="n1",job="staffetta"}'
+        values: 0x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaNodeDown
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: n1, job: staffetta }
+            exp_annotations:
+              summary: Node is down
+              description: A three-node cluster keeps working without one node. Find out why it is down.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_store_disk_state{instance="n1"}'
+        values: 1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaDiskFull
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: n1 }
+            exp_annotations:
+              summary: Disk is nearly full
+              description: The node defers new mail. Free some disk space.
+
+  - interval: 1m
+    input_series:
+      - series: 'disk_free_bytes{instance="n1",job="staffetta"}'
+        values: 9x180
+      - series: 'disk_total_bytes{instance="n1",job="staffetta"}'
+        values: 100x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaDiskSpaceLow
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1, job: staffetta }
+            exp_annotations:
+              summary: Less than 10% of the disk is free
+              description: Free some disk space before the node starts to defer mail.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_store_replicas_unhealthy{instance="n1"}'
+        values: 1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaReplicaUnhealthy
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1 }
+            exp_annotations:
+              summary: A replica cannot run
+              description: Run 'staffetta status' for the reason.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_store_partitions_leaderless{instance="n1"}'
+        values: 1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaPartitionLeaderless
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: n1 }
+            exp_annotations:
+              summary: A partition has no leader
+              description: Its mailboxes are unavailable. Run 'staffetta status'.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_store_partitions_led{instance="n1"}'
+        values: 6x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaLeaderCountWrong
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: The number of leaders differs from the number of partitions
+              description: Mailboxes may be unavailable. Run 'staffetta status'.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_store_lag_follower{instance="n1"}'
+        values: 10001x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaFollowerLagging
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: A follower is falling behind
+              description: Another node failure could now cause an outage.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_smtp_messages_seconds_count{instance="n1",result="failed"}'
+        values: 0+1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaMessagesDeferred
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1, result: failed }
+            exp_annotations:
+              summary: Senders get temporary errors
+              description: The store or a mailbox did not answer.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_smtp_messages_seconds_bucket{instance="n1",le="1.0"}'
+        values: 0+5x180
+      - series: 'staffetta_smtp_messages_seconds_bucket{instance="n1",le="5.0"}'
+        values: 0+10x180
+      - series: 'staffetta_smtp_messages_seconds_bucket{instance="n1",le="+Inf"}'
+        values: 0+10x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaDeliverySlow
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: p99 latency of accepting a message is above 2 seconds
+              description: Check for a slow disk or network.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_relay_queue_messages{instance="n1"}'
+        values: 0+5x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaQueueGrowing
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The outbound queue has been growing for two hours
+              description: staffetta_relay_queue_destination_messages shows the destinations.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_relay_queue_oldest_seconds{instance="n1"}'
+        values: 14401x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaQueueStuck
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: An outbound message has been queued for over four hours
+              description: staffetta_relay_queue_destination_oldest_seconds shows the destinations.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_relay_bounces_total{instance="n1",reason="policy"}'
+        values: 0x120 1+1x59
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaPolicyBouncesHigh
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Unusually many messages bounce for policy reasons
+              description: Other servers may be treating your mail as spam. Look for a compromised account.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_logins_total{instance="n1",result="wrong"}'
+        values: 0x170 60+60x9
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaFailedLoginsHigh
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Unusually many logins fail
+              description: This may be a brute-force attack.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_accounts_under_attack{instance="n1"}'
+        values: 1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaAccountUnderAttack
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: An account is targeted by brute-force attempts
+              description: The log names the account.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_connections_total{instance="n1",result="refused"}'
+        values: 0+1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaConnectionsRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1, result: refused }
+            exp_annotations:
+              summary: Client connections are refused
+              description: listeners.max-connections or another connection limit was reached.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_relay_reports_failed_total{instance="n1"}'
+        values: 0+1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaNotificationsFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1 }
+            exp_annotations:
+              summary: Delivery status notifications cannot be sent
+              description: Senders are not told about failed deliveries.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_certificate_expiry_timestamp_seconds{instance="n1",use="mail"}'
+        values: 864000x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaCertificateExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1, use: mail }
+            exp_annotations:
+              summary: A certificate expires within two weeks
+              description: The use label says whether it is presented to mail clients or to other nodes.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_domain_dns_problems{instance="n1",domain="example.com"}'
+        values: 2x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaDomainDnsProblems
+        exp_alerts:
+          - exp_labels: { severity: warning, domain: example.com }
+            exp_annotations:
+              summary: Required DNS records are missing or incorrect
+              description: Run 'staffetta domain check' for the domain.
+
+  - interval: 1m
+    input_series:
+      - series: 'jvm_memory_used_bytes{instance="n1",job="staffetta",id="G1 Old Gen"}'
+        values: 95x180
+      - series: 'jvm_memory_max_bytes{instance="n1",job="staffetta",id="G1 Old Gen"}'
+        values: 100x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaHeapNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1, job: staffetta, id: G1 Old Gen }
+            exp_annotations:
+              summary: The Java heap is over 90% full
+              description: Increase STAFFETTA_HEAP.
+
+  # A healthy cluster with only brief problems fires no alert.
+  - interval: 1m
+    input_series:
+      - series: 'up{instance="n1",job="staffetta"}'
+        values: 1x180
+      - series: 'staffetta_store_disk_state{instance="n1"}'
+        values: 0x180
+      - series: 'disk_free_bytes{instance="n1",job="staffetta"}'
+        values: 11x180
+      - series: 'disk_total_bytes{instance="n1",job="staffetta"}'
+        values: 100x180
+      - series: 'staffetta_store_replicas_unhealthy{instance="n1"}'
+        values: 0x174 1x5
+      - series: 'staffetta_store_partitions_leaderless{instance="n1"}'
+        values: 0x180
+      - series: 'staffetta_store_partitions_led{instance="n1"}'
+        values: 9x180
+      - series: 'staffetta_store_lag_follower{instance="n1"}'
+        values: 500x180
+      - series: 'staffetta_smtp_messages_seconds_count{instance="n1",result="failed"}'
+        values: 5x180
+      - series: 'staffetta_smtp_messages_seconds_bucket{instance="n1",le="1.0"}'
+        values: 0+10x180
+      - series: 'staffetta_smtp_messages_seconds_bucket{instance="n1",le="5.0"}'
+        values: 0+10x180
+      - series: 'staffetta_smtp_messages_seconds_bucket{instance="n1",le="+Inf"}'
+        values: 0+10x180
+      - series: 'staffetta_relay_queue_messages{instance="n1"}'
+        values: 50x180
+      - series: 'staffetta_relay_queue_oldest_seconds{instance="n1"}'
+        values: 600x180
+      - series: 'staffetta_relay_bounces_total{instance="n1",reason="policy"}'
+        values: 0x120 1x59
+      - series: 'staffetta_logins_total{instance="n1",result="wrong"}'
+        values: 0+1x180
+      - series: 'staffetta_accounts_under_attack{instance="n1"}'
+        values: 0x180
+      - series: 'staffetta_connections_total{instance="n1",result="refused"}'
+        values: 5x180
+      - series: 'staffetta_relay_reports_failed_total{instance="n1"}'
+        values: 5x180
+      - series: 'staffetta_certificate_expiry_timestamp_seconds{instance="n1",use="mail"}'
+        values: 8640000x180
+      - series: 'staffetta_domain_dns_problems{instance="n1",domain="example.com"}'
+        values: 2x60 stale
+      - series: 'jvm_memory_used_bytes{instance="n1",job="staffetta",id="G1 Old Gen"}'
+        values: 50x180
+      - series: 'jvm_memory_max_bytes{instance="n1",job="staffetta",id="G1 Old Gen"}'
+        values: 100x180
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3h
+        exp_samples: []

@@ -1,0 +1,173 @@
+# Alerting rules for one Staffetta cluster that is scraped as job "staffetta". See docs/monitoring.md.
+groups:
+  - name: staffetta
+    rules:
+      - alert: StaffettaNodeDown
+        expr: up{job="staffetta"} == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node is down
+          description: A three-node cluster keeps working without one node. Find out why it is down.
+
+      - alert: StaffettaDiskFull
+        expr: staffetta_store_disk_state > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Disk is nearly full
+          description: The node defers new mail. Free some disk space.
+
+      - alert: StaffettaDiskSpaceLow
+        expr: disk_free_bytes{job="staffetta"} / disk_total_bytes < 0.1
+        labels:
+          severity: warning
+        annotations:
+          summary: Less than 10% of the disk is free
+          description: Free some disk space before the node starts to defer mail.
+
+      - alert: StaffettaReplicaUnhealthy
+        expr: staffetta_store_replicas_unhealthy > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A replica cannot run
+          description: Run 'staffetta status' for the reason.
+
+      - alert: StaffettaPartitionLeaderless
+        expr: staffetta_store_partitions_leaderless > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A partition has no leader
+          description: Its mailboxes are unavailable. Run 'staffetta status'.
+
+      # Replace 9 with your value of store.partitions.
+      - alert: StaffettaLeaderCountWrong
+        expr: sum(staffetta_store_partitions_led) != 9
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The number of leaders differs from the number of partitions
+          description: Mailboxes may be unavailable. Run 'staffetta status'.
+
+      - alert: StaffettaFollowerLagging
+        expr: max(staffetta_store_lag_follower) > 10000
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A follower is falling behind
+          description: Another node failure could now cause an outage.
+
+      - alert: StaffettaMessagesDeferred
+        expr: increase(staffetta_smtp_messages_seconds_count{result="failed"}[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Senders get temporary errors
+          description: The store or a mailbox did not answer.
+
+      - alert: StaffettaDeliverySlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(staffetta_smtp_messages_seconds_bucket[5m]))) > 2
+        labels:
+          severity: warning
+        annotations:
+          summary: p99 latency of accepting a message is above 2 seconds
+          description: Check for a slow disk or network.
+
+      - alert: StaffettaQueueGrowing
+        expr: sum(staffetta_relay_queue_messages) > sum(staffetta_relay_queue_messages offset 30m)
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: The outbound queue has been growing for two hours
+          description: staffetta_relay_queue_destination_messages shows the destinations.
+
+      - alert: StaffettaQueueStuck
+        expr: max(staffetta_relay_queue_oldest_seconds) > 4 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: An outbound message has been queued for over four hours
+          description: staffetta_relay_queue_destination_oldest_seconds shows the destinations.
+
+      # More than 10 per hour, and five times the average of the previous day.
+      - alert: StaffettaPolicyBouncesHigh
+        expr: |
+          sum(rate(staffetta_relay_bounces_total{reason="policy"}[1h])) > 10 / 3600
+          and
+          sum(rate(staffetta_relay_bounces_total{reason="policy"}[1h]))
+            > 5 * (sum(rate(staffetta_relay_bounces_total{reason="policy"}[1d] offset 1h)) or vector(0))
+        labels:
+          severity: warning
+        annotations:
+          summary: Unusually many messages bounce for policy reasons
+          description: Other servers may be treating your mail as spam. Look for a compromised account.
+
+      # More than 30 per minute, and five times the average of the previous day.
+      - alert: StaffettaFailedLoginsHigh
+        expr: |
+          sum(rate(staffetta_logins_total{result="wrong"}[5m])) > 0.5
+          and
+          sum(rate(staffetta_logins_total{result="wrong"}[5m]))
+            > 5 * (sum(rate(staffetta_logins_total{result="wrong"}[1d] offset 1h)) or vector(0))
+        labels:
+          severity: warning
+        annotations:
+          summary: Unusually many logins fail
+          description: This may be a brute-force attack.
+
+      - alert: StaffettaAccountUnderAttack
+        expr: max(staffetta_accounts_under_attack) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: An account is targeted by brute-force attempts
+          description: The log names the account.
+
+      - alert: StaffettaConnectionsRefused
+        expr: increase(staffetta_connections_total{result="refused"}[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Client connections are refused
+          description: listeners.max-connections or another connection limit was reached.
+
+      - alert: StaffettaNotificationsFailing
+        expr: increase(staffetta_relay_reports_failed_total[30m]) > 10
+        labels:
+          severity: warning
+        annotations:
+          summary: Delivery status notifications cannot be sent
+          description: Senders are not told about failed deliveries.
+
+      - alert: StaffettaCertificateExpiring
+        expr: staffetta_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: A certificate expires within two weeks
+          description: The use label says whether it is presented to mail clients or to other nodes.
+
+      - alert: StaffettaDomainDnsProblems
+        expr: max by (domain) (staffetta_domain_dns_problems) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Required DNS records are missing or incorrect
+          description: Run 'staffetta domain check' for the domain.
+
+      - alert: StaffettaHeapNearlyFull
+        expr: jvm_memory_used_bytes{job="staffetta", id=~".*(Old|Tenured).*"} / jvm_memory_max_bytes > 0.9
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The Java heap is over 90% full
+          description: Increase STAFFETTA_HEAP.
