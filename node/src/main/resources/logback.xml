@@ -1,13 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  To the console; or, with STAFFETTA_LOG=FILE, to the file STAFFETTA_LOG_FILE, a new one a day or each 50 MB, 14 of them
-  kept. STAFFETTA_LOG_LEVEL (default INFO) is the level of Staffetta's own lines.
+  Logs to the console or, with STAFFETTA_LOG=FILE, to the file STAFFETTA_LOG_FILE, rotated daily and at 50 MB and kept for
+  14 days. STAFFETTA_LOG_LEVEL (default INFO) sets the level of Staffetta's own loggers.
 -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <property name="PATTERN" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %-28logger{28} %visible%n%visibleEx{12}"/>
 
-  <!-- What strangers wrote is in the log as text: no line of it ends but where it should, and none steers a terminal. -->
+  <!-- Escape untrusted text, so that it cannot inject log lines or terminal control sequences. -->
   <conversionRule conversionWord="visible" converterClass="dev.staffetta.node.EscapingMessageConverter"/>
   <conversionRule conversionWord="visibleEx" converterClass="dev.staffetta.node.EscapingThrowableConverter"/>
 
@@ -29,23 +29,23 @@
   </appender>
 
   <logger name="dev.staffetta" level="${STAFFETTA_LOG_LEVEL:-INFO}"/>
-  <!-- It warns at each try to reach a peer that is down, with stack traces; what an operator needs to know the store says. -->
+  <!-- Ratis logs a stack trace for every attempt to reach a peer that is down; the store logs what operators need. -->
   <logger name="org.apache.ratis" level="ERROR"/>
-  <!-- Warns only when replication to a follower has ended for good. -->
+  <!-- Warns only when replication to a follower has stopped permanently. -->
   <logger name="org.apache.ratis.server.leader.LogAppenderDaemon" level="WARN"/>
   <logger name="org.apache.pekko" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
-  <!-- Said when the store's connections end while something is being sent: who sent it hears of that itself. -->
+  <!-- Logs when a store connection closes during a send; the sender gets that error anyway. -->
   <logger name="org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultPromise.rejectedExecution" level="OFF"/>
-  <!-- A port that cannot be had is told by the listener that wants it, in one line. -->
+  <!-- The listener itself reports a failed bind, in one line. -->
   <logger name="org.apache.pekko.io.TcpListener" level="OFF"/>
 
-  <!-- A node that is down is told of once, by the cluster's own lines, not at each try to reach it. -->
+  <!-- Staffetta logs an unreachable node once, not on every connection attempt. -->
   <logger name="org.apache.pekko.remote" level="ERROR"/>
   <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
   <logger name="org.apache.pekko.cluster" level="ERROR"/>
 
-  <!-- Whoever forges a signature could fill the log with stack traces; the attempt's own line says what is bogus. -->
+  <!-- Forged signatures could flood the log with stack traces; the delivery attempt's log line names the failure. -->
   <logger name="org.xbill.DNS.dnssec" level="OFF"/>
 
   <root level="WARN">

@@ -46,14 +46,15 @@ public record AccountSettings(
       throw new IllegalArgumentException("must not be negative");
     }
     if (maxFolders < 6) {
-      throw new IllegalArgumentException("must be at least 6, for INBOX and the usual ones");
+      throw new IllegalArgumentException("must be at least 6, for INBOX and the default folders");
     }
     if (maxFolderDepth < 1 || maxFolderNameLength < 5 || snapshotEvery < 1) {
-      throw new IllegalArgumentException("must be at least 1, the length of a name 5");
+      throw new IllegalArgumentException("must be at least 1 (max-folder-name-size: at least 5)");
     }
     if (maxFolderNameLength > MAX_FOLDER_NAME_LENGTH) {
       throw new IllegalArgumentException(
-          "must be at most 1000 bytes, for names stand in every LIST, not " + maxFolderNameLength);
+          "must be at most 1000 bytes (every LIST response contains the names), not "
+              + maxFolderNameLength);
     }
     if (idleTimeout.toMillis() < 1 || remindAfter.toMillis() < 1 || maildropGrace.toMillis() < 1) {
       throw new IllegalArgumentException("must be at least 1ms");
@@ -90,7 +91,7 @@ public record AccountSettings(
         throw new IllegalArgumentException("must have 1 to 16 lanes and 1 to 32 passes");
       }
       if (memoryKib < 8 * lanes || memoryKib > 256 * 1024) {
-        throw new IllegalArgumentException("must take from 8 KiB a lane to 256 MiB");
+        throw new IllegalArgumentException("must be from 8 KiB per lane to 256 MiB");
       }
       if (threads < 1 || queue < 1 || cacheSize < 1) {
         throw new IllegalArgumentException("must be at least 1");
@@ -114,7 +115,7 @@ public record AccountSettings(
       int failures, Duration forget, Duration delay, int waiting, int addresses) {
     public Throttle {
       if (failures < 0 || waiting < 1 || addresses < 1 || forget.toMillis() < 1) {
-        throw new IllegalArgumentException("must be at least 1, failures 0");
+        throw new IllegalArgumentException("must be at least 1 (failures may be 0)");
       }
     }
   }
@@ -145,9 +146,9 @@ public record AccountSettings(
         Math.toIntExact(section.getBytes("max-folder-name-size")),
         section.getInt("snapshot-every"),
         section.getDuration("idle-timeout"),
-        section.getDuration("remind-after"),
+        section.getDuration("retry-interval"),
         section.getDuration("maildrop-grace"),
-        section.getDuration("page-login"),
+        section.getDuration("web-session-lifetime"),
         new Passwords(
             Math.toIntExact(passwords.getBytes("memory") / 1024),
             passwords.getInt("passes"),
@@ -159,14 +160,14 @@ public record AccountSettings(
             passwords.getDuration("wrap-interval")),
         new Throttle(
             throttle.getInt("failures"),
-            throttle.getDuration("forget"),
+            throttle.getDuration("decay-interval"),
             throttle.getDuration("delay"),
-            throttle.getInt("waiting"),
+            throttle.getInt("max-delayed-attempts"),
             throttle.getInt("addresses")),
         new Submission(
             submission.getInt("recipients-per-hour"),
             submission.getInt("recipients-per-day"),
-            submission.getInt("write-every")),
+            submission.getInt("persist-every")),
         LdapSettings.from(section.getConfig("ldap")));
   }
 }

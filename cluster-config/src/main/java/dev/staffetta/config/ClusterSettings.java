@@ -19,8 +19,8 @@ import java.util.Set;
  * @param hasSharedKey whether nodes on several machines know each other by copies of one file
  * @param allowPlaintext whether it may be empty though addresses are not loopback
  * @param founding whether a node without data may found a cluster
- * @param foundingPatience for which the first seed waits for others to answer
- * @param lonelyAfter without the leader of partition 0 in its cluster a node joins anew
+ * @param foundingTimeout for which the first seed waits for others to answer
+ * @param rejoinAfter without the leader of partition 0 in its cluster a node joins anew
  */
 public record ClusterSettings(
     List<NodeAddress> seedNodes,
@@ -29,21 +29,21 @@ public record ClusterSettings(
     boolean hasSharedKey,
     boolean allowPlaintext,
     Founding founding,
-    Duration foundingPatience,
-    Duration lonelyAfter,
+    Duration foundingTimeout,
+    Duration rejoinAfter,
     Discovery discovery,
     FailureDetection failures) {
   public ClusterSettings {
     Set<NodeAddress> distinct = new LinkedHashSet<>(seedNodes);
     require(distinct.size() == seedNodes.size(), "seed-nodes must not name a node twice");
     seedNodes = List.copyOf(seedNodes);
-    require(!foundingPatience.isNegative(), "founding-patience must not be negative");
+    require(!foundingTimeout.isNegative(), "founding-timeout must not be negative");
     require(
-        lonelyAfter.compareTo(Duration.ofSeconds(5)) >= 0,
-        "lonely-after must be at least 5s, not " + lonelyAfter);
+        rejoinAfter.compareTo(Duration.ofSeconds(5)) >= 0,
+        "rejoin-after must be at least 5s, not " + rejoinAfter);
     require(
         actors.port() > 0 || (seedNodes.isEmpty() && discovery.method() == Discovery.Method.NONE),
-        "actors.port must not be 0 in a cluster of several nodes: others have to know it");
+        "actors.port must not be 0 in a cluster of several nodes: the other nodes need a fixed port");
   }
 
   private static void require(boolean holds, String otherwise) {
@@ -76,7 +76,7 @@ public record ClusterSettings(
           !host.equals("0.0.0.0") && !host.equals("::"),
           "actors.host must be an address that other nodes can reach, not "
               + host
-              + "; that one is for actors.bind-address");
+              + "; use actors.bind-address to listen on all addresses");
       require(port >= 0 && port <= 65_535, "actors.port must be 0 to 65535, not " + port);
     }
   }
@@ -156,8 +156,8 @@ public record ClusterSettings(
         section.getBoolean("shared-key"),
         section.getBoolean("allow-plaintext"),
         founding(section),
-        section.getDuration("founding-patience"),
-        section.getDuration("lonely-after"),
+        section.getDuration("founding-timeout"),
+        section.getDuration("rejoin-after"),
         discovery(section.getConfig("discovery")),
         new FailureDetection(
             failures.getDuration("heartbeat-interval"),

@@ -36,13 +36,13 @@ public record DeliverySettings(
     }
     if (attempt.toMillis() < 1 || pause.toMillis() < 1 || deadline.compareTo(attempt) < 0) {
       throw new IllegalArgumentException(
-          "must be at least 1ms, the deadline no less than an attempt");
+          "must be at least 1ms, and deadline must be at least attempt-timeout");
     }
     if (!forwardingKey.isEmpty() && forwardingKey.length() < MIN_KEY_LENGTH) {
       throw new IllegalArgumentException(
           "must have at least "
               + MIN_KEY_LENGTH
-              + " characters, or none, not "
+              + " characters or be empty, not "
               + forwardingKey.length());
     }
     if (maxReturnedBytes < 0) {
@@ -66,11 +66,11 @@ public record DeliverySettings(
     Config spool = section.getConfig("spool");
     return new DeliverySettings(
         section.getString("postmaster"),
-        section.getDuration("attempt"),
+        section.getDuration("attempt-timeout"),
         section.getDuration("deadline"),
-        section.getDuration("pause"),
+        section.getDuration("retry-delay"),
         section.getInt("parallel"),
-        section.getDuration("finishing"),
+        section.getDuration("partial-delivery-timeout"),
         section.getString("forwarding-key"),
         Math.toIntExact(section.getBytes("max-returned-size")),
         new Spool(Math.toIntExact(spool.getBytes("memory-bytes")), spool.getBytes("budget-bytes")));

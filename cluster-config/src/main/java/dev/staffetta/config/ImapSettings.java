@@ -39,7 +39,7 @@ public record ImapSettings(
     }
     if (maxCommandInBytes > 16 << 20) {
       throw new IllegalArgumentException(
-          "max-command-size must be at most 16M, for it is held in memory, not "
+          "max-command-size must be at most 16M (commands are held in memory), not "
               + maxCommandInBytes);
     }
     if (maxCommandBeforeLoginInBytes < 1024 || maxCommandBeforeLoginInBytes > maxCommandInBytes) {

@@ -89,7 +89,7 @@ public record IncomingSettings(
       for (URI one : List.of(url, learnUrl)) {
         if (one.getHost() == null || !List.of("http", "https").contains(one.getScheme())) {
           throw new IllegalArgumentException(
-              "url and learn-url must be such as http://127.0.0.1:11333, not '" + one + "'");
+              "url and learn-url must be URLs such as http://127.0.0.1:11333, not '" + one + "'");
         }
       }
       if (timeout.toMillis() < 1 || timeout.compareTo(Duration.ofMinutes(2)) > 0) {
@@ -112,10 +112,11 @@ public record IncomingSettings(
       throw new IllegalArgumentException("must be from 1ms to 2m, not " + timeout);
     }
     if (longestWait.isNegative() || longestWait.compareTo(Duration.ofMinutes(1)) > 0) {
-      throw new IllegalArgumentException("longest-wait must be from 0s to 1m, not " + longestWait);
+      throw new IllegalArgumentException(
+          "max-tarpit-delay must be from 0s to 1m, not " + longestWait);
     }
     if (junkFrom < 1 || refuseFrom < 1) {
-      throw new IllegalArgumentException("junk-from and refuse-from must be at least 1");
+      throw new IllegalArgumentException("junk-threshold and reject-threshold must be at least 1");
     }
   }
 
@@ -131,10 +132,10 @@ public record IncomingSettings(
         PerDomainSections.choice(section, "dmarc", Dmarc.FOLLOW),
         section.getStringList("forwarders"),
         lists(section),
-        section.getInt("junk-from"),
-        section.getInt("refuse-from"),
-        section.getDuration("longest-wait"),
-        section.getBoolean("defer-once"),
+        section.getInt("junk-threshold"),
+        section.getInt("reject-threshold"),
+        section.getDuration("max-tarpit-delay"),
+        section.getBoolean("greylisting"),
         RelayTlsSettings.report(section.getConfig("reports")),
         new SpamTraining(
             section.getBoolean("learning.enabled"),
@@ -149,7 +150,7 @@ public record IncomingSettings(
     String password = section.getString("password");
     Duration timeout = section.getDuration("timeout");
     long maxBytes = section.getBytes("max-message-size");
-    boolean isNeeded = section.getBoolean("needed");
+    boolean isNeeded = section.getBoolean("required");
     return url.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -42,7 +42,7 @@ public record JmapSettings(
           "must be at least 64k, not " + maxResponseSizeInBytes + " bytes");
     }
     if (maxConcurrentRequests < 1 || maxConcurrentUploads < 1) {
-      throw new IllegalArgumentException("must be at least 1 at a time");
+      throw new IllegalArgumentException("must allow at least 1 concurrent request or upload");
     }
     if (maxCallsInRequest < 1 || maxCallsInRequest > 1000) {
       throw new IllegalArgumentException("must be from 1 to 1000, not " + maxCallsInRequest);
@@ -75,7 +75,7 @@ public record JmapSettings(
         section.getInt("max-objects-in-set"),
         section.getBytes("max-upload-size"),
         section.getInt("max-concurrent-uploads"),
-        section.getBytes("max-uploaded"),
+        section.getBytes("max-upload-bytes-per-hour"),
         maxMailboxDepth);
   }
 }

@@ -38,22 +38,24 @@ public record LdapSettings(
       require(
           List.of("ldap", "ldaps").contains(String.valueOf(server.getScheme()))
               && server.getHost() != null,
-          "servers must be such as ldaps://ldap.example.com, not '" + server + "'");
+          "servers must be URLs such as ldaps://ldap.example.com, not '" + server + "'");
     }
     require(servers.isEmpty() || !base.isBlank(), "base must be set, such as ou=people,dc=example");
     require(
         filter.matches("\\(.+\\)") && filter.matches(".*\\{(address|name)\\}.*"),
-        "filter must be such as (mail={address}), not '" + filter + "'");
+        "filter must be in parentheses and contain {address} or {name}, as in (mail={address}), not '"
+            + filter
+            + "'");
     require(
         bindDn.isEmpty() == bindPassword.isEmpty(),
-        "bind-dn and bind-password must be set both, or none of them");
+        "bind-dn and bind-password must both be set, or both be empty");
     require(
         timeout.toMillis() >= 1 && timeout.compareTo(Duration.ofMinutes(1)) <= 0,
         "timeout must be from 1ms to 1m, not " + timeout);
-    require(!remember.isNegative(), "remember must not be negative");
+    require(!remember.isNegative(), "offline-cache-ttl must not be negative");
     require(
         loginLasts.toSeconds() >= 1 && loginLasts.compareTo(Duration.ofDays(100)) <= 0,
-        "login-lasts must be from 1s to 100d, not " + loginLasts);
+        "session-lifetime must be from 1s to 100d, not " + loginLasts);
   }
 
   private static void require(boolean holds, String otherwise) {
@@ -72,8 +74,8 @@ public record LdapSettings(
         section.getString("bind-dn"),
         section.getString("bind-password"),
         section.getDuration("timeout"),
-        section.getDuration("remember"),
-        section.getDuration("login-lasts"),
+        section.getDuration("offline-cache-ttl"),
+        section.getDuration("session-lifetime"),
         section.getBoolean("create-accounts"));
   }
 

@@ -38,6 +38,31 @@ final class LegacySettingNames {
               "relay.limits.by-domain.*.messages-a-minute",
               "relay.limits.by-domain.*.messages-per-minute"),
           Map.entry("relay.tls.report", "relay.tls.reports"),
+          Map.entry("cluster.lonely-after", "cluster.rejoin-after"),
+          Map.entry("cluster.founding-patience", "cluster.founding-timeout"),
+          Map.entry("incoming.junk-from", "incoming.junk-threshold"),
+          Map.entry("incoming.refuse-from", "incoming.reject-threshold"),
+          Map.entry("incoming.longest-wait", "incoming.max-tarpit-delay"),
+          Map.entry("incoming.defer-once", "incoming.greylisting"),
+          Map.entry("incoming.rspamd.needed", "incoming.rspamd.required"),
+          Map.entry("jmap.max-uploaded", "jmap.max-upload-bytes-per-hour"),
+          Map.entry("store.raft.cut-after-bytes", "store.raft.truncate-after-bytes"),
+          Map.entry("store.transfers.at-once", "store.transfers.max-concurrent"),
+          Map.entry("store.transfers.room-factor", "store.transfers.free-space-factor"),
+          Map.entry("accounts.remind-after", "accounts.retry-interval"),
+          Map.entry("accounts.page-login", "accounts.web-session-lifetime"),
+          Map.entry("accounts.ldap.remember", "accounts.ldap.offline-cache-ttl"),
+          Map.entry("accounts.ldap.login-lasts", "accounts.ldap.session-lifetime"),
+          Map.entry("accounts.submission.write-every", "accounts.submission.persist-every"),
+          Map.entry("accounts.throttle.forget", "accounts.throttle.decay-interval"),
+          Map.entry("accounts.throttle.waiting", "accounts.throttle.max-delayed-attempts"),
+          Map.entry("mailboxes.max-copied", "mailboxes.max-messages-per-copy"),
+          Map.entry("mailboxes.removed-at-a-time", "mailboxes.expunge-batch-size"),
+          Map.entry("mailboxes.flagged-at-a-time", "mailboxes.flag-batch-size"),
+          Map.entry("mailboxes.remind-after", "mailboxes.retry-interval"),
+          Map.entry("delivery.attempt", "delivery.attempt-timeout"),
+          Map.entry("delivery.pause", "delivery.retry-delay"),
+          Map.entry("delivery.finishing", "delivery.partial-delivery-timeout"),
           Map.entry("admin.host", "admin.address"));
 
   private LegacySettingNames() {}
@@ -47,11 +72,11 @@ final class LegacySettingNames {
     Config result = own;
     for (Map.Entry<String, String> name : in(own).entrySet()) {
       log.warn(
-          "{}: {} is called {} now{}",
+          "{}: {} is deprecated; use {}{}",
           own.getValue(name.getKey()).origin().description(),
           name.getKey(),
           name.getValue(),
-          own.hasPath(name.getValue()) ? ", which is set too and counts" : "");
+          own.hasPath(name.getValue()) ? ", which is also set and takes precedence" : "");
       result = result.withoutPath(name.getKey());
     }
     return result.withFallback(translateLegacyKeys(own));

@@ -31,7 +31,7 @@ public record MailboxSettings(
 
   public MailboxSettings {
     if (maxMessages < 1 || maxCopied < 1 || removedAtATime < 1 || flaggedAtATime < 1) {
-      throw new IllegalArgumentException("must let at least 1 message through");
+      throw new IllegalArgumentException("must be at least 1 message");
     }
     if (batchBytes < 1 || snapshotEvery < 1) {
       throw new IllegalArgumentException("must be at least 1");
@@ -45,13 +45,13 @@ public record MailboxSettings(
   public static MailboxSettings from(Config section) {
     return new MailboxSettings(
         section.getInt("max-messages"),
-        section.getInt("max-copied"),
-        section.getInt("removed-at-a-time"),
-        section.getInt("flagged-at-a-time"),
+        section.getInt("max-messages-per-copy"),
+        section.getInt("expunge-batch-size"),
+        section.getInt("flag-batch-size"),
         Math.toIntExact(section.getBytes("batch-bytes")),
         section.getInt("snapshot-every"),
         section.getDuration("idle-timeout"),
-        section.getDuration("remind-after"),
+        section.getDuration("retry-interval"),
         section.getDuration("renew-interval"));
   }
 }

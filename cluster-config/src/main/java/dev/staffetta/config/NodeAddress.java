@@ -16,7 +16,7 @@ public record NodeAddress(String host, int port) implements Comparable<NodeAddre
 
   public NodeAddress {
     if (host.isBlank() || port < 1 || port > 65_535) {
-      throw new IllegalArgumentException("no node's address: host '" + host + "', port " + port);
+      throw new IllegalArgumentException("invalid node address: host '" + host + "', port " + port);
     }
   }
 

@@ -35,7 +35,7 @@ final class PerDomainSections {
           section.keySet().stream().filter(key -> !allowed.contains(key)).findFirst();
       if (unknown.isPresent()) {
         throw new IllegalArgumentException(
-            "the %s of '%s' must have %s only (and a domain with dots stands in quotes), not '%s'"
+            "the %s of '%s' must have %s only (a domain name with dots must be quoted), not '%s'"
                 .formatted(what, domain, keys, unknown.get()));
       }
       try {

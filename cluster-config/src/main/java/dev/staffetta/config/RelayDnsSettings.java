@@ -65,19 +65,19 @@ public record RelayDnsSettings(
     }
     if (cacheMinTtl.isNegative() || cacheMaxTtl.compareTo(cacheMinTtl) < 0) {
       throw new IllegalArgumentException(
-          "must not be negative, and cache-max-ttl no less than cache-min-ttl");
+          "must not be negative, and cache-max-ttl must be at least cache-min-ttl");
     }
     if (cacheSize < 1) {
       throw new IllegalArgumentException("must be at least 1 answer, not " + cacheSize);
     }
     if (families.isEmpty() || families.stream().distinct().count() < families.size()) {
       throw new IllegalArgumentException(
-          "must be [ipv6, ipv4] or part of it, each once, not " + families);
+          "must be [ipv6, ipv4] or a subset, without duplicates, not " + families);
     }
     for (String anchor : trustAnchors) {
       if (!TRUST_ANCHOR.matcher(anchor).matches()) {
         throw new IllegalArgumentException(
-            "must be name, key tag, algorithm, type of the digest and digest, such as"
+            "must be name, key tag, algorithm, digest type and digest, such as"
                 + " \". 38696 8 2 683D2D...\", not '"
                 + anchor
                 + "'");
@@ -91,8 +91,8 @@ public record RelayDnsSettings(
         && (servers.isEmpty()
             || !servers.stream().allMatch(server -> server.getAddress().isLoopbackAddress()))) {
       throw new IllegalArgumentException(
-          "trust-ad needs servers on the loopback address only: what they say is not protected on"
-              + " its way (RFC 6840 5.8), not "
+          "trust-ad needs servers on the loopback address only: their answers are not protected"
+              + " in transit (RFC 6840 5.8), not "
               + servers);
     }
   }

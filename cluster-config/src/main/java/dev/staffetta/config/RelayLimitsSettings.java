@@ -86,7 +86,7 @@ public record RelayLimitsSettings(
       return limits(own.withFallback(usual));
     } catch (IllegalArgumentException | ConfigException e) {
       throw new IllegalArgumentException(
-          "the limits of '" + domain + "' are wrong: " + e.getMessage(), e);
+          "the limits of '" + domain + "' are invalid: " + e.getMessage(), e);
     }
   }
 }

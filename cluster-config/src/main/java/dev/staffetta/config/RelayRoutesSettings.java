@@ -109,7 +109,7 @@ public record RelayRoutesSettings(Map<String, ConfiguredRoute> byDomain) {
 
   private static String password(Config route) {
     if (!route.hasPath("password")) {
-      throw new IllegalArgumentException("a route with a user must have a password, not none");
+      throw new IllegalArgumentException("a route with a user must have a password");
     }
     return route.getString("password");
   }

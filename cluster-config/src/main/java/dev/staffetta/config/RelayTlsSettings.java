@@ -94,7 +94,7 @@ public record RelayTlsSettings(
       }
       if (!domain(contact).equals(domain(from))) {
         throw new IllegalArgumentException(
-            "contact and from must be of one domain (RFC 8460 5.3), not "
+            "contact and from must be in the same domain (RFC 8460 5.3), not "
                 + domain(contact)
                 + " and "
                 + domain(from));

@@ -309,7 +309,7 @@ public final class SettingsLoader {
     String message =
         e.getMessage()
             .replaceFirst("^.*?: [0-9]+: ", "")
-            .replaceFirst(NOT_FOUND, "it includes $1, which is not there");
+            .replaceFirst(NOT_FOUND, "included file $1 not found");
     return new SettingsProblem(line < 1 ? name : name + ":" + line, "", message);
   }
 

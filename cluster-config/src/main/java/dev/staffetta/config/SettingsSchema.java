@@ -132,7 +132,7 @@ final class SettingsSchema {
     boolean isNumber = value.valueType() == ConfigValueType.NUMBER;
     Object plain = value.unwrapped();
     if (getter.equals("getDuration") && BARE_NUMBER.matcher(String.valueOf(plain)).matches()) {
-      return Optional.of(mustBe(read, value) + "; write its unit");
+      return Optional.of(mustBe(read, value) + "; add a unit");
     }
     boolean isWhole = getter.equals("getInt") || getter.equals("getLong");
     if (isWhole && isNumber && ((Number) plain).doubleValue() % 1 != 0) {
@@ -150,10 +150,10 @@ final class SettingsSchema {
       case "getInt", "getLong" -> "a whole number";
       case "getDouble", "getNumber" -> "a number";
       case "getBoolean" -> "true or false";
-      case "getString" -> "a text";
+      case "getString" -> "a string";
       case "getDuration" -> "a duration such as 500ms, 30s or 5m";
       case "getBytes", "getMemorySize" -> "a size such as 512, 64k or 50M";
-      case "getStringList" -> "a list of texts such as [\"a\", \"b\"]";
+      case "getStringList" -> "a list of strings such as [\"a\", \"b\"]";
       case "getObject" -> "a section in { }";
       case "getIntList", "getLongList" -> "a list of whole numbers such as [1, 2]";
       case "getEnum" ->

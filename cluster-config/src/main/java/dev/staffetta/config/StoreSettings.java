@@ -63,7 +63,7 @@ public record StoreSettings(
       require(segmentBytes >= 2 * MEBIBYTE, "raft.segment-bytes", "at least 2M", segmentBytes);
       require(
           cutAfterBytes >= segmentBytes,
-          "raft.cut-after-bytes",
+          "raft.truncate-after-bytes",
           "at least raft.segment-bytes",
           cutAfterBytes);
     }
@@ -144,8 +144,12 @@ public record StoreSettings(
     public Transfers {
       require(
           bytesPerSecond >= 1 << 16, "transfers.bytes-per-second", "at least 64k", bytesPerSecond);
-      require(atOnce >= 1 && atOnce <= 64, "transfers.at-once", "1 to 64", atOnce);
-      require(roomFactor >= 1 && roomFactor <= 10, "transfers.room-factor", "1 to 10", roomFactor);
+      require(atOnce >= 1 && atOnce <= 64, "transfers.max-concurrent", "1 to 64", atOnce);
+      require(
+          roomFactor >= 1 && roomFactor <= 10,
+          "transfers.free-space-factor",
+          "1 to 10",
+          roomFactor);
     }
   }
 
@@ -167,7 +171,7 @@ public record StoreSettings(
             raft.getString("bind-address"),
             raft.getDuration("election-timeout"),
             raft.getBytes("segment-bytes"),
-            raft.getBytes("cut-after-bytes")),
+            raft.getBytes("truncate-after-bytes")),
         new LevelDb(
             levelDb.getBoolean("native"),
             Math.toIntExact(levelDb.getBytes("write-buffer-bytes")),
@@ -184,7 +188,7 @@ public record StoreSettings(
             disk.getDuration("check-interval")),
         new Transfers(
             transfers.getBytes("bytes-per-second"),
-            transfers.getInt("at-once"),
-            transfers.getDouble("room-factor")));
+            transfers.getInt("max-concurrent"),
+            transfers.getDouble("free-space-factor")));
   }
 }

@@ -36,7 +36,7 @@ public record TlsSettings(
     String certificate = section.getString("certificate");
     String key = section.getString("key");
     if (certificate.isBlank() && !key.isBlank()) {
-      throw new IllegalArgumentException("is of no use without tls.certificate");
+      throw new IllegalArgumentException("requires tls.certificate");
     }
     return new TlsSettings(
         certificate.isBlank()

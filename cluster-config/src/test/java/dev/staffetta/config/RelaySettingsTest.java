@@ -32,7 +32,7 @@ class RelaySettingsTest {
 
   @Test
   void aRouteThatCannotBeMeantIsRefused() {
-    assertProblem("routes { example.net { host = a } }", "in quotes");
+    assertProblem("routes { example.net { host = a } }", "must be quoted");
     assertProblem("routes { \"a.example\" { port = 25 } }", "must have a host");
     assertProblem("routes { \"a.example\" { host = a, tls = maybe } }", "one of none, opp");
     assertProblem("routes { \"a.example\" { host = a, user = u } }", "password");
@@ -75,7 +75,7 @@ class RelaySettingsTest {
     assertProblem(name + "}", "or none of them");
     assertProblem(name + "contact = \"a@a.example\" }", "or none of them");
     assertProblem(name + "contact = \"ask us\", from = \"b@a.example\" }", "'ask us'");
-    assertProblem(name + "contact = \"a@b.example\", from = \"b@a.example\" }", "one domain");
+    assertProblem(name + "contact = \"a@b.example\", from = \"b@a.example\" }", "the same domain");
   }
 
   @Test
@@ -129,7 +129,7 @@ class RelaySettingsTest {
         "schedule.by-domain { \"a.b\" { first-retry = 5h } }", "the schedule of 'a.b' is wrong");
     assertProblem(
         "schedule.by-domain { \"a.b\" { warn-after = 2h, give-up-after = 1h } }", "warn-after");
-    assertProblem("schedule.by-domain { a.b { first-retry = 5h } }", "in quotes");
+    assertProblem("schedule.by-domain { a.b { first-retry = 5h } }", "must be quoted");
     assertProblem("schedule.by-domain { \"a.b\" { probe-after = 1s } }", "only");
     assertProblem("limits.connections = 3", "must be at least 4");
     assertProblem("limits.connections-to-hosts = 0", "must be at least 1");
@@ -137,7 +137,7 @@ class RelaySettingsTest {
     assertProblem("limits.messages-per-minute = -1", "must be at least 0");
     assertProblem(
         "limits.by-domain { \"a.b\" { messages-per-minute = -1 } }",
-        "the limits of 'a.b' are wrong");
+        "the limits of 'a.b' are invalid");
   }
 
   private static RelaySettings parse(String relay) throws InvalidSettingsException {

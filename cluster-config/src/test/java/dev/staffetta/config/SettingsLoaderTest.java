@@ -40,10 +40,10 @@ class SettingsLoaderTest {
             + " 70000",
         "staffetta.admin.port = 99999999999 | staffetta.admin.port: must be a whole number, not"
             + " '99999999999'",
-        "staffetta.admin.address = {} | staffetta.admin.address: must be a text, not a section in {"
+        "staffetta.admin.address = {} | staffetta.admin.address: must be a string, not a section in {"
             + " }",
         "staffetta.admin.idle-timeout = 30 | staffetta.admin.idle-timeout: must be a duration such"
-            + " as 500ms, 30s or 5m, not '30'; write its unit",
+            + " as 500ms, 30s or 5m, not '30'; add a unit",
         "staffetta.admin.idle-timeout = soon | staffetta.admin.idle-timeout: must be a duration"
             + " such as 500ms, 30s or 5m, not 'soon'",
         "staffetta.admin.idle-timeout = 1ms | staffetta.admin.idle-timeout: must be at least 1s,"
@@ -250,7 +250,7 @@ class SettingsLoaderTest {
     Path file = write("include \"more.conf\"\n");
     assertThat(refusal(file).getMessage()).contains("more.conf:3: staffetta.admin.port:");
     assertThat(refusal(write("include required(\"none.conf\")\n")).getMessage())
-        .contains("staffetta.conf: it includes none.conf, which is not there");
+        .contains("staffetta.conf: included file none.conf not found");
   }
 
   private InvalidSettingsException refusal(Path file) {

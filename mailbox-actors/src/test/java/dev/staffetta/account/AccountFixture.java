@@ -110,9 +110,9 @@ abstract class AccountFixture {
                 ALICE,
                 AccountSettings.from(
                     ConfigFactory.parseString(
-                            "remind-after = 20ms, snapshot-every = 5, maildrop-grace = 3s\n"
+                            "retry-interval = 20ms, snapshot-every = 5, maildrop-grace = 3s\n"
                                 + "submission { recipients-per-hour = 10,"
-                                + " recipients-per-day = 15, write-every = 4 }")
+                                + " recipients-per-day = 15, persist-every = 4 }")
                         .withFallback(
                             ConfigFactory.defaultReference().getConfig("staffetta.accounts"))),
                 neighbours,

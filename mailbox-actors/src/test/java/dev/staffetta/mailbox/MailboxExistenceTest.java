@@ -72,7 +72,7 @@ class MailboxExistenceTest extends MailboxFixture {
 
   @Test
   void deletedMailboxLetsGoOfEverythingAndStaysDeleted() {
-    mailbox = start("removed-at-a-time = 2");
+    mailbox = start("expunge-batch-size = 2");
     for (int i = 0; i < 5; i++) {
       append();
     }

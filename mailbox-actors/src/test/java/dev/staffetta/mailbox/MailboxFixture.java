@@ -128,7 +128,7 @@ abstract class MailboxFixture {
   static MailboxSettings settings(String lines) {
     Config defaults = ConfigFactory.defaultReference().getConfig("staffetta.mailboxes");
     return MailboxSettings.from(
-        ConfigFactory.parseString("remind-after = 50ms\n" + lines).withFallback(defaults));
+        ConfigFactory.parseString("retry-interval = 50ms\n" + lines).withFallback(defaults));
   }
 
   Mailboxes.Appended append(String... flags) {

@@ -244,7 +244,7 @@ class ShardedQueueAdminTest {
   @Test
   void aSilentQueueStandsInNoOthersWay() {
     relay.close();
-    relay = new RelayFixture(directory, "delivery { attempt = 1s, deadline = 3s }");
+    relay = new RelayFixture(directory, "delivery { attempt-timeout = 1s, deadline = 3s }");
     relay.servers.refuseAll();
     relay.send("m1@example.com", "bob@one.example");
     relay.send("m2@example.com", "carol@two.example");

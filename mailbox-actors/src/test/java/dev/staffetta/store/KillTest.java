@@ -32,7 +32,7 @@ class KillTest {
   private static final int MIN_ANSWERS = 50;
 
   private static final String SETTING =
-      "partitions = 2, raft.segment-bytes = 2M, raft.cut-after-bytes = 2M";
+      "partitions = 2, raft.segment-bytes = 2M, raft.truncate-after-bytes = 2M";
 
   @TempDir Path directory;
 

@@ -33,7 +33,7 @@ class ReplicaRenewalTest {
     "partitions = 1",
     "raft.election-timeout = 1s",
     "raft.segment-bytes = 2M",
-    "raft.cut-after-bytes = 2M",
+    "raft.truncate-after-bytes = 2M",
     "leveldb.write-buffer-bytes = 64k"
   };
 

@@ -102,7 +102,7 @@ class SlowFollowerBatchingTest {
             directory,
             "partitions = 1",
             "raft.segment-bytes = 2M",
-            "raft.cut-after-bytes = 2M")) {
+            "raft.truncate-after-bytes = 2M")) {
       // The founder keeps its log for a while, since the others have fetched from it.
       await(cluster.leader(0).transferLeadership(0, StoreCluster.name(2)));
       AtomicInteger fetches = new AtomicInteger();

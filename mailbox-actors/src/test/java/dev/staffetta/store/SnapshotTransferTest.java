@@ -99,7 +99,7 @@ class SnapshotTransferTest {
             "partitions = 1",
             "raft.election-timeout = 1s",
             "raft.segment-bytes = 2M",
-            "raft.cut-after-bytes = 2M",
+            "raft.truncate-after-bytes = 2M",
             "write-timeout = 30s",
             line);
   }

@@ -239,7 +239,10 @@ class StoreTest {
   void theLogIsCutByBytesAndARestartNeedsNoneOfIt() throws Exception {
     store =
         TestStores.at(
-                directory, "partitions = 1", "raft.segment-bytes = 2M", "raft.cut-after-bytes = 4M")
+                directory,
+                "partitions = 1",
+                "raft.segment-bytes = 2M",
+                "raft.truncate-after-bytes = 4M")
             .open();
     byte[] value = new byte[100_000];
     for (int i = 0; i < 300; i++) {

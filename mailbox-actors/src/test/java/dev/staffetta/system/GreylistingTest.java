@@ -32,7 +32,7 @@ class GreylistingTest {
             },
             new MemoryDnsResolver(),
             Clock.systemUTC());
-    return new RunningMailSystem(directory, Optional.of(outside), "incoming.defer-once = true");
+    return new RunningMailSystem(directory, Optional.of(outside), "incoming.greylisting = true");
   }
 
   private static Optional<String> refusal(

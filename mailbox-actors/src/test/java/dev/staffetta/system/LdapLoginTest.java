@@ -196,7 +196,7 @@ class LdapLoginTest {
       assertThat(logIn(running, "bob@example.com", "wrong")).isEqualTo("UNAVAILABLE");
       assertThat(logIn(running, "carol@example.com", "carol's own")).isEqualTo("UNAVAILABLE");
     }
-    try (RunningMailSystem running = restarted(server, "remember = 0s")) {
+    try (RunningMailSystem running = restarted(server, "offline-cache-ttl = 0s")) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("UNAVAILABLE");
     }
   }
@@ -246,7 +246,7 @@ class LdapLoginTest {
 
   @Test
   void whoWasLetInByTheDirectoryHasToShowThePasswordAgainInTime() throws Exception {
-    try (RunningMailSystem running = running(ldaps(), "login-lasts = 2s")) {
+    try (RunningMailSystem running = running(ldaps(), "session-lifetime = 2s")) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
       CompletableFuture<Void> own =
           session(running, "alice@example.com", "secret of alice@example.com");
@@ -300,7 +300,7 @@ class LdapLoginTest {
 
   @Test
   void aDisabledUserHasNoAccessAndNoUserChoosesALocalPassword() throws Exception {
-    try (RunningMailSystem running = running(ldaps(), "remember = 0s")) {
+    try (RunningMailSystem running = running(ldaps(), "offline-cache-ttl = 0s")) {
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
       BrowserSessions pages = running.mail().browserSessions();
       assertThat(RunningMailSystem.await(pages.mayChangePassword(new AccountId("bob@example.com"))))

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  * @param answers that came, by whom
  * @param leads whether it leads partition 0, and a majority has just confirmed it
  * @param waited since its start
- * @param foundingPatience of the first seed with those who do not answer
+ * @param foundingTimeout of the first seed with those who do not answer
  */
 record ClusterFormation(
     NodeAddress self,
@@ -43,7 +43,7 @@ record ClusterFormation(
     Map<NodeAddress, JoinResponse> answers,
     boolean leads,
     Duration waited,
-    Duration foundingPatience) {
+    Duration foundingTimeout) {
   /** For so long a reason may be one that passes, such as this node's own former life. */
   private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(15);
 
@@ -128,7 +128,7 @@ record ClusterFormation(
   }
 
   private boolean isPatient() {
-    return waited.compareTo(foundingPatience) < 0;
+    return waited.compareTo(foundingTimeout) < 0;
   }
 
   private boolean mayFound() {

@@ -209,7 +209,7 @@ public final class ClusterJoiner {
                 .filter(node -> heard.test(node, pause))
                 .isPresent());
     Set<NodeAddress> others = others(discovered());
-    SplitClusterDetector.start(system, applicant, settings.lonelyAfter(), others, leader, lonely);
+    SplitClusterDetector.start(system, applicant, settings.rejoinAfter(), others, leader, lonely);
     MemberRecorder.start(system, known);
     FastNodeDowner.start(system, applicant);
   }
@@ -263,7 +263,7 @@ public final class ClusterJoiner {
                 answers,
                 hasData && leads.getAsBoolean(),
                 waited,
-                settings.foundingPatience())
+                settings.foundingTimeout())
             .next();
     if (next instanceof ClusterFormation.CreateCluster) {
       List<NodeAddress> evidence = new ArrayList<>(known.addresses());

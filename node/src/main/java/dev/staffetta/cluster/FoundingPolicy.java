@@ -25,7 +25,7 @@ public final class FoundingPolicy {
   /** The file in the data directory that allows one founding. */
   public static final String PERMIT = "found-cluster";
 
-  /** Times {@code founding-patience}: running nodes call a missing seed every five seconds. */
+  /** Times {@code founding-timeout}: running nodes call a missing seed every five seconds. */
   private static final int LISTENING_FACTOR = 3;
 
   private final ClusterSettings cluster;
@@ -68,7 +68,7 @@ public final class FoundingPolicy {
     boolean mayHaveUnlistedPeers = cluster.tls().isPresent() && cluster.seedNodes().size() == 1;
     if (prohibition().isEmpty()
         && mayHaveUnlistedPeers
-        && waited.compareTo(cluster.foundingPatience().multipliedBy(LISTENING_FACTOR)) < 0) {
+        && waited.compareTo(cluster.foundingTimeout().multipliedBy(LISTENING_FACTOR)) < 0) {
       return Optional.of("to be contacted by an existing cluster, before it founds a new one");
     }
     return prohibition();

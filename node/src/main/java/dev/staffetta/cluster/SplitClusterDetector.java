@@ -35,7 +35,7 @@ final class SplitClusterDetector {
   private final JoinRequestSender enquiry;
   private final Collection<NodeAddress> known;
   private final Supplier<Optional<String>> ownView;
-  private final Duration lonelyAfter;
+  private final Duration rejoinAfter;
   private final Consumer<String> lonely;
   private Optional<String> heardOf = Optional.empty();
   private long lastTogether = System.nanoTime();
@@ -44,7 +44,7 @@ final class SplitClusterDetector {
   private SplitClusterDetector(
       ActorContext<Command> context,
       JoinCandidate self,
-      Duration lonelyAfter,
+      Duration rejoinAfter,
       Collection<NodeAddress> known,
       Supplier<Optional<String>> ownView,
       Consumer<String> lonely) {
@@ -53,7 +53,7 @@ final class SplitClusterDetector {
     this.self = self;
     this.known = known;
     this.ownView = ownView;
-    this.lonelyAfter = lonelyAfter;
+    this.rejoinAfter = rejoinAfter;
     this.lonely = lonely;
   }
 
@@ -68,7 +68,7 @@ final class SplitClusterDetector {
   /**
    * Starts it, in a node that is up.
    *
-   * @param lonelyAfter without the leader in its cluster it had better join anew
+   * @param rejoinAfter without the leader in its cluster it had better join anew
    * @param known other nodes that there are or were
    * @param ownView who leads partition 0, as far as this node's own replica knows
    * @param lonely hears once why the node had better join anew
@@ -76,7 +76,7 @@ final class SplitClusterDetector {
   static void start(
       ActorSystem<?> system,
       JoinCandidate self,
-      Duration lonelyAfter,
+      Duration rejoinAfter,
       Collection<NodeAddress> known,
       Supplier<Optional<String>> ownView,
       Consumer<String> lonely) {
@@ -87,7 +87,7 @@ final class SplitClusterDetector {
                     timers -> {
                       timers.startTimerWithFixedDelay(Tick.NOW, CHECK_INTERVAL);
                       return new SplitClusterDetector(
-                              context, self, lonelyAfter, known, ownView, lonely)
+                              context, self, rejoinAfter, known, ownView, lonely)
                           .watching(context, timers);
                     }));
     system.systemActorOf(behavior, "cluster-watch", Props.empty());
@@ -131,7 +131,7 @@ final class SplitClusterDetector {
       askStrangers(context);
     }
     Duration apart = Duration.ofNanos(System.nanoTime() - lastTogether);
-    if (apart.compareTo(lonelyAfter) < 0) {
+    if (apart.compareTo(rejoinAfter) < 0) {
       return false;
     }
     lonely.accept(

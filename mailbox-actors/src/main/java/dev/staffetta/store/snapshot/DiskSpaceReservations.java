@@ -80,7 +80,7 @@ public final class DiskSpaceReservations {
               + DiskSpaceMonitor.mebibytes(free)
               + " that are free here have room for "
               + DiskSpaceMonitor.mebibytes(roomIn(free))
-              + " (store.disk.refuse-below-bytes, store.transfers.room-factor)");
+              + " (store.disk.refuse-below-bytes, store.transfers.free-space-factor)");
     }
     awaited.put(who, bytes);
     return Optional.empty();

@@ -155,6 +155,7 @@ public final class ProcessCluster implements AutoCloseable {
     settings.add("staffetta.store.raft.port = " + raftPorts.get(number - 1));
     // So small that logs are cut in every round, and who was away needs a snapshot.
     settings.add("staffetta.store.raft.segment-bytes = 2M");
+    // The former name of truncate-after-bytes: upgrade runs give this file to the previous release.
     settings.add("staffetta.store.raft.cut-after-bytes = 4M");
     if (hasSmallDisks) {
       settings.add("staffetta.store.disk.refuse-below-bytes = " + REFUSE_BELOW_MEBIBYTES + "M");
