@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -14,6 +16,8 @@ import org.apache.pekko.util.ByteString;
  * <p>Lenient in one respect: repeated and trailing spaces are accepted.
  */
 final class ManageSieveCommandParser {
+  private static final Pattern LITERAL_SIZE = Pattern.compile("\\{0*([0-9]{1,9})\\+?\\}\r?");
+
   /** Ends the reading of a command. */
   private static final class MalformedCommandException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -151,11 +155,12 @@ final class ManageSieveCommandParser {
       end++;
     }
     String announced = new String(bytes, position, end - position, StandardCharsets.ISO_8859_1);
-    String digits = announced.replaceFirst("^\\{0*([0-9]{1,9})\\+?\\}\r?$", "$1");
-    if (digits.equals(announced) || end + 1 + Integer.parseInt(digits) > bytes.length) {
+    Matcher size = LITERAL_SIZE.matcher(announced);
+    int length = size.matches() ? Integer.parseInt(size.group(1)) : -1;
+    if (length < 0 || end + 1 + length > bytes.length) {
       throw new MalformedCommandException("invalid literal");
     }
-    position = end + 1 + Integer.parseInt(digits);
-    return ByteBuffer.wrap(bytes, end + 1, Integer.parseInt(digits));
+    position = end + 1 + length;
+    return ByteBuffer.wrap(bytes, end + 1, length);
   }
 }
