@@ -1,8 +1,8 @@
 package dev.staffetta.dkim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.staffetta.wire.ExternalTools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +46,8 @@ class PythonVerifierTest {
   @ParameterizedTest
   @EnumSource
   void whatWeSignPasses(DkimAlgorithm algorithm, @TempDir Path folder) throws Exception {
-    assumeTrue(Files.isExecutable(Path.of(PYTHON)) && run("import dkim, nacl") == 0);
+    ExternalTools.require(
+        "python3-dkim", Files.isExecutable(Path.of(PYTHON)) && run("import dkim, nacl") == 0);
     SampleMessages.Signing signing = SampleMessages.Signing.with(algorithm);
     String message =
         "From: a@example.com|To: b@example.net,|\t c@example.net  |SUBJECT:|  A  b ||  Hi \t there  ||.|\u00fc||"
