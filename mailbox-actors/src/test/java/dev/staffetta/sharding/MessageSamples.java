@@ -92,7 +92,7 @@ final class MessageSamples {
     if (plain == int.class) {
       return random.nextInt(1_000_000);
     }
-    if (plain == boolean.class) {
+    if (plain == boolean.class || plain == Boolean.class) {
       return random.nextBoolean();
     }
     if (plain == String.class) {
