@@ -1,5 +1,6 @@
 package dev.staffetta.sharding;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 
 /**
@@ -24,7 +25,8 @@ public interface ChunkedReply<R> {
   /** The part with this number, from 0; made when it is asked for. */
   EntityMessage chunk(int number);
 
-  /** The start of a parcel, which knows how to put it together. */
+  /** The first message of a chunked reply, which knows how to reassemble it. */
+  @JsonTypeName("Parcel.Label")
   interface Header<R> extends EntityMessage {
     /**
      * The value.
