@@ -59,7 +59,7 @@ class ClusterDeliveryServiceTest {
             directory,
             """
             delivery.forwarding-key = "0123456789abcdef"
-            delivery.finishing = 6s
+            delivery.partial-delivery-timeout = 6s
             mailboxes.max-messages = 5
             """);
     deliveries = (ClusterDeliveryService) running.mail().deliveries();

@@ -61,8 +61,22 @@ class GreylistingTest {
       assertThat(refusal(running, "192.0.2.7", "peter", "alice", "bob")).hasValue("4.7.1");
       assertThat(refusal(running, "198.51.100.7", "anna", "alice")).hasValue("4.7.1");
       assertThat(
-              running.meters().get("staffetta.incoming.mails").tag("result", "deferred").counter())
-          .satisfies(counter -> assertThat(counter.count()).isEqualTo(3));
+              running
+                  .meters()
+                  .get("staffetta.incoming.messages")
+                  .tag("result", "deferred")
+                  .counter()
+                  .count())
+          .isEqualTo(3);
+      assertThat(
+              running
+                  .meters()
+                  .get("staffetta.incoming.mails")
+                  .tag("result", "deferred")
+                  .functionCounter()
+                  .count())
+          .as("the deprecated name")
+          .isEqualTo(3);
     }
     // Whatever becomes of the node, and from another address of the same sender.
     try (RunningMailSystem running = start(directory)) {

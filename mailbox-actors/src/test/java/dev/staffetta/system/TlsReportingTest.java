@@ -60,6 +60,14 @@ class TlsReportingTest {
       Awaitility.await()
           .atMost(RunningMailSystem.patience())
           .until(() -> sink.received().size() > before);
+      // A message that is still queued would be sent, and counted, again after the restart.
+      Awaitility.await()
+          .atMost(RunningMailSystem.patience())
+          .until(
+              () ->
+                  await(running.mail().queues().list(Optional.empty(), Optional.empty(), 1))
+                      .messages()
+                      .isEmpty());
       running.stopInOrder();
     }
   }
