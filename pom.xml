@@ -217,6 +217,8 @@
           <groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>${protobuf-plugin.version}</version>
           <configuration>
             <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+            <!-- Generating unchanged sources again would have every build recompile the module. -->
+            <checkStaleness>true</checkStaleness>
           </configuration>
           <executions>
             <execution><goals><goal>compile</goal></goals></execution>
