@@ -95,7 +95,8 @@ class InterruptedSetupTest {
       while (setUp(step, fault, machine, invitation) != 0) {
         assertThat(out.toString())
             .as("step %d", step)
-            .contains(fault == Fault.KILLED ? ": killed; mend" : ": No space left on device; mend")
+            .contains(
+                fault == Fault.KILLED ? ": killed; fix it" : ": No space left on device; fix it")
             .hasLineCount(1);
         endProcess(machine);
         step++;

@@ -66,7 +66,7 @@ final class AccountChangeFeedsTest {
           return asked;
         };
     Function<Object[], Runnable> follow = arguments -> () -> {};
-    return listen(port(AccountNoteStore.class, Map.of("follow", follow, "read", read)));
+    return listen(port(AccountNoteStore.class, Map.of("subscribe", follow, "read", read)));
   }
 
   @SuppressWarnings("unchecked")
@@ -75,7 +75,7 @@ final class AccountChangeFeedsTest {
         port(
             EmailIndex.class,
             Map.of(
-                "follow",
+                "subscribe",
                 arguments -> {
                   follower.complete((Consumer<EmailIndex.AccountStates>) arguments[1]);
                   return (Runnable) () -> {};
