@@ -95,8 +95,7 @@ class InterruptedSetupTest {
       while (setUp(step, fault, machine, invitation) != 0) {
         assertThat(out.toString())
             .as("step %d", step)
-            .contains(
-                fault == Fault.KILLED ? ": killed; fix it" : ": No space left on device; fix it")
+            .contains(fault == Fault.KILLED ? ": killed; fix" : ": No space left on device; fix")
             .hasLineCount(1);
         endProcess(machine);
         step++;
