@@ -72,10 +72,10 @@ public final class ClusterDeliveryService implements DeliveryService {
 
   /**
    * @param accounts count the recipients of Sieve redirects
-   * @param incomingReports looks for reports in what strangers send
+   * @param incomingReports extracts reports from inbound mail
    * @param distribution how a message is brought to all its mailboxes and queues
    * @param rules of accounts that have some
-   * @param answers sends by these deliveries what is answered for who is away
+   * @param answers creates the sender of vacation replies, which delivers through this service
    * @param forwarding key of rewritten senders; empty: none is
    * @param meters where is told how long it takes
    */

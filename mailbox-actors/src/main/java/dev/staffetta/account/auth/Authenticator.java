@@ -156,7 +156,7 @@ public final class Authenticator {
             });
   }
 
-  /** What a stranger sent must not look like another line of the log. */
+  /** Text from an unauthenticated client must not forge a log line. */
   private static String printable(String text) {
     String clean = text.replaceAll("[^!-~]", "?");
     return clean.length() > 100 ? clean.substring(0, 100) : clean;
