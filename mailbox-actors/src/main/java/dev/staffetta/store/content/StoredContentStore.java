@@ -1,5 +1,6 @@
 package dev.staffetta.store.content;
 
+import com.google.common.base.Throwables;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -318,7 +320,23 @@ public final class StoredContentStore implements ContentStore {
                                 List.of(StoreKeys.chunk(content, number)),
                                 ContentValueReader.CHUNKS_PER_REQUEST,
                                 new ContentValueReader.CollectedValues()))
-                    .thenApply(bytes -> ContentRangeReader.slice(bytes, number, head, from, to)));
+                    .thenApply(bytes -> ContentRangeReader.slice(bytes, number, head, from, to))
+                    .handle(StoredContentStore::outcome))
+        .map(Supplier::get);
+  }
+
+  /**
+   * Defers a failure until its turn, so that a chunk that was read ahead cannot fail earlier ones.
+   */
+  private static Supplier<ByteString> outcome(ByteString bytes, Throwable failure) {
+    return () -> {
+      if (failure == null) {
+        return bytes;
+      }
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      Throwables.throwIfUnchecked(cause);
+      throw new CompletionException(cause);
+    };
   }
 
   /** {@code queue@#3}, which no account can be called, owns contents of the third partition. */

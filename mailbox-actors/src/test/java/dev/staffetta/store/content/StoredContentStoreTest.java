@@ -36,6 +36,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.testkit.TestSubscriber;
+import org.apache.pekko.stream.testkit.javadsl.TestSink;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
@@ -218,6 +220,24 @@ class StoredContentStoreTest {
     }
     assertThat(headers(messages)).isEqualTo(messages.stream().map(Spooled::header).toList());
     assertThat(headers(messages.subList(0, 1))).containsExactly(messages.get(0).header());
+  }
+
+  @Test
+  void theChunksBeforeALostOneAreReadAlthoughItFailsFirst() {
+    Spooled message = Spooled.of(400_000, 7_001);
+    await(contents.write(ALICE, message));
+    await(
+        store.write(
+            partition, WriteBatch.builder().delete(StoreKeys.chunk(message.content(), 1)).build()));
+    // Nothing is requested for a moment, so the failure of the read-ahead arrives first.
+    TestSubscriber.Probe<ByteString> reader =
+        contents
+            .read(ALICE, message.content(), 0, Long.MAX_VALUE)
+            .runWith(TestSink.create(system), system);
+    reader.ensureSubscription().expectNoMessage(Duration.ofMillis(200));
+    assertThat(reader.request(1).expectNext()).isEqualTo(message.all().take(65_536));
+    assertThat(Refusal.of(reader.request(1).expectError()).code())
+        .isEqualTo(Refusal.Code.NONEXISTENT);
   }
 
   /** As contents are that older releases stored. */
