@@ -80,6 +80,11 @@ public final class StoreKeys {
     return new byte[] {APPLIED};
   }
 
+  /** A key that never has a value. */
+  public static byte[] unused() {
+    return new byte[] {APPLIED, 0};
+  }
+
   /** A piece of a staged batch, from 0. */
   public static byte[] staged(byte[] batchId, int piece) {
     return ByteBuffer.allocate(1 + batchId.length + Integer.BYTES)

@@ -2,17 +2,15 @@ package dev.staffetta.store.level;
 
 import dev.staffetta.store.disk.DamagedReplicaException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,16 +26,6 @@ import org.slf4j.LoggerFactory;
 final class LevelDbLogRepair {
   private static final Logger log = LoggerFactory.getLogger(LevelDbLogRepair.class);
 
-  private static final int BLOCK_BYTES = 32 << 10;
-
-  /** Checksum (4), length (2), kind (1). */
-  private static final int HEADER_BYTES = 7;
-
-  private static final int WHOLE = 1;
-  private static final int FIRST = 2;
-  private static final int MIDDLE = 3;
-  private static final int LAST = 4;
-
   private LevelDbLogRepair() {}
 
   /**
@@ -52,10 +40,39 @@ final class LevelDbLogRepair {
     Path current = directory.resolve("CURRENT");
     if (Files.exists(current)) {
       inspectManifest(directory, current);
-    } else if (!list(directory, ".sst").isEmpty() || !list(directory, ".ldb").isEmpty()) {
+    } else if (!list(directory, "*.{sst,ldb}").isEmpty()) {
       throw new DamagedReplicaException(current + " is missing");
     }
-    cutLogs(list(directory, ".log"));
+    List<Path> logs = logs(directory);
+    for (Path file : logs) {
+      try (LevelDbLogReader reader = new LevelDbLogReader(file)) {
+        reader.skipAll();
+        if (reader.ending() != LevelDbLogReader.Ending.CLEAN) {
+          log.warn(
+              "{} has an incomplete record at byte {}: truncating there, later writes are"
+                  + " in the Raft log",
+              file,
+              reader.stoppedAt());
+          discardFrom(logs, file, reader.position());
+          return;
+        }
+      }
+    }
+  }
+
+  /** The write-ahead logs, oldest first. */
+  static List<Path> logs(Path directory) throws IOException {
+    return list(directory, "*.log");
+  }
+
+  /** Removes everything from an offset in one log on, including the later logs. */
+  static void discardFrom(List<Path> logs, Path file, long offset) throws IOException {
+    // The truncation comes last: after a crash in between, the reason for it is found again.
+    for (int i = logs.size() - 1; i > logs.indexOf(file); i--) {
+      Files.delete(logs.get(i));
+    }
+    LevelDbStore.force(file.getParent());
+    truncate(file, offset);
   }
 
   private static void inspectManifest(Path directory, Path current) throws IOException {
@@ -64,40 +81,17 @@ final class LevelDbLogRepair {
     if (!name.startsWith("MANIFEST-") || !Files.isRegularFile(manifest)) {
       throw new DamagedReplicaException(current + " does not name a manifest");
     }
-    byte[] bytes = Files.readAllBytes(manifest);
-    ScanResult walk = walk(bytes);
-    if (walk.isClean()) {
-      return;
-    }
-    if (walk.goodEnd == 0 || !isTorn(bytes, walk)) {
-      throw new DamagedReplicaException(manifest + " is damaged at byte " + walk.badAt);
-    }
-    log.warn("{} ends in an incomplete record, truncating it", manifest);
-    truncate(manifest, walk.goodEnd);
-  }
-
-  /** Whether the bad record was only begun: the file or all but zeros ends in it. */
-  private static boolean isTorn(byte[] bytes, ScanResult walk) {
-    return walk.exceedsFile || onlyZeros(bytes, walk.badAt + HEADER_BYTES);
-  }
-
-  private static void cutLogs(List<Path> logs) throws IOException {
-    boolean cut = false;
-    for (Path file : logs) {
-      if (cut) {
-        Files.delete(file);
-        continue;
+    try (LevelDbLogReader reader = new LevelDbLogReader(manifest)) {
+      reader.skipAll();
+      LevelDbLogReader.Ending ending = reader.ending();
+      if (ending == LevelDbLogReader.Ending.CLEAN) {
+        return;
       }
-      ScanResult walk = walk(Files.readAllBytes(file));
-      if (!walk.isClean()) {
-        log.warn(
-            "{} has an incomplete record at byte {}: truncating there, later writes are"
-                + " in the Raft log",
-            file,
-            walk.badAt);
-        truncate(file, walk.goodEnd);
-        cut = true;
+      if (reader.position() == 0 || ending == LevelDbLogReader.Ending.DAMAGED) {
+        throw new DamagedReplicaException(manifest + " is damaged at byte " + reader.stoppedAt());
       }
+      log.warn("{} ends in an incomplete record, truncating it", manifest);
+      truncate(manifest, reader.position());
     }
   }
 
@@ -108,78 +102,15 @@ final class LevelDbLogRepair {
     }
   }
 
-  private static List<Path> list(Path directory, String suffix) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(file -> file.getFileName().toString().endsWith(suffix))
-          .sorted(Comparator.comparing(file -> file.getFileName().toString()))
-          .toList();
+  private static List<Path> list(Path directory, String glob) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+      files.forEach(found::add);
     }
-  }
-
-  /**
-   * How far a file can be read.
-   *
-   * @param goodEnd behind the last whole record
-   * @param badAt where one begins that is not; -1: none does
-   * @param exceedsFile whether that one is longer than the file
-   */
-  private record ScanResult(int goodEnd, int badAt, boolean exceedsFile) {
-    boolean isClean() {
-      return badAt < 0;
-    }
-  }
-
-  private static ScanResult walk(byte[] bytes) {
-    ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    int at = 0;
-    int goodEnd = 0;
-    boolean inRecord = false;
-    while (at < bytes.length) {
-      int left = BLOCK_BYTES - at % BLOCK_BYTES;
-      if (left < HEADER_BYTES) {
-        at += left;
-        continue;
-      }
-      if (onlyZeros(bytes, at)) {
-        break;
-      }
-      if (at + HEADER_BYTES > bytes.length) {
-        return new ScanResult(goodEnd, at, true);
-      }
-      int length = buffer.getShort(at + 4) & 0xFFFF;
-      int kind = bytes[at + 6];
-      boolean fits = HEADER_BYTES + length <= left;
-      if (fits && at + HEADER_BYTES + length > bytes.length) {
-        return new ScanResult(goodEnd, at, true);
-      }
-      boolean inOrder = inRecord ? kind == MIDDLE || kind == LAST : kind == WHOLE || kind == FIRST;
-      if (!fits || !inOrder || buffer.getInt(at) != checksum(bytes, at + 6, length + 1)) {
-        return new ScanResult(goodEnd, at, false);
-      }
-      at += HEADER_BYTES + length;
-      inRecord = kind == FIRST || kind == MIDDLE;
-      if (!inRecord) {
-        goodEnd = at;
-      }
-    }
-    return inRecord ? new ScanResult(goodEnd, goodEnd, true) : new ScanResult(goodEnd, -1, false);
-  }
-
-  /** LevelDB turns checksums round, since it stores some that are of checksums. */
-  private static int checksum(byte[] bytes, int from, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, from, length);
-    int value = (int) crc.getValue();
-    return Integer.rotateRight(value, 15) + 0xa282ead8;
-  }
-
-  private static boolean onlyZeros(byte[] bytes, int from) {
-    for (int i = from; i < bytes.length; i++) {
-      if (bytes[i] != 0) {
-        return false;
-      }
-    }
-    return true;
+    // By number: names get longer after the millionth file.
+    found.sort(
+        Comparator.comparing((Path file) -> file.toString().length())
+            .thenComparing(Path::toString));
+    return found;
   }
 }

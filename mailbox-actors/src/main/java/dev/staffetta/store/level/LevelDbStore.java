@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A partition's LevelDB. Any thread may read, one thread writes; closing waits for current users.
+ * A partition's LevelDB. Thread-safe; closing waits for current users.
  *
  * <p>Writes are not synced, since the Raft log has them. {@link #sync} is called before the log is
  * truncated.
@@ -74,8 +74,8 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   private final MemtableSizeEstimator memory = new MemtableSizeEstimator();
   private final CounterCache counters = new CounterCache();
 
-  /** Of the writing thread, as is the next. */
-  private long currentLog;
+  /** Guarded by this, as are the next field and the memory estimate. */
+  private final LogRotationDetector rotation;
 
   private boolean synced = true;
 
@@ -85,7 +85,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     this.directory = directory;
     this.db = db;
     this.writeBufferBytes = writeBufferBytes;
-    this.currentLog = newestLog(directory);
+    this.rotation = new LogRotationDetector(directory);
   }
 
   /** Opens a directory, and makes it if it is not there. */
@@ -205,21 +205,72 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   /** Applies changes, and in the same batch says which entry they were. */
   public void apply(TermIndex entry, LevelDbBatch changes) {
-    gate.enter();
-    WriteBatch batch = changes.batch();
-    try (batch) {
-      changes.put(StoreKeys.applied(), appliedValue(entry));
-      write(changes);
+    changes.put(StoreKeys.applied(), appliedValue(entry));
+    write(changes);
+  }
+
+  /** Writes changes atomically, and closes the batch. */
+  public void write(LevelDbBatch changes) {
+    write(changes, false);
+  }
+
+  /** Makes all writes so far durable. */
+  public void sync() throws IOException {
+    LevelDbBatch changes = newChanges();
+    // The Java port ignores an empty batch.
+    changes.delete(StoreKeys.unused());
+    write(changes, true);
+    // Earlier logs were synced before this one began, but its name may not be on the disk yet.
+    force(directory);
+  }
+
+  private void write(LevelDbBatch changes, boolean mustSync) {
+    try (WriteBatch batch = changes.batch()) {
+      gate.enter();
+      try {
+        writeInOrder(changes, mustSync);
+      } finally {
+        gate.leave();
+      }
     } catch (IOException e) {
       throw new StoreException("cannot write to " + directory, e);
     } catch (RuntimeException e) {
       throw judged(e);
-    } finally {
-      gate.leave();
     }
   }
 
-  /** Writes pairs that are another replica's, among them which entry it applied last. */
+  /**
+   * Writes, such that LevelDB never begins another log while the one so far is not on the disk.
+   * Left to itself it does, and a power cut may then leave the new one and not all of the old:
+   * changes with a hole before them, which nobody would notice. This way what a power cut leaves is
+   * always all changes up to some entry.
+   *
+   * <p>LevelDB begins another log at the start of a write, when what it holds in memory has
+   * outgrown its buffer. From when that may be so until it was seen to happen, writes are synced.
+   */
+  private synchronized void writeInOrder(LevelDbBatch changes, boolean mustSync)
+      throws IOException {
+    ImmutableIntArray sizes = changes.sizes();
+    memory.add(sizes);
+    synced = mustSync || memory.bytes() > writeBufferBytes;
+    counters.write(
+        changes.counters(), () -> db.write(changes.batch(), new WriteOptions().sync(synced)));
+    rotation.countWrite();
+    if (synced && rotation.hasRotated()) {
+      memory.clear();
+      memory.add(sizes);
+    }
+  }
+
+  /** Whether the current log is wholly on the disk. */
+  synchronized boolean isSynced() {
+    return synced;
+  }
+
+  /**
+   * Writes pairs into a database that is being filled from another replica. Nothing is durable, or
+   * may be written otherwise, before {@link #finishLoading}.
+   */
   public void load(List<SnapshotPair> pairs) throws IOException {
     gate.enter();
     try (WriteBatch batch = db.createWriteBatch()) {
@@ -233,56 +284,13 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   }
 
   /**
-   * Writes, such that LevelDB never begins another log while the one so far is not on the disk.
-   * Left to itself it does, and a power cut may then leave the new one and not all of the old:
-   * changes with a hole before them, which nobody would notice. This way what a power cut leaves is
-   * always all changes up to some entry.
-   *
-   * <p>LevelDB begins another log at the start of a write, when what it holds in memory has
-   * outgrown its buffer. From when that may be so until it was seen to happen, writes are synced.
+   * Makes all that was loaded durable. A synced write covers only LevelDB's current log; what is in
+   * the one before it may be waiting to become a table, so every log and manifest is forced.
    */
-  private void write(LevelDbBatch changes) throws IOException {
-    ImmutableIntArray sizes = changes.sizes();
-    memory.add(sizes);
-    synced = memory.bytes() > writeBufferBytes;
-    counters.write(
-        changes.counters(), () -> db.write(changes.batch(), new WriteOptions().sync(synced)));
-    if (!synced) {
-      return;
-    }
-    long newest = newestLog(directory);
-    if (newest != currentLog) {
-      currentLog = newest;
-      memory.clear();
-      memory.add(sizes);
-    }
-  }
-
-  /** Whether the current log is wholly on the disk; of the writing thread. */
-  boolean isSynced() {
-    return synced;
-  }
-
-  /** The number of LevelDB's current log. */
-  static long newestLog(Path directory) throws IOException {
-    long newest = -1;
-    try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
-      for (Path file : logs) {
-        String name = file.getFileName().toString();
-        newest = Math.max(newest, Long.parseLong(name.substring(0, name.indexOf('.'))));
-      }
-    }
-    return newest;
-  }
-
-  /**
-   * Brings all that was applied to the disk. A synced write brings only LevelDB's current log; what
-   * is in the one before it may be waiting to become a table, so every log and manifest is forced.
-   */
-  public void sync(TermIndex applied) throws IOException {
+  public void finishLoading() throws IOException {
     gate.enter();
     try {
-      db.put(StoreKeys.applied(), appliedValue(applied), new WriteOptions().sync(true));
+      db.delete(StoreKeys.unused(), new WriteOptions().sync(true));
       try (DirectoryStream<Path> files =
           Files.newDirectoryStream(directory, "{*.log,MANIFEST-*,CURRENT}")) {
         for (Path file : files) {
@@ -295,7 +303,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     }
   }
 
-  private static void force(Path path) throws IOException {
+  static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     } catch (java.nio.file.NoSuchFileException e) {
@@ -349,6 +357,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   private void closeFiles() {
     try {
+      rotation.close();
       db.close();
       closed.complete(null);
     } catch (IOException | RuntimeException e) {

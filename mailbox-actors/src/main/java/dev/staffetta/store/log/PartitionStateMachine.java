@@ -180,7 +180,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     long applied = snapshot.map(TermIndex::getIndex).orElse(-1L);
     if (RaftLogTailRepair.truncateTornTail(files, applied, peers.equals(List.of(node)))) {
       log.warn("{}: LevelDB is ahead of the Raft log, discarding the log", listener);
-      level().sync(snapshot.orElseThrow());
+      level().sync();
       for (RaftLogSegment file : RaftLogSegment.in(files)) {
         file.delete();
       }
@@ -305,7 +305,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     if (applied.getIndex() < 0) {
       return org.apache.ratis.server.raftlog.RaftLog.INVALID_LOG_INDEX;
     }
-    level().sync(applied);
+    level().sync();
     snapshot = Optional.of(applied);
     return applied.getIndex();
   }

@@ -144,7 +144,7 @@ final class IncomingReplica {
     if (!level.applied().filter(at::equals).isPresent()) {
       throw new IOException("it says that it is of entry " + level.applied() + ", not " + at);
     }
-    level.sync(at);
+    level.finishLoading();
     level.close();
   }
 

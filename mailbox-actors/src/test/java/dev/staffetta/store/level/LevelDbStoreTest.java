@@ -30,7 +30,7 @@ class LevelDbStoreTest {
     int unsynced = 0;
     int writes = 0;
     try (LevelDbStore level = open(library)) {
-      long log = LevelDbStore.newestLog(directory);
+      long log = LogRotationDetector.newestLog(directory);
       for (long written = 0, index = 1; written < 6 * BUFFER_BYTES; index++) {
         LevelDbBatch changes = level.newChanges();
         for (int i = 0; i < 3; i++) {
@@ -43,7 +43,7 @@ class LevelDbStoreTest {
         level.apply(TermIndex.valueOf(1, index), changes);
         unsynced += level.isSynced() ? 0 : 1;
         writes++;
-        long newest = LevelDbStore.newestLog(directory);
+        long newest = LogRotationDetector.newestLog(directory);
         if (newest != log) {
           assertThat(wasSynced).as("before log %d", newest).isTrue();
           log = newest;
