@@ -151,7 +151,7 @@ final class RaftMembershipManager {
 
   private void shut(Partition partition, boolean delete) {
     if (runs(partition)) {
-      RatisCacheEvictionStopper.stop(server, partition.id());
+      RatisCacheEviction.stop(server, partition.id());
       requireSuccess(
           server
               .groupManagementAsync(

@@ -28,7 +28,7 @@ final class RaftServerCloser {
   static void close(RaftServer server) {
     List<RaftServer.Division> groups = groups(server);
     for (RaftServer.Division group : groups) {
-      RatisCacheEvictionStopper.stop(server, group.getMemberId().getGroupId());
+      RatisCacheEviction.stop(server, group.getMemberId().getGroupId());
     }
     close("the server", server::close);
     for (RaftServer.Division group : groups) {

@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
  * log's lock, and Ratis 3.2.2 closes the log under this lock while waiting for the thread, which
  * deadlocks if an entry arrived just before. So the thread is stopped first.
  */
-final class RatisCacheEvictionStopper {
-  private static final Logger log = LoggerFactory.getLogger(RatisCacheEvictionStopper.class);
+final class RatisCacheEviction {
+  private static final Logger log = LoggerFactory.getLogger(RatisCacheEviction.class);
 
-  private RatisCacheEvictionStopper() {}
+  private RatisCacheEviction() {}
 
   /** Ends it in a log that will be closed next; until then the log remembers all. */
   static void stop(RaftServer server, RaftGroupId partition) {

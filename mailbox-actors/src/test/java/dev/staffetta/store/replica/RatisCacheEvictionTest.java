@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RatisCacheEvictionStopperTest {
+class RatisCacheEvictionTest {
   @TempDir Path directory;
 
   @Test
@@ -21,7 +21,7 @@ class RatisCacheEvictionStopperTest {
     try (Store store = TestStores.at(directory, "partitions = 1").node("evicting").open()) {
       assertThat(threads()).hasSize(1);
       RaftServer.Division division = ReplicaTestAccess.division(store, 0);
-      RatisCacheEvictionStopper.stop(division.getRaftServer(), division.getMemberId().getGroupId());
+      RatisCacheEviction.stop(division.getRaftServer(), division.getMemberId().getGroupId());
       assertThat(threads()).isEmpty();
       await(store.write(0, WriteBatch.builder().put(bytes("a"), bytes("1")).build()));
       assertThat(store.reader(0).get(bytes("a"))).isPresent();
