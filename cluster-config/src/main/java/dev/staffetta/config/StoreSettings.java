@@ -45,6 +45,7 @@ public record StoreSettings(
    * @param electionTimeout of a follower that hears nothing
    * @param segmentBytes of one file of the log
    * @param cutAfterBytes of entries after which LevelDB is synced and the log cut
+   * @param retainBytes of log, over all partitions, that are kept for replicas that are away
    */
   public record Raft(
       String host,
@@ -52,7 +53,8 @@ public record StoreSettings(
       String bindAddress,
       Duration electionTimeout,
       long segmentBytes,
-      long cutAfterBytes) {
+      long cutAfterBytes,
+      long retainBytes) {
     public Raft {
       require(port >= 0 && port <= 65_535, "raft.port", "0 to 65535", port);
       require(
@@ -66,6 +68,7 @@ public record StoreSettings(
           "raft.truncate-after-bytes",
           "at least raft.segment-bytes",
           cutAfterBytes);
+      require(retainBytes >= 0, "raft.retain-bytes", "0 or more", retainBytes);
     }
   }
 
@@ -171,7 +174,8 @@ public record StoreSettings(
             raft.getString("bind-address"),
             raft.getDuration("election-timeout"),
             raft.getBytes("segment-bytes"),
-            raft.getBytes("truncate-after-bytes")),
+            raft.getBytes("truncate-after-bytes"),
+            raft.getBytes("retain-bytes")),
         new LevelDb(
             levelDb.getBoolean("native"),
             Math.toIntExact(levelDb.getBytes("write-buffer-bytes")),

@@ -51,6 +51,8 @@ public final class Store implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Store.class);
 
   private static final Duration LIVENESS_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration LOG_RELEASE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration ADAPTIVE_RATE_INTERVAL = Duration.ofMillis(250);
   private static final Duration DISK_USAGE_INTERVAL = Duration.ofSeconds(10);
 
   private final StoreIdentity identity;
@@ -80,6 +82,10 @@ public final class Store implements AutoCloseable {
     repeat(setup.settings().disk().checkInterval(), guarded("disk space", disk::check));
     repeat(
         LIVENESS_CHECK_INTERVAL, guarded("partitions", () -> replicas.checkLiveness(this::fail)));
+    repeat(LOG_RELEASE_INTERVAL, guarded("logs", replicas::releaseLogs));
+    repeat(
+        ADAPTIVE_RATE_INTERVAL,
+        guarded("write latency", () -> replicas.backgroundRate().sample(traffic())));
     Runnable measure = guarded("sizes", replicas::measureDiskUsage);
     Runnable listen =
         guarded("other nodes", () -> lastHeard.update(replicas.routes(), Instant.now()));

@@ -53,8 +53,8 @@ import org.slf4j.LoggerFactory;
  * <p>LevelDB is stored beside the log, not in Ratis' state machine directory, which a received
  * snapshot replaces as a whole. Each LevelDB batch records its log entry, so a restart resumes
  * exactly there: that entry is reported as the latest snapshot at startup, since Ratis replays from
- * the snapshot. Later the entry at LevelDB's last sync is reported: with anything newer, Ratis
- * would find nothing to do when the log is to be truncated.
+ * the snapshot. Later the entry at LevelDB's last sync is reported. Ratis never takes a snapshot or
+ * truncates the log by itself.
  */
 public final class PartitionStateMachine extends BaseStateMachine {
   /** What the replica tells; called on Ratis' threads, must not block. */
@@ -101,6 +101,9 @@ public final class PartitionStateMachine extends BaseStateMachine {
   private final Executor readers;
   private final SnapshotTransferManager transfers;
   private final Listener listener;
+
+  /** Keeps a sync apart from the installation of a received replica. */
+  private final Object installLock = new Object();
 
   /** Set once in initialize, before any other call, and again by a reinitialize. */
   private volatile LevelDbStore level;
@@ -277,10 +280,10 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Whether the log should not be cut now: somebody who fetches this replica needs it. */
-  public boolean isLogPinned() {
+  /** The indexes of the snapshots whose receivers need the log after them. */
+  public List<Long> snapshotsBeingSent() {
     SnapshotSource open = source;
-    return open != null && open.isLogPinned();
+    return open == null ? List.of() : open.activeSnapshots();
   }
 
   /**
@@ -298,16 +301,20 @@ public final class PartitionStateMachine extends BaseStateMachine {
     return open == null ? Optional.empty() : open.progress();
   }
 
-  /** Before the log is cut: brings what was applied to the disk. */
-  @Override
-  public long takeSnapshot() throws IOException {
-    TermIndex applied = getLastAppliedTermIndex();
-    if (applied.getIndex() < 0) {
-      return org.apache.ratis.server.raftlog.RaftLog.INVALID_LOG_INDEX;
+  /** Makes what was applied durable, so that the log can be truncated. Blocks; on any thread. */
+  public void sync() throws IOException {
+    synchronized (installLock) {
+      TermIndex applied = getLastAppliedTermIndex();
+      if (applied.getIndex() >= 0) {
+        level().sync();
+        snapshot = Optional.of(applied);
+      }
     }
-    level().sync();
-    snapshot = Optional.of(applied);
-    return applied.getIndex();
+  }
+
+  /** The last entry that the log is not needed for; -1: none. */
+  public long durableIndex() {
+    return snapshot.map(TermIndex::getIndex).orElse(-1L);
   }
 
   @Override
@@ -330,10 +337,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
     if (getLifeCycleState() == LifeCycle.State.PAUSED) {
       getLifeCycle().transition(LifeCycle.State.STARTING);
       source.endAll();
-      level().close();
-      directory.installReceived();
-      receivedNanos = Optional.empty();
-      open();
+      synchronized (installLock) {
+        level().close();
+        directory.installReceived();
+        receivedNanos = Optional.empty();
+        open();
+      }
       getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
   }

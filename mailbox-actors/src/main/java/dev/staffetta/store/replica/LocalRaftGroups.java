@@ -61,6 +61,7 @@ record LocalRaftGroups(
     ReplicaRebuilder renewal,
     ExecutorService writing,
     ExecutorService changing,
+    ExecutorService truncating,
     ScheduledExecutorService timer) {
   private static final Logger log = LoggerFactory.getLogger(LocalRaftGroups.class);
 
@@ -112,9 +113,13 @@ record LocalRaftGroups(
                 Executors.newSingleThreadScheduledExecutor(daemon("store-renewal"))),
             oneThread("store-writer"),
             changing,
+            Executors.newSingleThreadExecutor(daemon("store-log-truncator")),
             timer);
     GroupCommitScheduler gathering = GroupCommitScheduler.on(groups.writing);
-    partitions.forEach(p -> p.connect(server, groups.routes, groups.transfers, gathering, timer));
+    partitions.forEach(
+        p ->
+            p.connect(
+                server, groups.routes, groups.transfers, gathering, timer, groups.truncating));
     try {
       // Peers are heard only then: what they would say to a group half open is an error.
       groups.openThoseOnDisk(alone);
@@ -309,6 +314,7 @@ record LocalRaftGroups(
     renewal.close();
     timer.shutdownNow();
     routes.close();
+    RaftServerCloser.await(truncating);
     RaftServerCloser.close(server);
     writing.shutdown();
     RaftServerCloser.await(changing);

@@ -70,6 +70,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   private volatile SnapshotTransferManager transfers;
   private volatile GroupCommitScheduler writing;
+  private volatile Executor truncating;
   private volatile RaftRequestSubmitter submitter;
   private volatile PartitionWriter writer;
   private volatile RaftRequestSubmitter atLeader;
@@ -117,8 +118,10 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       RaftRequestRouter routes,
       SnapshotTransferManager ofNode,
       GroupCommitScheduler gathering,
-      ScheduledExecutorService timer) {
+      ScheduledExecutorService timer,
+      Executor logTruncating) {
     server = raft;
+    truncating = logTruncating;
     transfers = ofNode;
     writing = gathering;
     Duration timeout = settings.writeTimeout();
@@ -154,7 +157,8 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
             group,
             directory,
             new PartitionStateMachine.Setup(shape, levels, readers, transfers),
-            settings.raft().cutAfterBytes(),
+            settings,
+            truncating,
             this);
     replica = Optional.of(fresh);
     ailment = Optional.empty();
@@ -334,6 +338,11 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   @Override
   public boolean hasRoom() {
     return hasRoom;
+  }
+
+  @Override
+  public long availableBytes() {
+    return hasRoom ? transfers.room().availableBytes() : 0;
   }
 
   /** Tells whether the disk has room for more than what makes room. */

@@ -1,7 +1,10 @@
 package dev.staffetta.store.replica;
 
+import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.ReplicaDirectory;
+import dev.staffetta.store.level.ClosedReplicaException;
 import dev.staffetta.store.link.LinkRaftServerRpc;
 import dev.staffetta.store.log.PartitionStateMachine;
 import java.io.IOException;
@@ -11,16 +14,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -45,27 +49,26 @@ final class Replica implements PartitionStateMachine.Listener {
 
     boolean hasRoom();
 
+    /** Free disk space above the mark at which new mail is refused. */
+    long availableBytes();
+
     void applied(int bytes);
   }
 
   private static final Logger log = LoggerFactory.getLogger(Replica.class);
-  private static final long TRUNCATE_TIMEOUT_MILLIS = 60_000;
-
-  /** How many times as long the log may grow while another node fetches the replica. */
-  private static final int LOG_GROWTH_FACTOR_DURING_FETCH = 16;
 
   private final RaftServer server;
   private final RaftGroupId group;
   private final String name;
-  private final long cutAfterBytes;
+  private final long syncAfterBytes;
+  private final Executor truncating;
+  private final LogTruncator truncator;
   private final ReplicaListener owner;
   private final RaftGroupDirectory directory;
   private final PartitionStateMachine stateMachine;
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
-  private final AtomicLong bytesSinceCut = new AtomicLong();
-  private final AtomicBoolean cutting = new AtomicBoolean();
-  private final ClientId client = ClientId.randomId();
-  private final AtomicLong lastCall = new AtomicLong();
+  private final AtomicLong bytesSinceSync = new AtomicLong();
+  private final AtomicBoolean isSyncQueued = new AtomicBoolean();
 
   private volatile boolean isOpen;
 
@@ -80,15 +83,19 @@ final class Replica implements PartitionStateMachine.Listener {
       RaftGroupId group,
       RaftGroupDirectory directory,
       PartitionStateMachine.Setup setup,
-      long cutAfterBytes,
+      StoreSettings settings,
+      Executor truncating,
       ReplicaListener owner) {
     this.server = server;
     this.group = group;
     this.name = directory.partition();
-    this.cutAfterBytes = cutAfterBytes;
+    this.syncAfterBytes = settings.raft().cutAfterBytes();
+    this.truncating = truncating;
     this.owner = owner;
     this.directory = directory;
     this.stateMachine = new PartitionStateMachine(setup, this);
+    this.truncator =
+        new LogTruncator(settings, new ReplicaDirectory(directory.root()).current(), stateMachine);
   }
 
   PartitionStateMachine stateMachine() {
@@ -236,47 +243,51 @@ final class Replica implements PartitionStateMachine.Listener {
     diskBytes = directory.bytes();
   }
 
-  /** Syncs LevelDB and cuts the log, unless that is being done. */
+  /** Syncs the state machine and deletes the whole log, whoever still needs it. */
   void truncateLog() {
-    if (!cutting.compareAndSet(false, true)) {
-      return;
-    }
-    bytesSinceCut.set(0);
-    // A follower that lacks an entry which is cut away has to fetch the whole partition.
-    var unused =
-        LinkRaftServerRpc.suspendBatching(server, group)
-            .thenComposeAsync(
-                hurried ->
-                    server.snapshotManagementAsync(
-                        SnapshotManagementRequest.newCreate(
-                            client,
-                            server.getId(),
-                            group,
-                            lastCall.incrementAndGet(),
-                            TRUNCATE_TIMEOUT_MILLIS,
-                            1)))
-            .whenComplete(
-                (reply, failure) -> {
-                  cutting.set(false);
-                  if (failure != null || !reply.isSuccess()) {
-                    log.warn(
-                        "{}: cannot truncate the Raft log, it keeps growing: {}",
-                        name,
-                        failure != null
-                            ? failure.toString()
-                            : String.valueOf(reply.getException()));
-                  }
-                });
+    onTruncatingThread(true, () -> 0);
+  }
+
+  /** Deletes the log that other replicas no longer need. */
+  void releaseLog() {
+    onTruncatingThread(false, owner::availableBytes);
   }
 
   @Override
   public void applied(int bytes) {
     owner.applied(bytes);
-    long since = bytesSinceCut.addAndGet(bytes);
-    if (since >= cutAfterBytes
-        && (!stateMachine.isLogPinned()
-            || since >= LOG_GROWTH_FACTOR_DURING_FETCH * cutAfterBytes)) {
-      truncateLog();
+    if (bytesSinceSync.addAndGet(bytes) >= syncAfterBytes
+        && isSyncQueued.compareAndSet(false, true)) {
+      onTruncatingThread(true, owner::availableBytes);
+    }
+  }
+
+  private void onTruncatingThread(boolean syncs, LongSupplier availableBytes) {
+    try {
+      truncating.execute(() -> truncate(syncs, availableBytes));
+    } catch (RejectedExecutionException e) {
+      log.debug("{}: the node is stopping", name, e);
+    }
+  }
+
+  private void truncate(boolean syncs, LongSupplier availableBytes) {
+    try {
+      if (syncs) {
+        bytesSinceSync.set(0);
+        isSyncQueued.set(false);
+        stateMachine.sync();
+      }
+      Optional<RaftServer.Division> division =
+          division().filter(d -> d.getStateMachine() == stateMachine);
+      if (isOpen && division.isPresent()) {
+        truncator.truncate(division.get(), availableBytes.getAsLong());
+      }
+    } catch (ClosedReplicaException e) {
+      log.debug("{} is closing", name, e);
+    } catch (IOException | RuntimeException e) {
+      if (lifeCycle().filter(state -> !state.isClosingOrClosed()).isPresent()) {
+        log.warn("{}: cannot truncate the Raft log, it keeps growing: {}", name, e.toString());
+      }
     }
   }
 

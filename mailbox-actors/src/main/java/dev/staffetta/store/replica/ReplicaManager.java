@@ -7,6 +7,7 @@ import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.leader.RaftRequestRouter;
 import dev.staffetta.store.link.TransportSecurity;
+import dev.staffetta.store.throttle.AdaptiveRateLimiter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,6 +95,11 @@ public final class ReplicaManager implements AutoCloseable {
     return groups.transfers().room().availableBytes();
   }
 
+  /** The rate limit that transfers and other background work share. */
+  public AdaptiveRateLimiter backgroundRate() {
+    return groups.transfers().backgroundRate();
+  }
+
   /** Ends when they are closed. */
   public ScheduledExecutorService timer() {
     return groups.timer();
@@ -161,6 +167,11 @@ public final class ReplicaManager implements AutoCloseable {
    */
   public void checkLiveness(Consumer<String> fatal) {
     caretaker.checkLiveness(fatal);
+  }
+
+  /** Deletes the logs that other replicas no longer need; to be called periodically. */
+  public void releaseLogs() {
+    caretaker.releaseLogs();
   }
 
   /** Looks how much each has on the disk. */

@@ -151,6 +151,11 @@ final class ReplicaMonitor {
                 });
   }
 
+  /** Deletes the logs that other replicas no longer need. */
+  void releaseLogs() {
+    partitions.forEach(partition -> partition.replica().ifPresent(Replica::releaseLog));
+  }
+
   /** Looks how much each replica has on the disk. */
   void measureDiskUsage() {
     partitions.forEach(partition -> partition.replica().ifPresent(Replica::measureDiskUsage));

@@ -64,6 +64,11 @@ final class SnapshotCursor implements AutoCloseable {
     }
   }
 
+  /** Of the last entry that is in the pairs. */
+  long index() {
+    return index;
+  }
+
   /** A chunk: the next, or the last again; empty: it is neither. */
   Optional<SnapshotChunk> chunk(long number) {
     if (closed) {

@@ -8,12 +8,11 @@ import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.proto.SnapshotRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,16 +30,8 @@ public final class SnapshotSource {
   private final SnapshotTransferManager transfers;
   private final Supplier<LevelDbStore> level;
 
-  /**
-   * For how long after it sent something the log is kept: whoever fetched it needs what came since.
-   */
-  private static final long LOG_KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  /** When it last sent something; guarded by this. */
-  private Optional<Long> lastSentNanos = Optional.empty();
-
-  /** Guarded by this, like all that is in them. */
-  private final Map<ByteString, ActiveTransfer> running = new HashMap<>();
+  /** Changed while holding this, which also guards all that is in them. */
+  private final Map<ByteString, ActiveTransfer> running = new ConcurrentHashMap<>();
 
   private static final class ActiveTransfer {
     private final SnapshotCursor cursor;
@@ -80,9 +71,12 @@ public final class SnapshotSource {
                 transfers.throttleSend(reply.toByteArray(), reply.getChunk().getPairs().size()));
   }
 
-  /** Whether somebody fetches the replica, or may still be busy with the log behind it. */
-  public synchronized boolean isLogPinned() {
-    return lastSentNanos.filter(at -> System.nanoTime() - at < LOG_KEPT_NANOS).isPresent();
+  /**
+   * The indexes of the snapshots that are being fetched, or were until lately: a transfer expires
+   * only a minute after its last request, by when its receiver follows the log.
+   */
+  public List<Long> activeSnapshots() {
+    return running.values().stream().map(transfer -> transfer.cursor.index()).toList();
   }
 
   private synchronized SnapshotReply answer(SnapshotRequest asked) {
@@ -98,7 +92,7 @@ public final class SnapshotSource {
       transfer = begin(id);
     }
     transfer.lastUsedNanos = System.nanoTime();
-    lastSentNanos = Optional.of(transfer.lastUsedNanos);
+
     Optional<SnapshotChunk> chunk;
     try {
       chunk = transfer.cursor.chunk(asked.getNumber());

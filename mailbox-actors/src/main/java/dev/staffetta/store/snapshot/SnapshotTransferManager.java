@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.proto.SnapshotRequest;
+import dev.staffetta.store.throttle.AdaptiveRateLimiter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,7 @@ public final class SnapshotTransferManager implements AutoCloseable {
   private final ScheduledThreadPoolExecutor timer;
   private final BandwidthLimiter sendingThrottle;
   private final BandwidthLimiter receivingThrottle;
+  private final AdaptiveRateLimiter backgroundRate = new AdaptiveRateLimiter(System::nanoTime);
 
   /** With gaps between nodes that tests make. */
   SnapshotTransferManager(
@@ -97,6 +99,11 @@ public final class SnapshotTransferManager implements AutoCloseable {
     return room;
   }
 
+  /** Below the configured maximum, transfers go as fast as this allows. */
+  public AdaptiveRateLimiter backgroundRate() {
+    return backgroundRate;
+  }
+
   int chunkBytes() {
     return chunkBytes;
   }
@@ -120,7 +127,7 @@ public final class SnapshotTransferManager implements AutoCloseable {
 
   /** Completes when this many bytes may be sent. */
   <T> CompletableFuture<T> throttleSend(T answer, int bytes) {
-    long delay = sendingThrottle.delayNanos(bytes);
+    long delay = Math.max(sendingThrottle.delayNanos(bytes), backgroundRate.delayNanos(bytes));
     if (delay <= 0) {
       return CompletableFuture.completedFuture(answer);
     }
@@ -141,7 +148,8 @@ public final class SnapshotTransferManager implements AutoCloseable {
 
   /** Waits until this many more bytes may be received. */
   void throttleReceive(long bytes) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(receivingThrottle.delayNanos(bytes));
+    TimeUnit.NANOSECONDS.sleep(
+        Math.max(receivingThrottle.delayNanos(bytes), backgroundRate.delayNanos(bytes)));
   }
 
   @Override
