@@ -1,6 +1,7 @@
 package dev.staffetta.rules;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.model.SenderLists;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
@@ -10,32 +11,37 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * An account's Sieve scripts and vacation settings, as stored in one account note.
+ * An account's Sieve scripts, vacation settings and sender lists, as stored in one account note.
  *
  * @param time which time it is, or was, that anything of it holds
  */
-record AccountFilterSettings(SieveScripts scripts, VacationSettings absence, long time) {
+record AccountFilterSettings(
+    SieveScripts scripts, VacationSettings absence, SenderLists senders, long time) {
   /** The name of the note. */
   static final String NOTE = "rules";
 
   static final AccountFilterSettings NONE =
-      new AccountFilterSettings(SieveScripts.NONE, VacationSettings.NONE, 0);
+      new AccountFilterSettings(SieveScripts.NONE, VacationSettings.NONE, SenderLists.NONE, 0);
 
   /** Whether mail that comes in has to be looked at for them. */
   boolean isActive() {
-    return scripts.active().isPresent() || absence.isEnabled();
+    return scripts.active().isPresent() || absence.isEnabled() || !senders.isEmpty();
   }
 
   AccountFilterSettings with(SieveScripts others) {
-    return new AccountFilterSettings(others, absence, time);
+    return new AccountFilterSettings(others, absence, senders, time);
   }
 
   AccountFilterSettings with(VacationSettings other) {
-    return new AccountFilterSettings(scripts, other, time);
+    return new AccountFilterSettings(scripts, other, senders, time);
+  }
+
+  AccountFilterSettings with(SenderLists other) {
+    return new AccountFilterSettings(scripts, absence, other, time);
   }
 
   AccountFilterSettings at(long newTime) {
-    return new AccountFilterSettings(scripts, absence, newTime);
+    return new AccountFilterSettings(scripts, absence, senders, newTime);
   }
 
   /** Of a note; without one there are no rules. */
@@ -58,6 +64,7 @@ record AccountFilterSettings(SieveScripts scripts, VacationSettings absence, lon
                               script.getIsActive()))
                   .toList()),
           absence(rules.getAbsence()),
+          new SenderLists(rules.getAllowedSendersList(), rules.getBlockedSendersList()),
           rules.getTime());
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot read the filter settings of an account", e);
@@ -83,6 +90,8 @@ record AccountFilterSettings(SieveScripts scripts, VacationSettings absence, lon
         RulesProto.Rules.newBuilder()
             .setScriptsVersion(scripts.version())
             .setAbsence(stored(absence))
+            .addAllAllowedSenders(senders.allowed())
+            .addAllBlockedSenders(senders.blocked())
             .setTime(time);
     for (SieveScript script : scripts.all()) {
       rules.addScripts(

@@ -2,10 +2,12 @@ package dev.staffetta.rules;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SenderLists;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
 import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.sieve.CompiledSieveScript;
@@ -14,19 +16,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each account's Sieve scripts and vacation settings in an account note. The account's
- * domain records whether any of them is active ({@link FilteredAccountRegistry}).
+ * Stores each account's Sieve scripts, vacation settings and sender lists in an account note. The
+ * account's domain records whether any of them is active ({@link FilteredAccountRegistry}).
  */
 public final class FilterSettingsStore {
   private static final Logger log = LoggerFactory.getLogger(FilterSettingsStore.class);
 
   private final AccountNoteStore notes;
   private final FilteredAccountRegistry known;
+  private final BooleanSupplier isUpgraded;
 
   /** Where it is known which accounts have rules, so that nobody asks for those of others. */
   public interface FilteredAccountRegistry {
@@ -41,7 +45,13 @@ public final class FilterSettingsStore {
     CompletionStage<Void> end(AccountId account, long time);
   }
 
-  public FilterSettingsStore(AccountNoteStore notes, FilteredAccountRegistry known) {
+  /**
+   * @param isUpgraded whether all nodes run this release; the previous one drops sender lists when
+   *     it rewrites the note
+   */
+  public FilterSettingsStore(
+      AccountNoteStore notes, FilteredAccountRegistry known, BooleanSupplier isUpgraded) {
+    this.isUpgraded = isUpgraded;
     this.notes = notes;
     this.known = known;
   }
@@ -96,6 +106,30 @@ public final class FilterSettingsStore {
         return FilterSettingsStore.this
             .change(account, rules -> rules.with(change.apply(rules.absence())))
             .thenApply(AccountFilterSettings::absence);
+      }
+    };
+  }
+
+  /** The allow and block lists. */
+  public SenderListStore senderLists() {
+    return new SenderListStore() {
+      @Override
+      public CompletionStage<SenderLists> lists(AccountId account) {
+        return of(account).thenApply(AccountFilterSettings::senders);
+      }
+
+      @Override
+      public CompletionStage<SenderLists> change(
+          AccountId account, UnaryOperator<SenderLists> change) {
+        if (!isUpgraded.getAsBoolean()) {
+          return CompletableFuture.failedStage(
+              new Refusal(
+                  Refusal.Code.UNAVAILABLE,
+                  "sender lists cannot be changed until all nodes are upgraded"));
+        }
+        return FilterSettingsStore.this
+            .change(account, rules -> rules.with(change.apply(rules.senders())))
+            .thenApply(AccountFilterSettings::senders);
       }
     };
   }

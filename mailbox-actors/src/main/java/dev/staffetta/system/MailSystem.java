@@ -26,6 +26,7 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.TwoFactorAuth;
@@ -199,6 +200,11 @@ public final class MailSystem implements AutoCloseable {
   /** What is answered for who is away. */
   public VacationSettingsStore vacationSettings() {
     return parts.rules.vacationSettings();
+  }
+
+  /** The allow and block lists of accounts. */
+  public SenderListStore senderLists() {
+    return parts.rules.senderLists();
   }
 
   public DeliveryService deliveries() {

@@ -55,6 +55,7 @@ import dev.staffetta.sharding.DeadLetterRejector;
 import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
@@ -195,7 +196,9 @@ final class MailSystemWiring implements AutoCloseable {
     this.notes =
         new BroadcastingAccountNoteStore(
             system, StoredAccountNoteStore.start(system, store, clock));
-    this.rules = new FilterSettingsStore(notes, new SieveFlagUpdater(shards));
+    this.rules =
+        new FilterSettingsStore(
+            notes, new SieveFlagUpdater(shards), new RollingUpgradeGate(system)::isDone);
     this.deliveries =
         new ClusterDeliveryService(
             recipients,

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SenderLists;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +34,7 @@ class FilterSettingsStoreTest {
 
   private final MemoryAccountNoteStore notes = new MemoryAccountNoteStore();
   private final Heard heard = new Heard();
-  private final FilterSettingsStore kept = new FilterSettingsStore(notes, heard);
+  private final FilterSettingsStore kept = new FilterSettingsStore(notes, heard, () -> true);
 
   /** Writes down what the domain is told, and does something else before it has heard. */
   private static final class Heard implements FilterSettingsStore.FilteredAccountRegistry {
@@ -91,6 +93,28 @@ class FilterSettingsStoreTest {
     change(scripts -> scripts.activate("a"));
     assertThat(heard.words).containsExactly("begin 1", "begin 1", "end 1", "begin 2");
     assertThat(join(kept.of(ALICE)).time()).isEqualTo(2);
+  }
+
+  @Test
+  void senderListsCountAsFiltersAndSurviveOtherChanges() {
+    SenderLists lists = new SenderLists(List.of("a@example.net"), List.of("example.org"));
+    join(kept.senderLists().change(ALICE, before -> lists));
+    change(scripts -> scripts.put("a", "keep;").activate("a"));
+    change(SieveScripts::deactivate);
+
+    assertThat(join(kept.senderLists().lists(ALICE))).isEqualTo(lists);
+    assertThat(heard.words).containsExactly("begin 1");
+    join(kept.senderLists().change(ALICE, before -> SenderLists.NONE));
+    assertThat(heard.words).containsExactly("begin 1", "end 1");
+  }
+
+  @Test
+  void senderListsWaitForTheEndOfARollingUpgrade() {
+    SenderListStore lists = new FilterSettingsStore(notes, heard, () -> false).senderLists();
+
+    assertThatExceptionOfType(CompletionException.class)
+        .isThrownBy(() -> join(lists.change(ALICE, before -> before)))
+        .withMessageContaining("upgraded");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.zone.DomainDnsAdvisor;
@@ -42,6 +43,9 @@ public interface AdminOperations {
 
   /** Rules by which accounts have their mail sorted. */
   SieveScriptStore scripts();
+
+  /** The allow and block lists of accounts. */
+  SenderListStore senderLists();
 
   /**
    * Reads the certificate's files again; new connections get the new one.

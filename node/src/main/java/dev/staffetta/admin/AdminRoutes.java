@@ -24,6 +24,7 @@ final class AdminRoutes extends AdminDirectives {
   private final AccountRoutes accounts;
   private final AccountLoginRoutes logins;
   private final SieveScriptRoutes rules;
+  private final SenderListRoutes senders;
   private final AliasRoutes aliases;
   private final QueueRoutes queues;
   private final InboundMailRoutes incoming;
@@ -41,6 +42,7 @@ final class AdminRoutes extends AdminDirectives {
     this.accounts = new AccountRoutes(directory);
     this.logins = new AccountLoginRoutes(operations.appPasswords(), operations.secondFactors());
     this.rules = new SieveScriptRoutes(directory, operations.scripts());
+    this.senders = new SenderListRoutes(directory, operations.senderLists());
     this.aliases = new AliasRoutes(directory);
     this.queues = new QueueRoutes(queues);
     this.incoming = new InboundMailRoutes(operations.incomingMail());
@@ -90,6 +92,7 @@ final class AdminRoutes extends AdminDirectives {
         accounts.route(),
         logins.route(),
         rules.route(),
+        senders.route(),
         aliases.route(),
         queues.route(),
         incoming.route());

@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
       ForwardCommand.class,
       AccountAppPasswordCommand.class,
       JunkCommand.class,
+      SenderListCommand.class,
       SieveScriptCommand.class
     },
     synopsisSubcommandLabel = "COMMAND")

@@ -20,6 +20,7 @@ import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.setup.InvitationService;
@@ -61,6 +62,8 @@ final class NodeAdminOperations implements AdminOperations {
       new LateBoundPort<>(TwoFactorAuth.class);
   private final LateBoundPort<SieveScriptStore> scripts =
       new LateBoundPort<>(SieveScriptStore.class);
+  private final LateBoundPort<SenderListStore> senderLists =
+      new LateBoundPort<>(SenderListStore.class);
   private final LateBoundPort<InboundMailQueries> incoming =
       new LateBoundPort<>(InboundMailQueries.class);
 
@@ -103,6 +106,7 @@ final class NodeAdminOperations implements AdminOperations {
     appPasswords.bind(mail.appPasswords());
     secondFactors.bind(mail.twoFactorAuth());
     scripts.bind(mail.scripts());
+    senderLists.bind(mail.senderLists());
     incoming.bind(new StoredInboundMailQueries(mail.spamReasons(), mail.reports()));
   }
 
@@ -276,6 +280,11 @@ final class NodeAdminOperations implements AdminOperations {
   @Override
   public SieveScriptStore scripts() {
     return scripts.port();
+  }
+
+  @Override
+  public SenderListStore senderLists() {
+    return senderLists.port();
   }
 
   private <T> CompletionStage<T> notYet() {

@@ -122,6 +122,7 @@ final class SessionFactories {
             mail.notes(),
             mail.scripts(),
             mail.vacationSettings(),
+            mail.senderLists(),
             Materializer.matFromSystem(system),
             StoreExtension.of(system).store().recoveryEpoch());
     return new WebContext(

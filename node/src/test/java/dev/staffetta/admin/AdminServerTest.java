@@ -7,9 +7,11 @@ import com.typesafe.config.ConfigFactory;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import dev.staffetta.zone.DomainDnsAdvisor;
 import java.net.URI;
@@ -83,6 +85,8 @@ class AdminServerTest {
           "node1", "up", "joined", "up", true, "1", 7, 5, 1, 1, 1, 1, 1, 1, Optional.empty());
 
   private final class FixedOperations implements AdminOperations {
+    private final SenderListStore senderLists = new MemorySenderListStore();
+
     @Override
     public AppPasswords appPasswords() {
       return mail.appPasswords();
@@ -91,6 +95,11 @@ class AdminServerTest {
     @Override
     public SieveScriptStore scripts() {
       return scripts;
+    }
+
+    @Override
+    public SenderListStore senderLists() {
+      return senderLists;
     }
 
     @Override

@@ -26,9 +26,11 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.node.NodeDirectory;
 import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import dev.staffetta.ports.memory.PortFaultInjector;
 import dev.staffetta.zone.DomainDnsAdvisor;
@@ -195,6 +197,8 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
   }
 
   private final class FixedOperations implements AdminOperations {
+    private final SenderListStore senderLists = new MemorySenderListStore();
+
     @Override
     public AppPasswords appPasswords() {
       return mail.appPasswords();
@@ -203,6 +207,11 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
     @Override
     public SieveScriptStore scripts() {
       return scripts;
+    }
+
+    @Override
+    public SenderListStore senderLists() {
+      return senderLists;
     }
 
     @Override

@@ -61,6 +61,24 @@ class SieveScriptCommandTest {
   }
 
   @Test
+  void sendersAreAllowedBlockedAndRemoved() {
+    done("account", "senders", "allow", "alice@example.com", "Coach@Club.example");
+    done("account", "senders", "allow", "alice@example.com", "spam.example");
+    done("account", "senders", "block", "alice@example.com", "@spam.example");
+    assertThat(printed("account", "senders", "list", "alice@example.com").lines())
+        .containsExactly("allowed coach@club.example", "blocked spam.example");
+
+    done("account", "senders", "remove", "alice@example.com", "spam.example");
+    assertThat(node.run("account", "senders", "remove", "alice@example.com", "spam.example"))
+        .isEqualTo(1);
+    assertThat(node.run("account", "senders", "block", "nobody@example.com", "a.example"))
+        .isEqualTo(1);
+    assertThat(node.run("account", "senders", "block", "alice@example.com", "no address"))
+        .isEqualTo(1);
+    assertThat(node.err()).contains("is not an address or domain");
+  }
+
+  @Test
   void whatCannotBeKeptIsRefusedWithWhereItIsWrong() throws IOException {
     String[] put = {"account", "rules", "put", "alice@example.com", "a", file("keep;\nstay;")};
     assertThat(node.run(put)).isEqualTo(1);

@@ -26,6 +26,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
 import dev.staffetta.smtp.SmtpRole;
@@ -90,6 +91,7 @@ final class Account {
             new MemoryAccountNoteStore(),
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
+            new MemorySenderListStore(),
             materializer);
   }
 

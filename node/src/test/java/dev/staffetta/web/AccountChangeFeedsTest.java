@@ -9,6 +9,7 @@ import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
 import java.lang.reflect.InvocationHandler;
@@ -94,6 +95,7 @@ final class AccountChangeFeedsTest {
             notes,
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
+            new MemorySenderListStore(),
             null);
     new AccountChangeFeeds(ports).listen(alice, told::add);
     return follower.join();

@@ -12,6 +12,7 @@ import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
 import java.lang.reflect.Proxy;
@@ -88,6 +89,7 @@ final class WebPushDispatcherTest {
             notes,
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
+            new MemorySenderListStore(),
             null);
     return new WebPushDispatcher(
         ports, new AccountChangeFeeds(ports), this::send, (pause, next) -> later.add(next));

@@ -3,6 +3,7 @@ package dev.staffetta.jmap;
 import dev.staffetta.jmap.blob.BlobCapability;
 import dev.staffetta.jmap.mail.MailCapability;
 import dev.staffetta.jmap.quota.QuotaMethods;
+import dev.staffetta.jmap.senderlists.SenderListsCapability;
 import dev.staffetta.jmap.sieve.SieveCapability;
 import dev.staffetta.jmap.submission.SubmissionCapability;
 import dev.staffetta.jmap.vacation.VacationCapability;
@@ -17,6 +18,7 @@ public final class JmapCapabilities {
           SubmissionCapability.SUBMISSION,
           VacationCapability.VACATION,
           SieveCapability.SIEVE,
+          SenderListsCapability.SENDER_LISTS,
           QuotaMethods.CAPABILITY,
           BlobCapability.BLOB,
           WebSocketCapability.WEB_SOCKET);

@@ -5,6 +5,7 @@ import dev.staffetta.jmap.mail.MailMethods;
 import dev.staffetta.jmap.push.PushSubscriptionGet;
 import dev.staffetta.jmap.push.PushSubscriptionSet;
 import dev.staffetta.jmap.quota.QuotaMethods;
+import dev.staffetta.jmap.senderlists.SenderListsMethods;
 import dev.staffetta.jmap.sieve.SieveMethods;
 import dev.staffetta.jmap.submission.SubmissionMethods;
 import dev.staffetta.jmap.vacation.VacationMethods;
@@ -23,6 +24,7 @@ public final class JmapMethodRegistry {
               SubmissionMethods.ALL,
               VacationMethods.ALL,
               SieveMethods.ALL,
+              SenderListsMethods.ALL,
               QuotaMethods.ALL,
               BlobMethods.ALL)
           .flatMap(List::stream)

@@ -8,6 +8,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.VacationSettingsStore;
@@ -34,6 +35,7 @@ public record JmapPorts(
     AccountNoteStore notes,
     SieveScriptStore scripts,
     VacationSettingsStore absence,
+    SenderListStore senderLists,
     Materializer materializer,
     long recoveryEpoch) {
   /** Ports over a store that was never rolled back. */
@@ -50,6 +52,7 @@ public record JmapPorts(
       AccountNoteStore notes,
       SieveScriptStore scripts,
       VacationSettingsStore absence,
+      SenderListStore senderLists,
       Materializer materializer) {
     this(
         accounts,
@@ -64,6 +67,7 @@ public record JmapPorts(
         notes,
         scripts,
         absence,
+        senderLists,
         materializer,
         0);
   }

@@ -12,6 +12,7 @@ import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.VacationSettings;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
 import java.io.IOException;
@@ -33,6 +34,7 @@ class SieveAndVacationRequestsTest {
   private final AccountId alice = mail.addAccount("alice@example.com", "secret");
   private final MemorySieveScriptStore scripts = new MemorySieveScriptStore();
   private final MemoryVacationSettingsStore absence = new MemoryVacationSettingsStore();
+  private final MemorySenderListStore senders = new MemorySenderListStore();
 
   @BeforeAll
   static void start() {
@@ -196,6 +198,33 @@ class SieveAndVacationRequestsTest {
     assertThat(account.path("sieveExtensions").toString()).contains("\"fileinto\"", "\"vacation\"");
   }
 
+  @Test
+  void senderListsAreReplacedOneByOneAndValidated() throws IOException {
+    JsonNode responses =
+        request(
+            """
+            [['SenderLists/set', {'accountId': 'ACCOUNT', 'update': {'singleton': {
+                'allowed': ['Z@b.example', '@a.example']}}}, 'a'],
+             ['SenderLists/set', {'accountId': 'ACCOUNT', 'update': {'singleton': {
+                'blocked': ['c.example']}}}, 'b'],
+             ['SenderLists/set', {'accountId': 'ACCOUNT', 'update': {'singleton': {
+                'blocked': ['a.example']}}}, 'c'],
+             ['SenderLists/set', {'accountId': 'ACCOUNT', 'update': {'singleton': {
+                'blocked': 'd.example'}}}, 'd'],
+             ['SenderLists/get', {'accountId': 'ACCOUNT'}, 'e']]
+            """);
+
+    assertThat(responses.at("/2/1/notUpdated/singleton/description").asText())
+        .contains("both allowed and blocked");
+    assertThat(responses.at("/3/1/notUpdated/singleton/type").asText())
+        .isEqualTo("invalidProperties");
+    assertThat(responses.at("/4/1/state")).isEqualTo(responses.at("/1/1/newState"));
+    assertThat(responses.at("/4/1/list/0"))
+        .isEqualTo(
+            json(
+                "{'id':'singleton','allowed':['a.example','z@b.example'],'blocked':['c.example']}"));
+  }
+
   private SieveScripts all() {
     return scripts.all(alice).toCompletableFuture().join();
   }
@@ -229,12 +258,14 @@ class SieveAndVacationRequestsTest {
             new MemoryAccountNoteStore(),
             scripts,
             absence,
+            senders,
             SystemMaterializer.get(system).materializer());
     JsonNode request =
         json(
             """
             {'using': ['urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:blob',
-               'urn:ietf:params:jmap:sieve', 'urn:ietf:params:jmap:vacationresponse'],
+               'urn:ietf:params:jmap:sieve', 'urn:ietf:params:jmap:vacationresponse',
+               'https://staffetta.dev/jmap/senderlists'],
              'methodCalls': CALLS}
             """
                 .replace("CALLS", calls.replace("'ACCOUNT'", "'" + JmapIds.of(alice) + "'")));

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** What all types have in common. */
 final class StandardMethodsTest {
   private static final JmapPorts NO_PORTS =
-      new JmapPorts(null, null, null, null, null, null, null, null, null, null, null, null, null);
+      new JmapPorts(
+          null, null, null, null, null, null, null, null, null, null, null, null, null, null);
   private static final List<String> ALL = List.of("a", "b", "c", "d", "e");
 
   private final JmapCallContext context =

@@ -36,6 +36,10 @@ public final class AdminClient {
     return new SieveScriptsClient(node);
   }
 
+  public SenderListsClient senders() {
+    return new SenderListsClient(node);
+  }
+
   public AliasesClient addresses() {
     return new AliasesClient(node);
   }

@@ -25,6 +25,7 @@ import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.ports.memory.MemorySenderListStore;
 import dev.staffetta.ports.memory.MemorySieveScriptStore;
 import dev.staffetta.ports.memory.MemoryVacationSettingsStore;
 import dev.staffetta.smtp.SmtpRole;
@@ -77,6 +78,7 @@ final class JmapAccountFixture implements AutoCloseable {
             new MemoryAccountNoteStore(),
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
+            new MemorySenderListStore(),
             SystemMaterializer.get(system).materializer());
     JmapSettings settings =
         new JmapSettings(10_000_000, 30_000_000, 4, 32, 500, 500, 50_000_000, 4, 100_000_000, 30);

@@ -1,0 +1,67 @@
+package dev.staffetta.jmap.senderlists;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.SetError;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SenderLists;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The SenderLists object, of which each account has exactly one. */
+final class SenderListsObject {
+  static final String ID = "singleton";
+  static final List<String> PROPERTIES = List.of("id", "allowed", "blocked");
+
+  private SenderListsObject() {}
+
+  static ObjectNode json(SenderLists lists) {
+    ObjectNode json = JmapJson.object().put("id", ID);
+    json.set("allowed", JmapJson.strings(lists.allowed()));
+    json.set("blocked", JmapJson.strings(lists.blocked()));
+    return json;
+  }
+
+  static String state(SenderLists lists) {
+    return Hashing.sha256().hashBytes(JmapJson.write(json(lists))).toString().substring(0, 16);
+  }
+
+  /** Fails with {@link SetErrorException}. A list is replaced as a whole (RFC 8620 5.3). */
+  static SenderLists applyPatch(SenderLists before, ObjectNode patch) {
+    for (String name : (Iterable<String>) patch::fieldNames) {
+      if (!PROPERTIES.contains(name)) {
+        throw SetErrorException.invalid("unknown property", name);
+      }
+    }
+    if (patch.has("id") && !patch.path("id").asText().equals(ID)) {
+      throw SetErrorException.invalid("this property cannot be changed", "id");
+    }
+    try {
+      return new SenderLists(
+          entries(patch, "allowed", before.allowed()), entries(patch, "blocked", before.blocked()));
+    } catch (Refusal refusal) {
+      throw refusal.code() == Refusal.Code.TOOBIG
+          ? new SetErrorException(new SetError("tooLarge", refusal.getMessage()))
+          : SetErrorException.invalid(
+              refusal.getMessage(),
+              Stream.of("allowed", "blocked").filter(patch::has).toArray(String[]::new));
+    }
+  }
+
+  private static List<String> entries(ObjectNode patch, String name, List<String> before) {
+    if (!patch.has(name)) {
+      return before;
+    }
+    JsonNode list = patch.path(name);
+    List<JsonNode> entries = new ArrayList<>();
+    list.forEach(entries::add);
+    if (!(list.isArray() || list.isNull()) || !entries.stream().allMatch(JsonNode::isTextual)) {
+      throw SetErrorException.invalid("must be an array of strings", name);
+    }
+    return entries.stream().map(JsonNode::textValue).toList();
+  }
+}

@@ -1,0 +1,2 @@
+/** A JMAP extension for an account's allow list and block list, described in docs/incoming.md. */
+package dev.staffetta.jmap.senderlists;
