@@ -1,5 +1,6 @@
 package dev.staffetta.dkim;
 
+import com.google.common.primitives.Bytes;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -28,6 +29,15 @@ public enum DkimAlgorithm {
 
   /** What makes the octets of a key a whole one (RFC 8410 4). */
   private static final byte[] ED25519_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
+
+  /** The AlgorithmIdentifier rsaEncryption (RFC 3279 2.3.1). */
+  private static final byte[] RSA_IDENTIFIER =
+      HexFormat.of().parseHex("300d06092a864886f70d0101010500");
+
+  private static final int MAX_PKCS1_BYTES = 8192;
+  private static final byte DER_INTEGER = 0x02;
+  private static final byte DER_BIT_STRING = 0x03;
+  private static final byte DER_SEQUENCE = 0x30;
 
   private final String tag;
   private final String keyType;
@@ -87,14 +97,46 @@ public enum DkimAlgorithm {
     return "v=DKIM1; k=" + keyType + "; p=" + Base64.getEncoder().encodeToString(published);
   }
 
-  /** A public key as {@code p=} has it, once that is octets. */
+  /**
+   * Parses the decoded value of {@code p=}: a SubjectPublicKeyInfo or a bare key. For RSA, RFC 6376
+   * 3.6.1 names the bare form (PKCS#1) and its example has the other.
+   */
   PublicKey publicKey(byte[] published) throws GeneralSecurityException {
     byte[] encoded = published;
-    if (this == ED25519_SHA256) {
+    if (this == RSA_SHA256 && isPkcs1(published)) {
+      encoded =
+          der(
+              DER_SEQUENCE,
+              Bytes.concat(
+                  RSA_IDENTIFIER, der(DER_BIT_STRING, Bytes.concat(new byte[1], published))));
+    } else if (this == ED25519_SHA256 && published.length == ED25519_KEY_IN_BYTES) {
       encoded = Arrays.copyOf(ED25519_PREFIX, ED25519_PREFIX.length + published.length);
       System.arraycopy(published, 0, encoded, ED25519_PREFIX.length, published.length);
     }
     return KeyFactory.getInstance(keyAlgorithm).generatePublic(new X509EncodedKeySpec(encoded));
+  }
+
+  /**
+   * An RSAPublicKey's sequence begins with the modulus, a SubjectPublicKeyInfo's with a sequence.
+   */
+  private static boolean isPkcs1(byte[] key) {
+    if (key.length < 2 || key.length > MAX_PKCS1_BYTES) {
+      return false;
+    }
+    int first = 2 + (key[1] < 0 ? key[1] & 0x7f : 0);
+    return first < key.length && key[first] == DER_INTEGER;
+  }
+
+  /** Encodes a value of less than 64 KiB (X.690 8.1). */
+  private static byte[] der(byte tag, byte[] value) {
+    int size = value.length;
+    byte[] length =
+        size < 0x80
+            ? new byte[] {(byte) size}
+            : size < 0x100
+                ? new byte[] {(byte) 0x81, (byte) size}
+                : new byte[] {(byte) 0x82, (byte) (size >> 8), (byte) size};
+    return Bytes.concat(new byte[] {tag}, length, value);
   }
 
   /** Signs what a header's canonical form is. */

@@ -7,6 +7,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,7 +77,7 @@ final class DkimPublicKeyCache {
     if (!tags.get("v", "DKIM1").equals("DKIM1")) {
       throw permanent("the key's version (v=) is not DKIM1");
     }
-    if (!tags.get("k", "rsa").equals(signature.algorithm().keyType())) {
+    if (!tags.get("k", "rsa").equalsIgnoreCase(signature.algorithm().keyType())) {
       throw permanent("the key is for another algorithm (k=)");
     }
     if (items(tags.get("h", "sha256")).noneMatch("sha256"::equals)) {
@@ -91,7 +92,7 @@ final class DkimPublicKeyCache {
   }
 
   private static Stream<String> items(String list) {
-    return Arrays.stream(list.split(":", -1)).map(String::strip);
+    return Arrays.stream(list.split(":", -1)).map(item -> item.strip().toLowerCase(Locale.ROOT));
   }
 
   private static PublicKey parse(DkimAlgorithm algorithm, String published)

@@ -104,6 +104,21 @@ class DkimVerifierTest {
                 "football.example.com", "brisbane", "ed25519-sha256", "/gCrinpc"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"k=rsa", "k=RSA; h=SHA256; s=Email"})
+  void anRsaKeyMayBePublishedAsPkcs1(String tags) {
+    names.add(
+        "test._domainkey.football.example.com",
+        "TXT",
+        "v=DKIM1; "
+            + tags
+            + "; p=MIGJAoGBAOQeU5CgFPNZGIazlXo2k/eJ1jpaTTxrmqF1HrDLlt04pvaMtCJj8nXo"
+            + "liLRC/H9vJjMI1vdb3XLcW60AIN/PBD8EL97/y4GwJH7LPUvGP48vqUe+owqszes"
+            + "biGy1PlCO8c70/OjFnJVgvMF87YR4Lcincb7aSvI5MgpP6X8rjDdAgMBAAE=");
+
+    assertThat(verdicts(EXAMPLE).get(1)).isEqualTo(PASS);
+  }
+
   static Stream<String> samples() throws IOException {
     return SampleMessages.names();
   }
