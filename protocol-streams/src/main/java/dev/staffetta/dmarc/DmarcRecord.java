@@ -83,7 +83,9 @@ public record DmarcRecord(
         suffix.equals("y")
             ? PublicSuffixFlag.YES
             : suffix.equals("n") ? PublicSuffixFlag.NO : PublicSuffixFlag.UNKNOWN,
-        tags.getOrDefault("t", "n").equalsIgnoreCase("y"),
+        // RFC 9989: t=y replaces pct=0 of RFC 7489; other percentages are ignored.
+        tags.getOrDefault("t", "n").equalsIgnoreCase("y")
+            || tags.getOrDefault("pct", "").matches("0{1,3}"),
         tags.getOrDefault("fo", "0").matches("[01ds:]{1,7}") ? tags.getOrDefault("fo", "0") : "0",
         Arrays.stream(tags.getOrDefault("rua", "").split(",", -1))
             .map(DmarcRecord::withoutSize)

@@ -154,7 +154,9 @@ class DmarcCheckTest {
     "p=none; sp=quarantine; np=reject; t=n, NONE, QUARANTINE, REJECT",
     "p=reject; sp=quarantine; np=none; t=y, QUARANTINE, NONE, NONE",
     "P=Reject ; Np = Quarantine;, REJECT, REJECT, QUARANTINE",
-    "pct=0; p=reject, REJECT, REJECT, REJECT",
+    "pct=0; p=reject, QUARANTINE, QUARANTINE, QUARANTINE",
+    "p=quarantine; PCT = 0, NONE, NONE, NONE",
+    "pct=10; p=reject, REJECT, REJECT, REJECT",
     "p=rejected; rua=mailto:a@example.com, NONE, NONE, NONE",
     "p=reject; sp=no; rua=mailto:a@example.com!10m, NONE, NONE, NONE",
     "rua=mailto:a@example.com, NONE, NONE, NONE"

@@ -1,5 +1,6 @@
 package dev.staffetta.incoming.reports;
 
+import com.google.common.primitives.Bytes;
 import dev.staffetta.dmarc.report.AggregateReport;
 import dev.staffetta.dmarc.report.DmarcReportParser;
 import dev.staffetta.junk.MessageOrigin;
@@ -7,6 +8,7 @@ import dev.staffetta.junk.MessageOriginParser;
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.HeaderFieldReader;
 import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.TransferDecoder;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.ContentStore;
@@ -15,14 +17,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -36,13 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DmarcReportReceiver {
   private static final Logger log = LoggerFactory.getLogger(DmarcReportReceiver.class);
-
-  /** RFC 9990 3.5.2; older ones write it in other letters. */
-  private static final Pattern SUBJECT =
-      Pattern.compile("\\s*report domain:.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
-
-  /** Packed, a report of thousands of rows has some 100 KB. */
-  private static final long MAX_BYTES = 2 << 20;
 
   /** Several come at midnight; whoever sends thousands has no domain to report on. */
   private static final int MAX_WAITING = 1_000;
@@ -76,15 +68,13 @@ public final class DmarcReportReceiver {
 
   /** A mail from outside was placed in an account. */
   public void onDelivered(AccountId account, ContentId content, MessageSummary message) {
-    if (message.envelope().subject().filter(text -> SUBJECT.matcher(text).matches()).isPresent()) {
-      file(message.body())
-          .ifPresent(
-              file -> {
-                if (!turns.submit(() -> look(account, content, message, file))) {
-                  log.info("{} not checked for a DMARC report: the backlog is full", content);
-                }
-              });
-    }
+    DmarcReportLocator.find(message)
+        .ifPresent(
+            file -> {
+              if (!turns.submit(() -> look(account, content, message, file))) {
+                log.info("{} not checked for a DMARC report: the backlog is full", content);
+              }
+            });
   }
 
   private CompletionStage<Done> look(
@@ -95,19 +85,6 @@ public final class DmarcReportReceiver {
               log.info("{} is not a DMARC report: {}", content, failure.toString());
               return Done.getInstance();
             });
-  }
-
-  /** The first part that is no text, or the whole message where it has no parts. */
-  private static Optional<BodyPart> file(BodyPart message) {
-    return parts(message)
-        .filter(part -> !part.type().is("multipart") && part.bodySize() <= MAX_BYTES)
-        .filter(part -> part.type().is("text", "xml") || !part.type().is("text"))
-        .findFirst();
-  }
-
-  private static Stream<BodyPart> parts(BodyPart part) {
-    return Stream.concat(
-        Stream.of(part), part.parts().stream().flatMap(DmarcReportReceiver::parts));
   }
 
   private CompletionStage<Done> take(
@@ -140,9 +117,10 @@ public final class DmarcReportReceiver {
   }
 
   private static AggregateReport read(BodyPart file, ByteString bytes) {
-    InputStream in = new ByteArrayInputStream(bytes.toArrayUnsafe());
-    boolean isBase64 = file.encoding().filter("base64"::equals).isPresent();
-    try (InputStream decoded = isBase64 ? Base64.getMimeDecoder().wrap(in) : in) {
+    TransferDecoder decoder = TransferDecoder.of(file.encoding());
+    byte[] octets =
+        Bytes.concat(decoder.decode(bytes.toArrayUnsafe(), 0, bytes.size()), decoder.finish());
+    try (InputStream decoded = new ByteArrayInputStream(octets)) {
       return DmarcReportParser.read(decoded);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
