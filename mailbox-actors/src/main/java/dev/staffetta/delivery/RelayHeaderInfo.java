@@ -83,7 +83,8 @@ record RelayHeaderInfo(int returnPath, Set<String> deliveredTo, boolean isTlsOpt
 
     private void value(String name, String value) {
       if (name.equals("delivered-to")) {
-        deliveredTo.add(value.toLowerCase(Locale.ROOT));
+        // Some servers put the address in angle brackets.
+        deliveredTo.add(value.replaceAll("^<|>$", "").toLowerCase(Locale.ROOT));
       } else if (name.equals("tls-required")) {
         tlsRequired.add(value.toLowerCase(Locale.ROOT));
       }

@@ -22,7 +22,8 @@ final class AutoReplyPolicy {
   private static final Set<String> AUTOMATED_LOCAL_PARTS =
       Set.of("mailerdaemon", "listserv", "majordomo", "noreply", "donotreply", "bounce", "bounces");
 
-  private static final Set<String> BULK = Set.of("bulk", "junk", "list");
+  private static final Set<String> BULK =
+      Set.of("bulk", "junk", "list", "auto_reply", "auto-reply");
 
   /** Of what a program wants no answers, in its own words. */
   private static final Set<String> SUPPRESSED = Set.of("all", "oof", "autoreply");
@@ -56,12 +57,21 @@ final class AutoReplyPolicy {
         && !localPart.endsWith("-owner");
   }
 
+  /** RFC 3834 5: parameters may follow the keyword. */
+  static boolean isAutoSubmitted(Field field) {
+    return field.name().equals("auto-submitted") && !keyword(field).matches("no\\b.*");
+  }
+
+  /** The value in lower case, without comments and quotes. */
+  private static String keyword(Field field) {
+    return field.value().replaceAll("\\([^()]*+\\)|\"", " ").toLowerCase(Locale.ROOT).strip();
+  }
+
   private static boolean isOfProgram(Field field) {
-    String value = field.value().toLowerCase(Locale.ROOT).strip();
+    String value = keyword(field);
     return switch (field.name()) {
-      // RFC 3834 5: a comment or parameters may follow.
-      case "auto-submitted" -> !value.matches("no\\b.*");
-      case "precedence" -> BULK.contains(value);
+      case "auto-submitted" -> isAutoSubmitted(field);
+      case "precedence", "x-precedence" -> BULK.contains(value);
       case "x-auto-response-suppress" ->
           Arrays.stream(value.split("[\\s,;]+", -1)).anyMatch(SUPPRESSED::contains);
       case "x-autoreply", "x-autorespond" -> true;

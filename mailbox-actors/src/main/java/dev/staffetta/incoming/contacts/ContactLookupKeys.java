@@ -26,8 +26,9 @@ public record ContactLookupKeys(List<Long> authors, List<Long> answered, List<St
 
   private static final Pattern MESSAGE_ID = Pattern.compile("<[^<>\\s]+>");
 
-  /** RFC 2919 2: the name ends the field. */
-  private static final Pattern LIST_NAME = Pattern.compile("<([^<>\\s]{1,255})>\\s*$");
+  /** RFC 2919 2: the name ends the field. Some lists omit the brackets, or append a comment. */
+  private static final Pattern LIST_NAME =
+      Pattern.compile("(?:<|^)([^<>\\s]{1,255}+)>?\\s*+(?:\\([^()]*+\\)\\s*+)?$");
 
   public ContactLookupKeys {
     authors = List.copyOf(authors);
