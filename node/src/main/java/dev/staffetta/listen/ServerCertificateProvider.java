@@ -7,9 +7,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Allows only TLS 1.2 and 1.3 (RFC 8997), and for TLS 1.2 only cipher suites with forward
  * secrecy and authenticated encryption (RFC 9325 4.2).
  *
- * <p>Thread-safe: the only mutable state is one reference.
+ * <p>Thread-safe: a new connection reads one reference.
  */
 public final class ServerCertificateProvider {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificateProvider.class);
@@ -50,6 +53,11 @@ public final class ServerCertificateProvider {
       new CertificateExpiryWarner(
           LOG, InstantSource.system(), "clients will warn about it or refuse it");
   private volatile Current current;
+
+  /** The cluster's certificates; guarded by this, as are its challenge responses. */
+  private List<ServerCertificate> shared = List.of();
+
+  private Map<String, ServerCertificate> answers = Map.of();
 
   private ServerCertificateProvider(
       Optional<CertificateFiles> watched, Optional<String> hostName, Current current) {
@@ -83,36 +91,50 @@ public final class ServerCertificateProvider {
   }
 
   /**
-   * Uses certificates that all nodes have in common, where none is configured; each client gets the
-   * one for the name that it asks for.
+   * Uses the cluster's certificates for the names that clients request. A configured certificate
+   * stays the default, and keeps the names that it covers.
    *
    * @param texts keys and certificates in PEM, by a name
    * @param challenges answers to an authority, by the name that it asks for
    */
   public synchronized void useClusterCertificates(
       Map<String, String> texts, Map<String, String> challenges) {
-    Map<String, ServerCertificate> good = parsed(texts);
-    if (watched.isPresent() || (good.isEmpty() && challenges.isEmpty())) {
-      return;
+    shared = List.copyOf(parsed(texts).values());
+    answers = parsed(challenges);
+    try {
+      ServerCertificate before = current.certificate();
+      current = select(before);
+      if (!current.certificate().equals(before)) {
+        LOG.info("TLS from now on with the {}, one of {}", current.certificate(), shared.size());
+      }
+    } catch (InvalidCertificateException e) {
+      LOG.error("the cluster's shared certificates are invalid: {}", e.getMessage());
     }
-    List<ServerCertificate> all = new ArrayList<>(good.values());
+  }
+
+  /** Combines the cluster's certificates with the configured one, or else the one in use. */
+  private Current select(ServerCertificate own) throws InvalidCertificateException {
+    if (shared.isEmpty() && answers.isEmpty()) {
+      return Current.of(own);
+    }
+    List<ServerCertificate> all = new ArrayList<>(shared);
     // First the one for this host: other servers may ask for no name. Of two the newer one counts.
     all.sort(
         Comparator.comparing((ServerCertificate one) -> !isForThisHost(one))
             .thenComparing(one -> one.leaf().getNotAfter(), Comparator.reverseOrder()));
-    if (all.isEmpty()) {
-      all.add(current.certificate());
+    if (watched.isPresent() || all.isEmpty()) {
+      all.add(0, own);
     }
-    try {
-      Map<String, ServerCertificate> answers = parsed(challenges);
-      SSLContext context = ServerCertificate.context(new SniKeyManager(all, answers));
-      if (!all.get(0).equals(current.certificate())) {
-        LOG.info("TLS from now on with the {}, one of {}", all.get(0), all.size());
-      }
-      current = new Current(all.get(0), context, !answers.isEmpty());
-    } catch (InvalidCertificateException e) {
-      LOG.error("the cluster's shared certificates are invalid: {}", e.getMessage());
+    // The node's TLSA record is for the configured key, whatever names its certificate lists.
+    Set<String> reserved = new HashSet<>();
+    if (watched.isPresent()) {
+      reserved.addAll(SniKeyManager.names(own));
+      hostName.map(name -> name.toLowerCase(Locale.ROOT)).ifPresent(reserved::add);
     }
+    return new Current(
+        all.get(0),
+        ServerCertificate.context(new SniKeyManager(all, reserved, answers)),
+        !answers.isEmpty());
   }
 
   private boolean isForThisHost(ServerCertificate certificate) {
@@ -170,7 +192,7 @@ public final class ServerCertificateProvider {
       TlsSettings.Files here = watched.get().files();
       ServerCertificate fresh = ServerCertificate.read(here.certificate(), here.key());
       if (!fresh.equals(current.certificate())) {
-        current = Current.of(fresh);
+        current = select(fresh);
         notice.reset();
         LOG.info("TLS from now on with the {} ({})", fresh, here.certificate());
       }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
@@ -28,12 +29,19 @@ final class SniKeyManager extends X509ExtendedKeyManager {
 
   private final Map<String, ServerCertificate> byAlias = new HashMap<>();
   private final Map<String, String> byName = new HashMap<>();
+  private final Set<String> reserved;
 
   /**
    * @param certificates at least one
+   * @param reserved names and wildcards that get the first certificate even if another one matches
+   *     better
    * @param challenges answers to an authority, by name
    */
-  SniKeyManager(List<ServerCertificate> certificates, Map<String, ServerCertificate> challenges) {
+  SniKeyManager(
+      List<ServerCertificate> certificates,
+      Set<String> reserved,
+      Map<String, ServerCertificate> challenges) {
+    this.reserved = Set.copyOf(reserved);
     for (int i = 0; i < certificates.size(); i++) {
       String alias = Integer.toString(i);
       byAlias.put(alias, certificates.get(i));
@@ -82,8 +90,12 @@ final class SniKeyManager extends X509ExtendedKeyManager {
 
   /** Of the name itself, or of all in its place (RFC 9525 6.3). */
   private Optional<String> alias(String name) {
+    String wildcard = name.replaceFirst("^[^.]*", "*");
+    if (reserved.contains(name) || reserved.contains(wildcard)) {
+      return Optional.empty();
+    }
     return Optional.ofNullable(byName.get(name))
-        .or(() -> Optional.ofNullable(byName.get(name.replaceFirst("^[^.]*", "*"))));
+        .or(() -> Optional.ofNullable(byName.get(wildcard)));
   }
 
   @Override

@@ -17,6 +17,9 @@ import java.util.Date;
 import org.bouncycastle.asn1.ASN1Object;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
@@ -47,12 +50,12 @@ final class PemFiles {
 
   /** Signed by itself. */
   static X509Certificate certificate(KeyPair keys, String name)
-      throws GeneralSecurityException, OperatorCreationException {
+      throws GeneralSecurityException, OperatorCreationException, IOException {
     return certificate(keys, name, keys, name);
   }
 
   static X509Certificate certificate(KeyPair keys, String name, KeyPair issuer, String issuerName)
-      throws GeneralSecurityException, OperatorCreationException {
+      throws GeneralSecurityException, OperatorCreationException, IOException {
     String algorithm =
         switch (issuer.getPrivate().getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";
@@ -69,6 +72,10 @@ final class PemFiles {
                     Date.from(now.plus(Duration.ofDays(90))),
                     new X500Name("CN=" + name),
                     keys.getPublic())
+                .addExtension(
+                    Extension.subjectAlternativeName,
+                    false,
+                    new GeneralNames(new GeneralName(GeneralName.dNSName, name)))
                 .build(new JcaContentSignerBuilder(algorithm).build(issuer.getPrivate())));
   }
 

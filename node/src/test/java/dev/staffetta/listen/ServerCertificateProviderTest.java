@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.staffetta.config.NodeSettings;
 import dev.staffetta.config.TlsSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -13,7 +14,11 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
@@ -106,6 +111,46 @@ final class ServerCertificateProviderTest {
       assertThat(Files.readString(keyFile)).containsPattern("BEGIN (RSA|EC) PRIVATE KEY");
       assertThat(open().certificate().getPublicKey()).isEqualTo(keys.getPublic());
     }
+  }
+
+  @Test
+  void aConfiguredCertificateKeepsItsNamesAndLeavesOthersToTheCluster() throws Exception {
+    X509Certificate configured = write("*.example.com", Instant.now());
+    ServerCertificateProvider certificates = open();
+    Map<String, String> texts = new HashMap<>();
+    for (String name : List.of("imap.example.com", "mta-sts.example.org")) {
+      KeyPair keys = PemFiles.ecKeys();
+      PemFiles.write(
+          directory.resolve(name), PemFiles.pkcs8(keys), PemFiles.certificate(keys, name));
+      texts.put(name, Files.readString(directory.resolve(name)));
+    }
+    X509Certificate shared = ServerCertificate.parse("", texts.get("mta-sts.example.org")).leaf();
+
+    certificates.useClusterCertificates(texts, Map.of());
+
+    assertHandshake(certificates, "mta-sts.example.org", shared);
+    assertHandshake(certificates, "imap.example.com", configured);
+    assertHandshake(certificates, "unknown.example.net", configured);
+    X509Certificate renewed = write("*.example.com", Instant.now());
+    certificates.reload();
+    assertHandshake(certificates, "mta-sts.example.org", shared);
+    assertHandshake(certificates, "imap.example.com", renewed);
+  }
+
+  /** Gives the server a ClientHello for a name, and looks at the certificate that it selects. */
+  private static void assertHandshake(
+      ServerCertificateProvider certificates, String name, X509Certificate expected)
+      throws Exception {
+    SSLEngine client = SSLContext.getDefault().createSSLEngine(name, 443);
+    client.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+    client.wrap(ByteBuffer.allocate(0), hello);
+    SSLEngine server = certificates.engine();
+    server.unwrap(hello.flip(), ByteBuffer.allocate(hello.capacity()));
+    server.getDelegatedTask().run();
+    assertThat(server.getHandshakeSession().getLocalCertificates())
+        .as(name)
+        .containsExactly(expected);
   }
 
   @Test
