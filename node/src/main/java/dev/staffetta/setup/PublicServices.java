@@ -13,6 +13,7 @@ import dev.staffetta.zone.DomainDnsAdvisor;
 import dev.staffetta.zone.DomainDnsChecker;
 import dev.staffetta.zone.DomainDnsMonitor;
 import dev.staffetta.zone.LocalMailHostSupplier;
+import dev.staffetta.zone.MailHostRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Locale;
 import java.util.Optional;
@@ -46,15 +47,18 @@ public record PublicServices(
     ClusterNodeService nodes = mail.nodes();
     UncachedDnsResolver dns = new UncachedDnsResolver(system, settings.relay());
     String clientHost = settings.domains().clientHost().orElse(hostName.toLowerCase(Locale.ROOT));
-    nodes.advertise(
+    LocalMailHostSupplier host =
         new LocalMailHostSupplier(
             hostName,
             settings.domains(),
             dns,
             certificates::certificate,
-            settings.acme().directory().isPresent() && settings.tls().files().isEmpty()));
+            settings.acme().directory().isPresent() && settings.tls().files().isEmpty());
+    nodes.advertise(host);
+    MailHostRegistry registry = new MailHostRegistry(mail.certificateStore());
+    registry.keepPublished(system, settings.node().name(), host);
     DomainDnsChecker check =
-        new DomainDnsChecker(system, settings, hostName, mail.directory(), nodes);
+        new DomainDnsChecker(system, settings, hostName, mail.directory(), nodes, registry);
     DomainDnsMonitor.start(
         system,
         settings.domains().checkInterval(),
@@ -68,7 +72,7 @@ public record PublicServices(
               settings.acme(),
               mail.certificateStore(),
               certificates,
-              new CertificateNameFinder(clientHost, mail.directory(), nodes, dns)::find,
+              new CertificateNameFinder(clientHost, mail.directory(), nodes, registry, dns)::find,
               () -> store.leads(0));
       system.getWhenTerminated().thenRun(common::close);
     }

@@ -28,10 +28,14 @@ public final class CertificateNameFinder {
    * @param clientHost that people's mail programs connect to
    */
   public CertificateNameFinder(
-      String clientHost, Directory directory, ClusterNodeService nodes, UncachedDnsResolver dns) {
+      String clientHost,
+      Directory directory,
+      ClusterNodeService nodes,
+      MailHostRegistry registry,
+      UncachedDnsResolver dns) {
     this.clientHost = clientHost;
     this.directory = directory;
-    this.hosts = new PublicMailHosts(nodes);
+    this.hosts = new PublicMailHosts(nodes, registry);
     this.dns = dns;
   }
 

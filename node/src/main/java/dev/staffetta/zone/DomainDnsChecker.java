@@ -63,12 +63,13 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
       Settings settings,
       String hostName,
       Directory directory,
-      ClusterNodeService nodes) {
+      ClusterNodeService nodes,
+      MailHostRegistry registry) {
     this.settings = settings.domains();
     this.services = services(settings);
     this.clientHost = settings.domains().clientHost().orElse(hostName.toLowerCase(Locale.ROOT));
     this.directory = directory;
-    this.hosts = new PublicMailHosts(nodes);
+    this.hosts = new PublicMailHosts(nodes, registry);
     this.clock = Clock.systemUTC();
     RelaySettings relay = settings.relay();
     this.dns = new UncachedDnsResolver(system, relay);

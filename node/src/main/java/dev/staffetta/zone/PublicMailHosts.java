@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,9 +21,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class PublicMailHosts {
   private final ClusterNodeService nodes;
+  private final MailHostRegistry registry;
   private final Map<String, MailHost> lastSeen = new ConcurrentHashMap<>();
 
-  PublicMailHosts(ClusterNodeService nodes) {
+  PublicMailHosts(ClusterNodeService nodes, MailHostRegistry registry) {
+    this.registry = registry;
     this.nodes = nodes;
   }
 
@@ -30,7 +33,8 @@ final class PublicMailHosts {
    * Those that take mail.
    *
    * @param awake those that answer now
-   * @param silent names of nodes that do not answer and were never seen here
+   * @param silent names of nodes that do not answer, were never seen here and have published
+   *     nothing
    */
   record KnownHosts(List<MailHost> hosts, List<MailHost> awake, List<String> silent) {
     KnownHosts {
@@ -42,7 +46,23 @@ final class PublicMailHosts {
 
   /** Fails with a refusal when nobody can tell which nodes there are. */
   CompletionStage<KnownHosts> current() {
-    return nodes.records().thenCombine(nodes.members(), this::known);
+    return nodes
+        .records()
+        .thenCombine(
+            nodes.members(),
+            (records, members) ->
+                recall(known(records, members).silent()).thenApply(done -> known(records, members)))
+        .thenCompose(known -> known);
+  }
+
+  private CompletionStage<Void> recall(List<String> silent) {
+    CompletionStage<Void> all = CompletableFuture.completedStage(null);
+    for (String node : silent) {
+      all =
+          all.thenCompose(done -> registry.find(node))
+              .thenAccept(found -> found.ifPresent(host -> lastSeen.putIfAbsent(node, host)));
+    }
+    return all;
   }
 
   private KnownHosts known(List<NodeRecord> records, List<NodeMember> members) {

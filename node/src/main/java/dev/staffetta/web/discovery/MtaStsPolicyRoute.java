@@ -2,9 +2,6 @@ package dev.staffetta.web.discovery;
 
 import dev.staffetta.web.WebContext;
 import dev.staffetta.web.WebRoute;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -15,17 +12,12 @@ import org.apache.pekko.http.javadsl.server.Route;
  * 3.3).
  */
 public final class MtaStsPolicyRoute extends WebRoute {
-  /** Strangers ask, and each look takes a word with every node. */
-  private static final Duration CACHE_TTL = Duration.ofMinutes(1);
-
-  /** The last answer; whoever finds it too old puts another in its place. */
-  private volatile CachedPolicy last =
-      new CachedPolicy(CompletableFuture.completedStage(""), Long.MIN_VALUE);
-
-  private record CachedPolicy(CompletionStage<String> policy, long atNanos) {}
+  private final ServedPolicyCache cache;
 
   public MtaStsPolicyRoute(WebContext context) {
     super(context);
+    this.cache =
+        new ServedPolicyCache(() -> context.desk().domains().tlsPolicy(), System::nanoTime);
   }
 
   @Override
@@ -35,17 +27,10 @@ public final class MtaStsPolicyRoute extends WebRoute {
         () ->
             path(
                 "mta-sts.txt",
-                () -> get(() -> completeWithFuture(policy().handle(MtaStsPolicyRoute::answer)))));
-  }
-
-  private CompletionStage<String> policy() {
-    CachedPolicy looked = last;
-    long now = System.nanoTime();
-    if (looked.atNanos() == Long.MIN_VALUE || now - looked.atNanos() > CACHE_TTL.toNanos()) {
-      looked = new CachedPolicy(context().desk().domains().tlsPolicy(), now);
-      last = looked;
-    }
-    return looked.policy();
+                () ->
+                    get(
+                        () ->
+                            completeWithFuture(cache.policy().handle(MtaStsPolicyRoute::answer)))));
   }
 
   private static HttpResponse answer(String policy, Throwable failure) {
