@@ -60,7 +60,7 @@ public record EmailQueryFilter(List<Term> terms) {
   /** Has something to be downloaded. */
   public record HasAttachment() implements Term {}
 
-  /** Has a text somewhere, in any case. */
+  /** Has a text somewhere, ignoring case and accents. */
   public record HasText(TextLocation where, String text) implements Term {}
 
   /** Has a header field, with a text in it if one is given. */
@@ -74,7 +74,9 @@ public record EmailQueryFilter(List<Term> terms) {
     CC,
     BCC,
     SUBJECT,
+    /** In the visible text of the body, or in a file name. */
     BODY,
+    FILE_NAME,
     /** In any of these. */
     ANYWHERE
   }

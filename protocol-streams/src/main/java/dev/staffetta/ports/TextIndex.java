@@ -38,7 +38,7 @@ public interface TextIndex {
         }
       };
 
-  /** Where a text may be. */
+  /** Where a text may be. Accents are ignored, except in IMAP's SUBJECT, HEADER and BODY. */
   enum TextField {
     /** Names and addresses, as {@code name <address>}; the start of them, when they are many. */
     FROM,
@@ -50,6 +50,12 @@ public interface TextIndex {
     HEADER,
     /** Texts of the body, and headers of messages in it (RFC 9051 6.4.4, BODY). */
     BODY,
+    /** The subject, as JMAP searches it. */
+    VISIBLE_SUBJECT,
+    /** The body without markup, as JMAP searches it (RFC 8621 4.4.1). */
+    VISIBLE_BODY,
+    /** The file names of the parts. */
+    FILE_NAME,
     /** Something can be downloaded; the text is empty. */
     ATTACHMENT
   }

@@ -1,5 +1,6 @@
 package dev.staffetta.mails.search;
 
+import dev.staffetta.imap.search.AccentFolder;
 import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.SortFields;
 import dev.staffetta.ports.TextIndex.TextField;
@@ -22,7 +23,7 @@ final class SearchIndexBlock {
    * cut into words. Some of that is Java's, and not the same in each. Who meets another form makes
    * the file anew.
    */
-  static final int FORMAT_VERSION = 0x53544601 + (Runtime.version().feature() << Byte.SIZE);
+  static final int FORMAT_VERSION = 0x53544602 + (Runtime.version().feature() << Byte.SIZE);
 
   /** Marks of a mail. */
   static final int HAS_ATTACHMENT = 1;
@@ -49,8 +50,15 @@ final class SearchIndexBlock {
     FIRST_FROM(8),
     FIRST_TO(9),
     BASE_SUBJECT(10),
-    HEADER_WORDS(11),
-    BODY_WORDS(12);
+    VISIBLE_SUBJECT(11),
+    FILE_NAMES(12),
+    HEADER_WORDS(13),
+    /** Words of bodies that only IMAP finds: markup, and words with accents. */
+    SOURCE_WORDS(14),
+    /** Words of bodies that only JMAP finds: words without their accents. */
+    VISIBLE_WORDS(15),
+    /** Words of bodies that both find, which are most. */
+    BODY_WORDS(16);
 
     private final int number;
 
@@ -146,7 +154,7 @@ final class SearchIndexBlock {
         IDS_PER_READ);
   }
 
-  /** Looks for some texts, which are folded, in all mails; in their order. */
+  /** Looks for some texts, which are case-folded, in all mails; in their order. */
   List<Matches> find(List<SearchTerm> texts) {
     BlockSearch look = new BlockSearch();
     return texts.stream().map(look::find).toList();
@@ -161,18 +169,28 @@ final class SearchIndexBlock {
     Matches find(SearchTerm sought) {
       Matches matches = new Matches(new BitSet(size), new BitSet(size));
       String text = sought.text();
+      String plain = AccentFolder.foldCaseFolded(text);
       for (TextField where : sought.where()) {
         switch (where) {
-          case FROM -> inColumn(Section.FROM, text, matches);
-          case TO -> inColumn(Section.TO, text, matches);
-          case CC -> inColumn(Section.CC, text, matches);
-          case BCC -> inColumn(Section.BCC, text, matches);
+          case FROM -> inColumn(Section.FROM, plain, matches);
+          case TO -> inColumn(Section.TO, plain, matches);
+          case CC -> inColumn(Section.CC, plain, matches);
+          case BCC -> inColumn(Section.BCC, plain, matches);
           case SUBJECT -> {
             inColumn(Section.SUBJECT, text, matches);
             matches.open().or(marked(IS_SUBJECT_CUT));
           }
-          case HEADER -> inWords(Section.HEADER_WORDS, QueryTerms.of(text), matches);
-          case BODY -> inWords(Section.BODY_WORDS, QueryTerms.of(text), matches);
+          case VISIBLE_SUBJECT -> inColumn(Section.VISIBLE_SUBJECT, plain, matches);
+          case FILE_NAME -> inColumn(Section.FILE_NAMES, plain, matches);
+          case HEADER -> inWords(List.of(Section.HEADER_WORDS), QueryTerms.of(text), matches);
+          case BODY ->
+              inWords(
+                  List.of(Section.BODY_WORDS, Section.SOURCE_WORDS), QueryTerms.of(text), matches);
+          case VISIBLE_BODY ->
+              inWords(
+                  List.of(Section.BODY_WORDS, Section.VISIBLE_WORDS),
+                  QueryTerms.of(plain),
+                  matches);
           case ATTACHMENT -> matches.sure().or(marked(HAS_ATTACHMENT));
         }
       }
@@ -186,20 +204,20 @@ final class SearchIndexBlock {
           .find(Utf8Octets.of(text), matches.sure());
     }
 
-    private void inWords(Section section, QueryTerms sought, Matches matches) {
+    private void inWords(List<Section> sections, QueryTerms sought, Matches matches) {
       BitSet all = marked(HAS_WORDS);
       BitSet unread = new BitSet(size);
       unread.set(0, size);
       unread.andNot(all);
       matches.open().or(unread);
-      if (!sought.patterns().isEmpty()) {
-        InvertedIndex list =
-            words.computeIfAbsent(section, unmet -> InvertedIndex.read(section(unmet)));
-        for (String pattern : sought.patterns()) {
-          BitSet having = new BitSet(size);
-          list.find(pattern, having);
-          all.and(having);
+      for (String pattern : sought.patterns()) {
+        BitSet having = new BitSet(size);
+        for (Section section : sections) {
+          words
+              .computeIfAbsent(section, unmet -> InvertedIndex.read(section(unmet)))
+              .find(pattern, having);
         }
+        all.and(having);
       }
       (sought.isExact() ? matches.sure() : matches.open()).or(all);
     }

@@ -1,7 +1,9 @@
 package dev.staffetta.mails.search;
 
+import com.google.common.collect.Sets;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import dev.staffetta.imap.search.AccentFolder;
 import dev.staffetta.imap.search.SearchableTextExtractor;
 import dev.staffetta.jmap.mail.index.EmailSearchText;
 import dev.staffetta.mails.search.SearchIndexBlock.Section;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -36,6 +37,8 @@ final class SearchIndexBlockWriter {
   private final ByteArrayDataOutput marks = ByteStreams.newDataOutput();
   private final InvertedIndex.Writer headerWords = new InvertedIndex.Writer();
   private final InvertedIndex.Writer bodyWords = new InvertedIndex.Writer();
+  private final InvertedIndex.Writer sourceWords = new InvertedIndex.Writer();
+  private final InvertedIndex.Writer visibleWords = new InvertedIndex.Writer();
 
   /** The different words of one mail, as far as there are not too many to be written down. */
   static final class MessageWords implements SearchableTextExtractor.Listener {
@@ -44,6 +47,7 @@ final class SearchIndexBlockWriter {
 
     private final Set<String> header = new HashSet<>();
     private final Set<String> body = new HashSet<>();
+    private final Set<String> visible = new HashSet<>();
     private boolean isTooMuch;
 
     @Override
@@ -54,6 +58,11 @@ final class SearchIndexBlockWriter {
     @Override
     public void body(String text) {
       add(text, body);
+    }
+
+    @Override
+    public void visibleBody(String text) {
+      add(text, visible);
     }
 
     private void add(String text, Set<String> to) {
@@ -72,10 +81,7 @@ final class SearchIndexBlockWriter {
     int mail = ids.size();
     ids.add(id);
     texts.add(text);
-    textSize +=
-        Stream.of(text.from(), text.to(), text.cc(), text.bcc(), text.subject())
-            .mapToInt(String::length)
-            .sum();
+    textSize += text.fields().stream().mapToInt(String::length).sum();
     marks.writeByte(
         (text.hasAttachment() ? SearchIndexBlock.HAS_ATTACHMENT : 0)
             | (words.isTooMuch ? 0 : SearchIndexBlock.HAS_WORDS)
@@ -83,7 +89,10 @@ final class SearchIndexBlockWriter {
             | (text.sentAt().isPresent() ? SearchIndexBlock.HAS_DATE : 0));
     if (!words.isTooMuch) {
       words.header.forEach(word -> headerWords.add(mail, word));
-      words.body.forEach(word -> bodyWords.add(mail, word));
+      for (String word : words.body) {
+        (words.visible.contains(word) ? bodyWords : sourceWords).add(mail, word);
+      }
+      Sets.difference(words.visible, words.body).forEach(word -> visibleWords.add(mail, word));
     }
   }
 
@@ -93,7 +102,8 @@ final class SearchIndexBlockWriter {
 
   boolean isFull() {
     return ids.size() >= MAX_MAILS
-        || headerWords.size() + bodyWords.size() >= MAX_WORDS
+        || headerWords.size() + bodyWords.size() + sourceWords.size() + visibleWords.size()
+            >= MAX_WORDS
         || textSize >= MAX_TEXT_CHARS;
   }
 
@@ -110,11 +120,13 @@ final class SearchIndexBlockWriter {
     ByteArrayDataOutput dates = ByteStreams.newDataOutput();
     texts.forEach(text -> dates.writeLong(text.sentAt().orElse(0L)));
     sections.put(Section.DATES, dates.toByteArray());
-    sections.put(Section.FROM, column(EmailSearchText::from));
-    sections.put(Section.TO, column(EmailSearchText::to));
-    sections.put(Section.CC, column(EmailSearchText::cc));
-    sections.put(Section.BCC, column(EmailSearchText::bcc));
+    sections.put(Section.FROM, unaccentedColumn(EmailSearchText::from));
+    sections.put(Section.TO, unaccentedColumn(EmailSearchText::to));
+    sections.put(Section.CC, unaccentedColumn(EmailSearchText::cc));
+    sections.put(Section.BCC, unaccentedColumn(EmailSearchText::bcc));
     sections.put(Section.SUBJECT, column(EmailSearchText::subject));
+    sections.put(Section.VISIBLE_SUBJECT, unaccentedColumn(EmailSearchText::subject));
+    sections.put(Section.FILE_NAMES, unaccentedColumn(EmailSearchText::fileNames));
     List<SortFields> headings = texts.stream().map(EmailSearchText::heading).toList();
     sections.put(
         Section.FIRST_FROM, TextColumn.write(headings.stream().map(SortFields::from).toList()));
@@ -124,6 +136,8 @@ final class SearchIndexBlockWriter {
         Section.BASE_SUBJECT,
         TextColumn.write(headings.stream().map(SortFields::subject).toList()));
     sections.put(Section.HEADER_WORDS, headerWords.toBytes());
+    sections.put(Section.SOURCE_WORDS, sourceWords.toBytes());
+    sections.put(Section.VISIBLE_WORDS, visibleWords.toBytes());
     sections.put(Section.BODY_WORDS, bodyWords.toBytes());
     ByteArrayDataOutput file = ByteStreams.newDataOutput();
     file.writeInt(SearchIndexBlock.FORMAT_VERSION);
@@ -139,5 +153,9 @@ final class SearchIndexBlockWriter {
 
   private byte[] column(Function<EmailSearchText, String> text) {
     return TextColumn.write(texts.stream().map(text).toList());
+  }
+
+  private byte[] unaccentedColumn(Function<EmailSearchText, String> text) {
+    return column(text.andThen(AccentFolder::foldCaseFolded));
   }
 }

@@ -79,6 +79,10 @@ class AccountSearchIndexTest {
           "10:30",
           "ab".repeat(40),
           "=",
+          "<b>",
+          "<p class=tea>",
+          "&uuml;",
+          "&shy;",
           "\ud83d\udc1d");
 
   @TempDir Path directory;
@@ -144,7 +148,8 @@ class AccountSearchIndexTest {
     return ByteString.fromString(
         "From: Bob <bob@example.org>\r\nSubject: =?utf-8?b?%s?=\r\nX-Note: by-hand tea\r\n"
                 .formatted(words)
-            + "Content-Type: text/plain; charset=utf-8\r\n"
+            + "Content-Type: text/%s; charset=utf-8\r\n"
+                .formatted(text.length() % 2 == 0 ? "plain" : "html")
             + (isEncoded ? "Content-Transfer-Encoding: base64\r\n\r\n" : "\r\n")
             + (isEncoded ? base64.encodeToString(text.getBytes(StandardCharsets.UTF_8)) : text)
             + "\r\n",
@@ -198,6 +203,7 @@ class AccountSearchIndexTest {
       for (SearchKey key :
           List.of(
               new SearchKey.Body(wanted),
+              new SearchKey.VisibleBody(wanted),
               new SearchKey.Text(wanted),
               new SearchKey.Subject(wanted),
               new SearchKey.Header("x-note", wanted),
@@ -218,6 +224,35 @@ class AccountSearchIndexTest {
     assertThat(search(indexed, new SearchKey.Subject("alice@")).isEmpty()).isFalse();
     assertThat(mail.faults().calls(PortCall.READ) + mail.faults().calls(PortCall.SUMMARIES))
         .isEqualTo(before);
+  }
+
+  @Test
+  void imapFindsSourceAndTextAndJmapFindsWhatIsVisible() throws Exception {
+    put(
+        ByteString.fromString(
+            "From: Zo\u00eb <z@example.org>\r\nSubject: Caf\u00e9s\r\nContent-Type: text/html; name=\"R\u00e9sum\u00e9.html\"\r\n\r\n<p class=zebra>Gr&uuml;&szlig;e\r\n"));
+    ContentId id = table().get(table().size()).content();
+    SearchIndexBlockWriter block = new SearchIndexBlockWriter();
+    new MessageIndexer(mail.contents()).index(alice, List.of(id), block);
+    files.add(alice, block.toBytes());
+
+    assertThat(search(mail.contents(), new SearchKey.Body("Grüße")).size()).isEqualTo(1);
+    assertThat(fieldsWith("Grüße", id)).containsExactly(TextField.BODY, TextField.VISIBLE_BODY);
+    assertThat(fieldsWith("grusse", id)).containsExactly(TextField.VISIBLE_BODY);
+    assertThat(fieldsWith("zebra", id)).containsExactly(TextField.BODY);
+    assertThat(fieldsWith("cafes", id)).containsExactly(TextField.VISIBLE_SUBJECT);
+    assertThat(fieldsWith("zoe <", id)).containsExactly(TextField.FROM);
+    assertThat(fieldsWith("resume", id)).containsExactly(TextField.FILE_NAME);
+  }
+
+  private List<TextField> fieldsWith(String text, ContentId id) {
+    AccountSearchIndex index = new AccountSearchIndex(files, alice);
+    return Stream.of(TextField.values())
+        .filter(
+            field ->
+                index.find(List.of(new SearchTerm(Set.of(field), text))).get(0).of(id)
+                    == MatchResult.YES)
+        .toList();
   }
 
   @Test
@@ -375,6 +410,14 @@ class AccountSearchIndexTest {
       @Override
       void to(Path file, byte[] bytes) throws IOException {
         Files.delete(file);
+      }
+    },
+    OF_THE_PREVIOUS_RELEASE {
+      @Override
+      void to(Path file, byte[] bytes) throws IOException {
+        Files.write(
+            file,
+            ByteBuffer.wrap(bytes.clone()).putInt(0, SearchIndexBlock.FORMAT_VERSION - 1).array());
       }
     },
     OF_A_LATER_RELEASE {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IndexedMessageLocatorTest {
   private static final int MAILS = 1800;
   private static final EmailSearchText TEXT =
-      new EmailSearchText("", "", "", "", "", Optional.empty(), false, true);
+      new EmailSearchText("", "", "", "", "", "", Optional.empty(), false, true);
 
   /** A block that was never written. */
   private record InMemory(ByteString bytes) implements IndexBlockSource {

@@ -13,6 +13,8 @@ record ContentSearchString(int index, Scope where, String field, SubstringMatche
     FIELD,
     /** In the body: its texts and the messages in it (BODY). */
     BODY,
+    /** In the same places, as the user sees them; the needle is folded by {@link AccentFolder}. */
+    VISIBLE_BODY,
     /** In the header or the body, fields of parts included (TEXT). */
     ANYWHERE
   }

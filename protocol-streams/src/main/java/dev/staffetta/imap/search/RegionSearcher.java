@@ -1,11 +1,13 @@
 package dev.staffetta.imap.search;
 
+import dev.staffetta.imap.search.TextViewReader.View;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.HeaderFieldReader;
-import dev.staffetta.mime.TextDecoder;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Searches for strings in one region of a message, chunk by chunk. Used by one thread. */
 final class RegionSearcher {
@@ -17,8 +19,12 @@ final class RegionSearcher {
   private final List<ContentSearchString> wanted;
 
   private final HeaderFieldReader fields = new HeaderFieldReader(this::field);
-  private final TextDecoder decoder;
-  private final List<SubstringMatcher.StreamingMatch> searches;
+  private final TextViewReader reader;
+  private final List<ViewSearch> searches = new ArrayList<>();
+
+  /** The search for one string in one form of a text part. */
+  private record ViewSearch(
+      ContentSearchString text, View view, SubstringMatcher.StreamingMatch match) {}
 
   /**
    * @param texts those that the region may hold and that were not found before
@@ -28,8 +34,20 @@ final class RegionSearcher {
     this.region = region;
     this.isHeader = region.kind() != SearchRegion.Kind.TEXT;
     this.wanted = new ArrayList<>(texts);
-    this.decoder = TextDecoder.of(region.part());
-    this.searches = new ArrayList<>(texts.stream().map(text -> text.needle().search()).toList());
+    Set<View> views = EnumSet.noneOf(View.class);
+    for (ContentSearchString text : texts) {
+      for (View view : viewsOf(text)) {
+        views.add(view);
+        searches.add(new ViewSearch(text, view, text.needle().search()));
+      }
+    }
+    this.reader = new TextViewReader(region.part(), views);
+  }
+
+  private static List<View> viewsOf(ContentSearchString text) {
+    return text.where() == ContentSearchString.Scope.VISIBLE_BODY
+        ? List.of(View.VISIBLE)
+        : List.of(View.SOURCE, View.RENDERED);
   }
 
   /** Takes the next chunk; whether there is still something to look for. */
@@ -37,7 +55,7 @@ final class RegionSearcher {
     if (isHeader) {
       fields.offer(bytes);
     } else {
-      text(decoder.decode(bytes, 0, bytes.length));
+      text(reader.read(bytes));
     }
     return !wanted.isEmpty();
   }
@@ -52,33 +70,36 @@ final class RegionSearcher {
     if (isHeader) {
       fields.finish();
     } else {
-      text(decoder.finish());
+      text(reader.readLast(new byte[0]));
     }
   }
 
-  private void text(String text) {
-    String folded = CaseFolder.fold(text);
-    for (int i = wanted.size() - 1; i >= 0; i--) {
-      if (searches.get(i).offer(folded)) {
-        candidate.markFound(wanted.remove(i));
-        searches.remove(i);
+  private void text(Map<View, String> views) {
+    for (ViewSearch search : searches) {
+      if (!isFound(search.text()) && search.match().offer(views.get(search.view()))) {
+        candidate.markFound(search.text());
       }
     }
+    wanted.removeIf(this::isFound);
   }
 
   private void field(String name, String octets) {
     String value = EncodedWords.decode(octets);
-    Iterator<ContentSearchString> texts = wanted.iterator();
-    while (texts.hasNext()) {
-      ContentSearchString text = texts.next();
-      boolean isFound =
-          text.where() == ContentSearchString.Scope.FIELD
-              ? text.field().equals(name) && text.needle().isIn(value)
-              : text.needle().isIn(name + ": " + value);
-      if (isFound) {
+    for (ContentSearchString text : wanted) {
+      boolean matches =
+          switch (text.where()) {
+            case FIELD -> text.field().equals(name) && text.needle().isIn(value);
+            case BODY, ANYWHERE -> text.needle().isIn(name + ": " + value);
+            case VISIBLE_BODY -> text.needle().isIn(AccentFolder.fold(name + ": " + value));
+          };
+      if (matches) {
         candidate.markFound(text);
-        texts.remove();
       }
     }
+    wanted.removeIf(this::isFound);
+  }
+
+  private boolean isFound(ContentSearchString text) {
+    return candidate.match(text) == MatchOutcome.YES;
   }
 }

@@ -259,6 +259,17 @@ public sealed interface SearchKey {
     }
   }
 
+  /**
+   * Not an IMAP key: JMAP's search in the body as the user sees it, without markup and accents (RFC
+   * 8621 4.4.1).
+   */
+  record VisibleBody(String text) implements SearchKey {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.visibleBody(this);
+    }
+  }
+
   /** {@code TEXT text}: in the header or the body. */
   record Text(String text) implements SearchKey {
     @Override
@@ -312,6 +323,8 @@ public sealed interface SearchKey {
     R header(Header key);
 
     R body(Body key);
+
+    R visibleBody(VisibleBody key);
 
     R text(Text key);
   }

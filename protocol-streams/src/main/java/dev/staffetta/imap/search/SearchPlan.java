@@ -325,6 +325,18 @@ final class SearchPlan {
     }
 
     @Override
+    public CompiledSearchTerm visibleBody(SearchKey.VisibleBody key) {
+      String folded = AccentFolder.fold(key.text());
+      return folded.isEmpty()
+          ? all(new SearchKey.All())
+          : known(
+              Set.of(TextIndex.TextField.VISIBLE_BODY),
+              key.text(),
+              true,
+              ofContent(Scope.VISIBLE_BODY, "", folded));
+    }
+
+    @Override
     public CompiledSearchTerm text(SearchKey.Text key) {
       return key.text().isEmpty()
           ? all(new SearchKey.All())

@@ -25,7 +25,7 @@ record SearchRegion(Kind kind, BodyPart part) {
         case FIELD -> this == MESSAGE_HEADER;
         // Fields of a part belong to TEXT, not to BODY (RFC 9051 6.4.4); those of a message in the
         // message are its body.
-        case BODY -> this == EMBEDDED_HEADER || this == TEXT;
+        case BODY, VISIBLE_BODY -> this == EMBEDDED_HEADER || this == TEXT;
         case ANYWHERE -> true;
       };
     }

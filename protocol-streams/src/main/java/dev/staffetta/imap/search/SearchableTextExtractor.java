@@ -1,12 +1,14 @@
 package dev.staffetta.imap.search;
 
+import dev.staffetta.imap.search.TextViewReader.View;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.HeaderFieldReader;
 import dev.staffetta.mime.MessageSummary;
-import dev.staffetta.mime.TextDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Extracts all text of one message that a search examines, folded in the same way, for building an
@@ -42,6 +44,9 @@ public final class SearchableTextExtractor {
 
     /** What BODY looks in (RFC 9051 6.4.4). */
     void body(String text);
+
+    /** What JMAP's {@code body} looks in, folded by {@link AccentFolder}. */
+    void visibleBody(String text);
   }
 
   /** The texts of a message. */
@@ -92,8 +97,11 @@ public final class SearchableTextExtractor {
 
   private static void extract(SearchRegion region, byte[] bytes, Listener to) {
     if (region.kind() == SearchRegion.Kind.TEXT) {
-      TextDecoder decoder = TextDecoder.of(region.part());
-      to.body(CaseFolder.fold(decoder.decode(bytes, 0, bytes.length) + decoder.finish()));
+      Map<View, String> views =
+          new TextViewReader(region.part(), EnumSet.allOf(View.class)).readLast(bytes);
+      to.body(views.get(View.SOURCE));
+      to.body(views.get(View.RENDERED));
+      to.visibleBody(views.get(View.VISIBLE));
       return;
     }
     boolean isOfBody = region.kind() == SearchRegion.Kind.EMBEDDED_HEADER;
@@ -103,6 +111,7 @@ public final class SearchableTextExtractor {
               String field = CaseFolder.fold(name + ": " + EncodedWords.decode(octets));
               if (isOfBody) {
                 to.body(field);
+                to.visibleBody(AccentFolder.foldCaseFolded(field));
               } else {
                 to.header(field);
               }

@@ -49,13 +49,22 @@ final class EmailQueryParser {
 
   private static final Map<String, TextLocation> TEXTS =
       Map.of(
-          "text", TextLocation.ANYWHERE,
-          "from", TextLocation.FROM,
-          "to", TextLocation.TO,
-          "cc", TextLocation.CC,
-          "bcc", TextLocation.BCC,
-          "subject", TextLocation.SUBJECT,
-          "body", TextLocation.BODY);
+          "text",
+          TextLocation.ANYWHERE,
+          "from",
+          TextLocation.FROM,
+          "to",
+          TextLocation.TO,
+          "cc",
+          TextLocation.CC,
+          "bcc",
+          TextLocation.BCC,
+          "subject",
+          TextLocation.SUBJECT,
+          "body",
+          TextLocation.BODY,
+          "attachmentName",
+          TextLocation.FILE_NAME);
 
   /** Each is tried on every mail. */
   private static final int MAX_TERMS = 200;
@@ -128,7 +137,7 @@ final class EmailQueryParser {
 
   private void condition(String name, JsonNode value) {
     if (TEXTS.containsKey(name)) {
-      List<String> words = words(text(name, value));
+      List<String> words = SearchWords.split(text(name, value));
       words.forEach(word -> add(new HasText(TEXTS.get(name), word)));
       add(new All(words.size()));
       return;
@@ -231,42 +240,6 @@ final class EmailQueryParser {
 
   private static String keyword(String name, JsonNode value) {
     return Unicode.toLowerCase(text(name, value));
-  }
-
-  /** What must all be there: words, and phrases in quotes (RFC 8621 4.4.1). */
-  static List<String> words(String text) {
-
-    List<String> words = new ArrayList<>();
-    StringBuilder word = new StringBuilder();
-    char quote = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (quote != 0 && c == '\\' && i + 1 < text.length()) {
-        word.append(text.charAt(++i));
-      } else if (quote != 0 ? c == quote : Character.isWhitespace(c)) {
-        quote = 0;
-        end(word, words);
-      } else if (quote == 0 && word.isEmpty() && isQuote(text, i)) {
-        quote = c;
-      } else {
-        word.append(c);
-      }
-    }
-    end(word, words);
-    return words;
-  }
-
-  /** Whether a phrase begins here: its quote is closed. */
-  private static boolean isQuote(String text, int at) {
-    char c = text.charAt(at);
-    return (c == '"' || c == '\'') && text.indexOf(c, at + 1) > 0;
-  }
-
-  private static void end(StringBuilder word, List<String> words) {
-    if (!word.isEmpty()) {
-      words.add(word.toString());
-      word.setLength(0);
-    }
   }
 
   private static List<Order> orders(MethodArguments arguments) {

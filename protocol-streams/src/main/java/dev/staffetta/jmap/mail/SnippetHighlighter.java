@@ -1,6 +1,8 @@
 package dev.staffetta.jmap.mail;
 
-import dev.staffetta.config.Unicode;
+import com.google.common.primitives.ImmutableIntArray;
+import dev.staffetta.imap.search.AccentFolder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,27 +27,29 @@ final class SnippetHighlighter {
 
   private final Pattern words;
 
+  /** Where a word is in a text, in chars. */
+  private record Span(int start, int end) {}
+
   /**
-   * @param words at least one
+   * @param words at least one, from {@link #highlightableWords}
    */
   SnippetHighlighter(List<String> words) {
     this.words =
-        Pattern.compile(
-            words.stream().map(Pattern::quote).collect(Collectors.joining("|")),
-            Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+        Pattern.compile(words.stream().map(Pattern::quote).collect(Collectors.joining("|")));
   }
 
   /** The whole text with its words marked; empty: it has none of them. */
   Optional<String> highlightAll(String text) {
-    return words.matcher(text).find() ? Optional.of(marked(text)) : Optional.empty();
+    return find(text, 1).isEmpty() ? Optional.empty() : Optional.of(marked(text));
   }
 
   /** The part of a text around the first word; empty: it has none of them. */
   Optional<String> highlightExcerpt(String text) {
-    Matcher first = words.matcher(text);
-    if (!first.find()) {
+    List<Span> found = find(text, 1);
+    if (found.isEmpty()) {
       return Optional.empty();
     }
+    Span first = found.get(0);
     int from = Math.max(0, first.start() - CONTEXT_BEFORE);
     while (from > 0 && from < first.start() && !Character.isWhitespace(text.charAt(from - 1))) {
       from++;
@@ -68,16 +72,43 @@ final class SnippetHighlighter {
 
   private String marked(String text) {
     StringBuilder html = new StringBuilder();
-    Matcher matcher = words.matcher(text);
     int at = 0;
-    while (matcher.find()) {
-      html.append(escaped(text.substring(at, matcher.start())))
+    for (Span word : find(text, Integer.MAX_VALUE)) {
+      html.append(escaped(text.substring(at, word.start())))
           .append("<mark>")
-          .append(escaped(matcher.group()))
+          .append(escaped(text.substring(word.start(), word.end())))
           .append("</mark>");
-      at = matcher.end();
+      at = word.end();
     }
     return html.append(escaped(text.substring(at))).toString();
+  }
+
+  /** Matches as the search does, in the folded text, and maps the matches back to the original. */
+  private List<Span> find(String text, int limit) {
+    StringBuilder folded = new StringBuilder();
+    ImmutableIntArray.Builder offsets = ImmutableIntArray.builder();
+    for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+      String character = AccentFolder.fold(Character.toString(text.codePointAt(at)));
+      boolean isRepeatedSpace =
+          character.equals(" ") && !folded.isEmpty() && folded.charAt(folded.length() - 1) == ' ';
+      for (int i = 0; i < character.length() && !isRepeatedSpace; i++) {
+        folded.append(character.charAt(i));
+        offsets.add(at);
+      }
+    }
+    ImmutableIntArray origins = offsets.add(text.length()).build();
+    List<Span> spans = new ArrayList<>();
+    Matcher matcher = words.matcher(folded);
+    int next = 0;
+    while (spans.size() < limit && matcher.find(next)) {
+      next = matcher.end();
+      // A match may end within a character that folds to several.
+      while (origins.get(next) == origins.get(next - 1)) {
+        next++;
+      }
+      spans.add(new Span(origins.get(matcher.start()), origins.get(next)));
+    }
+    return spans;
   }
 
   private static String escaped(String text) {
@@ -91,8 +122,8 @@ final class SnippetHighlighter {
   static List<String> highlightableWords(List<String> words) {
     AtomicInteger length = new AtomicInteger();
     return words.stream()
+        .map(AccentFolder::fold)
         .filter(word -> !word.isBlank())
-        .map(w -> Unicode.toLowerCase(w))
         .distinct()
         .takeWhile(word -> length.addAndGet(word.length()) <= MAX_LENGTH_OF_WORDS)
         .toList();

@@ -1,6 +1,6 @@
 package dev.staffetta.jmap.mail.index;
 
-import dev.staffetta.imap.search.CaseFolder;
+import dev.staffetta.imap.search.AccentFolder;
 import dev.staffetta.imap.search.MatchOutcome;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.model.ContentId;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A compiled query filter. Each condition reads no more than it needs: the mailboxes and the text
@@ -149,31 +150,34 @@ final class EmailFilterMatcher {
       case TO -> Set.of(TextField.TO);
       case CC -> Set.of(TextField.CC);
       case BCC -> Set.of(TextField.BCC);
-      case SUBJECT -> Set.of(TextField.SUBJECT);
-      case BODY -> Set.of(TextField.BODY);
+      case SUBJECT -> Set.of(TextField.VISIBLE_SUBJECT);
+      case BODY -> Set.of(TextField.VISIBLE_BODY, TextField.FILE_NAME);
+      case FILE_NAME -> Set.of(TextField.FILE_NAME);
       case ANYWHERE ->
           Set.of(
               TextField.FROM,
               TextField.TO,
               TextField.CC,
               TextField.BCC,
-              TextField.SUBJECT,
-              TextField.BODY);
+              TextField.VISIBLE_SUBJECT,
+              TextField.VISIBLE_BODY,
+              TextField.FILE_NAME);
     };
   }
 
   private Condition readText(HasText term) {
-    String wanted = CaseFolder.fold(term.text());
+    String wanted = AccentFolder.fold(term.text());
+    Predicate<String> has = field -> AccentFolder.foldCaseFolded(field).contains(wanted);
+    SearchKey body = new SearchKey.VisibleBody(term.text());
     return switch (term.where()) {
-      case FROM -> inText((mail, text) -> text.from().contains(wanted));
-      case TO -> inText((mail, text) -> text.to().contains(wanted));
-      case CC -> inText((mail, text) -> text.cc().contains(wanted));
-      case BCC -> inText((mail, text) -> text.bcc().contains(wanted));
-      case SUBJECT -> inText((mail, text) -> text.subject().contains(wanted));
-      case BODY -> inContent(new SearchKey.Body(term.text()), (mail, text) -> false);
-      case ANYWHERE ->
-          inContent(
-              new SearchKey.Body(term.text()), (mail, text) -> text.containsInAnyField(wanted));
+      case FROM -> inText((mail, text) -> has.test(text.from()));
+      case TO -> inText((mail, text) -> has.test(text.to()));
+      case CC -> inText((mail, text) -> has.test(text.cc()));
+      case BCC -> inText((mail, text) -> has.test(text.bcc()));
+      case SUBJECT -> inText((mail, text) -> has.test(text.subject()));
+      case FILE_NAME -> inText((mail, text) -> has.test(text.fileNames()));
+      case BODY -> inContent(body, (mail, text) -> has.test(text.fileNames()));
+      case ANYWHERE -> inContent(body, (mail, text) -> text.fields().stream().anyMatch(has));
     };
   }
 

@@ -3,6 +3,7 @@ package dev.staffetta.jmap.mail.index;
 import dev.staffetta.imap.search.CaseFolder;
 import dev.staffetta.imap.sort.BaseSubject;
 import dev.staffetta.jmap.mail.EmailBodyPartLists;
+import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.DateFieldParser;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.HeaderAddress;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
  * it. Texts are folded ({@link CaseFolder}) and truncated, since the addresses of a list's thousand
  * recipients are of no use.
  *
+ * @param fileNames of all parts, also within attached messages
  * @param sentAt in seconds since 1970
  * @param isRead whether the rest says anything
  */
@@ -29,20 +31,24 @@ public record EmailSearchText(
     String cc,
     String bcc,
     String subject,
+    String fileNames,
     Optional<Long> sentAt,
     boolean hasAttachment,
     boolean isRead) {
   /** Nothing was read of the mail. */
   static final EmailSearchText UNREAD =
-      new EmailSearchText("", "", "", "", "", Optional.empty(), false, false);
+      new EmailSearchText("", "", "", "", "", "", Optional.empty(), false, false);
 
   /** Nothing can be read of it any more. */
   static final EmailSearchText LOST =
-      new EmailSearchText("", "", "", "", "", Optional.empty(), false, true);
+      new EmailSearchText("", "", "", "", "", "", Optional.empty(), false, true);
 
   private static final int MAX_TEXT_LENGTH = 2000;
 
-  /** Of an object with seven fields, its texts, and its place in a map. */
+  /** Enough for several hundred attachments. */
+  private static final int MAX_FILE_NAMES_LENGTH = 16_000;
+
+  /** Of an object with nine fields, its texts, and its place in a map. */
   private static final int OVERHEAD = 250;
 
   /** Of a mail that was read. */
@@ -54,6 +60,7 @@ public record EmailSearchText(
         addresses(envelope.cc()),
         addresses(envelope.bcc()),
         folded(envelope.subject().map(EncodedWords::decode).orElse("")),
+        fileNames(summary.body()),
         envelope.date().flatMap(DateFieldParser::instant).map(Instant::getEpochSecond),
         EmailBodyPartLists.of(summary.body()).hasAttachment(),
         true);
@@ -61,6 +68,21 @@ public record EmailSearchText(
 
   private static String folded(String text) {
     return CaseFolder.fold(text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH)));
+  }
+
+  private static String fileNames(BodyPart message) {
+    StringBuilder names = new StringBuilder();
+    addFileNames(message, names);
+    return CaseFolder.fold(names.substring(0, Math.min(names.length(), MAX_FILE_NAMES_LENGTH)));
+  }
+
+  private static void addFileNames(BodyPart part, StringBuilder names) {
+    if (names.length() < MAX_FILE_NAMES_LENGTH) {
+      // NUL, so that no search text matches across two names.
+      EmailBodyPartLists.nameOf(part).ifPresent(name -> names.append(name).append('\0'));
+      part.parts().forEach(inner -> addFileNames(inner, names));
+      part.message().ifPresent(inner -> addFileNames(inner.decoded().orElse(inner.body()), names));
+    }
   }
 
   private static String addresses(List<HeaderAddress> addresses) {
@@ -98,13 +120,9 @@ public record EmailSearchText(
     return sentAt.map(OptionalLong::of).orElseGet(OptionalLong::empty);
   }
 
-  /** Whether a folded text is in any header field that readers look at. */
-  boolean containsInAnyField(String text) {
-    return subject.contains(text)
-        || from.contains(text)
-        || to.contains(text)
-        || cc.contains(text)
-        || bcc.contains(text);
+  /** All texts that a search examines. */
+  public List<String> fields() {
+    return List.of(subject, from, to, cc, bcc, fileNames);
   }
 
   /** The first address's name, or the address itself (RFC 8621 4.4.2). */
@@ -119,6 +137,6 @@ public record EmailSearchText(
 
   /** About how much memory it takes, in bytes. */
   int estimatedBytes() {
-    return OVERHEAD + from.length() + to.length() + cc.length() + bcc.length() + subject.length();
+    return OVERHEAD + fields().stream().mapToInt(String::length).sum();
   }
 }
