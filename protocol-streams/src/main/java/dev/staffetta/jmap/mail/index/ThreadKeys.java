@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.mail.index;
 
+import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import dev.staffetta.config.Unicode;
 import dev.staffetta.imap.sort.BaseSubject;
@@ -22,8 +23,10 @@ import java.util.regex.Pattern;
  *
  * @param mentioned all identifiers, of the mail itself first, then the one that it replies to, and
  *     so on up to where the thread began
+ * @param legacy the same as earlier releases stored them, which knew only English reply prefixes;
+ *     only looked up
  */
-record ThreadKeys(ContentId mail, List<Long> mentioned) {
+record ThreadKeys(ContentId mail, List<Long> mentioned, List<Long> legacy) {
   /** Kept of each mail: its own identifier, its parent's, and that of the thread's beginning. */
   private static final int MAX_LINKS = 3;
 
@@ -31,17 +34,24 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
 
   ThreadKeys {
     mentioned = List.copyOf(mentioned);
+    legacy = List.copyOf(legacy);
   }
 
   /**
    * @param references the value of the References field, empty if there is none
    */
   static ThreadKeys of(ContentId mail, MessageEnvelope envelope, String references) {
-    String subject =
-        BaseSubject.of(envelope.subject().orElse(""))
-            .text()
-            .transform(text -> SPACE.matcher(text).replaceAll(""))
-            .transform(Unicode::toLowerCase);
+    String base = BaseSubject.of(envelope.subject().orElse("")).text();
+    String subject = ThreadSubject.of(base);
+    return new ThreadKeys(
+        mail,
+        keys(mail, envelope, references, subject),
+        subject.equals(base) ? List.of() : keys(mail, envelope, references, base));
+  }
+
+  private static List<Long> keys(
+      ContentId mail, MessageEnvelope envelope, String references, String text) {
+    String subject = Unicode.toLowerCase(SPACE.matcher(text).replaceAll(""));
     Set<Long> mentioned = new LinkedHashSet<>();
     envelope.messageId().stream()
         .flatMap(field -> ReferencesThreader.ids(field).stream().limit(1))
@@ -56,12 +66,12 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
     for (int i = earlier.size() - 1; i >= 0; i--) {
       mentioned.add(hash(earlier.get(i), subject));
     }
-    return new ThreadKeys(mail, new ArrayList<>(mentioned));
+    return List.copyOf(mentioned);
   }
 
   /** Of a mail whose content is gone: it is a thread of its own. */
   static ThreadKeys ofMissingContent(ContentId mail) {
-    return new ThreadKeys(mail, List.of(hash(mail.toString(), "")));
+    return new ThreadKeys(mail, List.of(hash(mail.toString(), "")), List.of());
   }
 
   private static long hash(String id, String subject) {
@@ -72,7 +82,7 @@ record ThreadKeys(ContentId mail, List<Long> mentioned) {
   /** Puts the mail into the thread of who mentions the same, or into a new one. */
   ThreadAssignment assignThread(ThreadLinkTable links) {
     long thread = mentioned.get(mentioned.size() - 1);
-    for (long key : mentioned) {
+    for (long key : Iterables.concat(mentioned, legacy)) {
       OptionalLong found = links.find(key);
       if (found.isPresent()) {
         thread = found.getAsLong();
