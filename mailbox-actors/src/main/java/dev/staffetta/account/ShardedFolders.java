@@ -8,27 +8,38 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** {@link Folders} over the {@link Account} entities. */
 public final class ShardedFolders implements Folders {
+  /** The previous release cannot read an account that has a folder with one of these. */
+  private static final Set<SpecialUse> NEW_USES =
+      Set.of(SpecialUse.IMPORTANT, SpecialUse.MEMOS, SpecialUse.SCHEDULED, SpecialUse.SNOOZED);
+
   private final EntitySharding shards;
+  private final RollingUpgradeGate upgrade;
   private final Function<MailboxId, CompletionStage<Boolean>> closing;
 
   /**
    * @param closing deletes a mailbox if nothing is in it, and says whether it has
    */
   public ShardedFolders(
-      EntitySharding shards, Function<MailboxId, CompletionStage<Boolean>> closing) {
+      EntitySharding shards,
+      RollingUpgradeGate upgrade,
+      Function<MailboxId, CompletionStage<Boolean>> closing) {
     this.shards = shards;
+    this.upgrade = upgrade;
     this.closing = closing;
   }
 
@@ -41,8 +52,12 @@ public final class ShardedFolders implements Folders {
   public CompletionStage<MailboxId> create(
       AccountId account, String name, Optional<SpecialUse> use) {
     ContentId operation = ContentId.random();
-    return shards.ask(
-        entity(account), replyTo -> new AccountCommand.CreateFolder(operation, name, use, replyTo));
+    return gated(
+        use,
+        () ->
+            shards.ask(
+                entity(account),
+                replyTo -> new AccountCommand.CreateFolder(operation, name, use, replyTo)));
   }
 
   @Override
@@ -114,10 +129,13 @@ public final class ShardedFolders implements Folders {
   @Override
   public CompletionStage<Void> setUseAndSortOrder(
       AccountId account, String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
-    return done(
-        shards.ask(
-            entity(account),
-            replyTo -> new AccountCommand.ArrangeFolder(name, use, sortOrder, replyTo)));
+    return gated(
+        use,
+        () ->
+            done(
+                shards.ask(
+                    entity(account),
+                    replyTo -> new AccountCommand.ArrangeFolder(name, use, sortOrder, replyTo))));
   }
 
   @Override
@@ -130,6 +148,11 @@ public final class ShardedFolders implements Folders {
   public CompletionStage<Void> unsubscribe(AccountId account, String name) {
     return done(
         shards.ask(entity(account), replyTo -> new AccountCommand.Unsubscribe(name, replyTo)));
+  }
+
+  private <T> CompletionStage<T> gated(
+      Optional<SpecialUse> use, Supplier<CompletionStage<T>> change) {
+    return use.filter(NEW_USES::contains).isPresent() ? upgrade.orRefuse(change) : change.get();
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {

@@ -144,6 +144,7 @@ final class MailSystemWiring implements AutoCloseable {
     this.folders =
         new ShardedFolders(
             shards,
+            new RollingUpgradeGate(system),
             mailbox ->
                 shards.ask(
                     shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),

@@ -2,6 +2,12 @@ package dev.staffetta.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.account.ShardedFolders;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.Folders;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,6 +30,13 @@ class RollingUpgradeGateTest {
       ActorClusterFixture.join(old, upgraded);
       Awaitility.await().until(() -> !upgrade.isDone());
       assertThat(upgrade.orRefuse(() -> CompletableFuture.completedStage("done")))
+          .isCompletedExceptionally();
+      // Without shards: nothing may reach the account.
+      Folders folders = new ShardedFolders(null, upgrade, null);
+      AccountId alice = new AccountId("alice@example.com");
+      Optional<SpecialUse> important = Optional.of(SpecialUse.IMPORTANT);
+      assertThat(folders.create(alice, "A", important)).isCompletedExceptionally();
+      assertThat(folders.setUseAndSortOrder(alice, "A", important, OptionalInt.empty()))
           .isCompletedExceptionally();
       assertThat(upgrade.hasEntities("New")).isFalse();
       assertThat(upgrade.hasEntities("Mailbox")).isTrue();

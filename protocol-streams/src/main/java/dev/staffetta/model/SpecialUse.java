@@ -6,7 +6,13 @@ public enum SpecialUse {
   DRAFTS("\\Drafts"),
   JUNK("\\Junk"),
   SENT("\\Sent"),
-  TRASH("\\Trash");
+  TRASH("\\Trash"),
+  /** RFC 8457. */
+  IMPORTANT("\\Important"),
+  /** This and the following are labels for clients: the server moves no mail in or out. */
+  MEMOS("\\Memos"),
+  SCHEDULED("\\Scheduled"),
+  SNOOZED("\\Snoozed");
 
   private final String attribute;
 

@@ -123,6 +123,7 @@ final class MailboxJsonWriter {
                   case ARCHIVE -> 40;
                   case JUNK -> 50;
                   case TRASH -> 60;
+                  case IMPORTANT, MEMOS, SCHEDULED, SNOOZED -> 70;
                 })
         .orElse(100);
   }

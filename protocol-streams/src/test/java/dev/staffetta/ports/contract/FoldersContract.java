@@ -11,6 +11,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Mailboxes.Access;
 import dev.staffetta.ports.SpooledMessage;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -30,7 +31,12 @@ public interface FoldersContract extends PortsUnderTest {
     FolderTree tree = tree(account);
     assertThat(tree.mailbox("inbox")).contains(MailboxId.inboxOf(account));
     assertThat(tree.folders().values().stream().flatMap(f -> f.use().stream()))
-        .containsExactlyInAnyOrder(SpecialUse.values());
+        .containsExactlyInAnyOrder(
+            SpecialUse.ARCHIVE,
+            SpecialUse.DRAFTS,
+            SpecialUse.JUNK,
+            SpecialUse.SENT,
+            SpecialUse.TRASH);
     assertThat(tree.subscriptions()).containsAll(tree.folders().keySet());
   }
 
@@ -284,5 +290,14 @@ public interface FoldersContract extends PortsUnderTest {
 
   private FolderTree tree(AccountId account) {
     return await(folders().tree(account));
+  }
+
+  @Test
+  default void aFolderMayHaveAnySpecialUse() {
+    AccountId account = newAccount();
+    for (SpecialUse use : EnumSet.range(SpecialUse.IMPORTANT, SpecialUse.SNOOZED)) {
+      folders().create(account, use.name(), Optional.of(use)).toCompletableFuture().join();
+      assertThat(tree(account).folders().get(use.name()).use()).contains(use);
+    }
   }
 }
