@@ -149,14 +149,18 @@ final class SendingMailTest {
 
   @Test
   void whatWaitsCanBeTakenBack() throws Exception {
-    JsonNode responses = send("never", "{'HOLDFOR':'3000'}");
+    JsonNode responses = send("never", "{'holdFor':'3000'}");
     JsonNode submitted = responses.at("/2/1/created/s");
     assertThat(submitted.path("undoStatus").asText()).as("%s", responses).isEqualTo("pending");
     String cancel =
         "[['EmailSubmission/set',{'accountId':'%s','update':{'"
             + id(submitted)
             + "':{'undoStatus':'canceled'}}},'0']]";
+    String pending =
+        "[['EmailSubmission/query',{'accountId':'%s','filter':{'undoStatus':'pending'}},'0']]";
+    assertThat(call(pending).at("/0/1/ids")).contains(submitted.get("id"));
     assertThat(call(cancel).at("/0/1/updated").has(id(submitted))).isTrue();
+    assertThat(call(pending).at("/0/1/ids")).doesNotContain(submitted.get("id"));
     assertThat(call(cancel).at("/0/1/notUpdated/" + id(submitted) + "/type").asText())
         .isEqualTo("cannotUnsend");
     assertThat(bobHas("never")).isFalse();

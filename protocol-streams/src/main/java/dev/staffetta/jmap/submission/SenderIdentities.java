@@ -2,6 +2,8 @@ package dev.staffetta.jmap.submission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.hash.Hashing;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
@@ -9,12 +11,16 @@ import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Aliases.Alias;
+import dev.staffetta.smtp.message.SenderAuthorization;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
@@ -45,20 +51,28 @@ record SenderIdentities(Map<String, ObjectNode> all) {
             (aliases, note) -> of(addresses(account, aliases), read(note)));
   }
 
+  /** The account's address, and the aliases that lead to it, also through other aliases. */
   private static List<String> addresses(AccountId account, List<Alias> aliases) {
-    List<String> addresses = new ArrayList<>();
-    addresses.add(account.address());
+    ListMultimap<String, Alias> byTarget = ArrayListMultimap.create();
     for (Alias alias : aliases) {
-      if (alias.targets().stream().anyMatch(target -> isOwn(target, account))) {
-        addresses.add(alias.address().toString());
+      for (MailAddress target : alias.targets()) {
+        byTarget.put(
+            SenderAuthorization.isOwn(target, account) ? account.address() : folded(target), alias);
       }
     }
-    return addresses;
+    Set<String> addresses = new LinkedHashSet<>(List.of(account.address()));
+    Deque<String> targets = new ArrayDeque<>(addresses);
+    while (!targets.isEmpty()) {
+      for (Alias alias : byTarget.removeAll(targets.remove())) {
+        addresses.add(alias.address().toString());
+        targets.add(folded(alias.address()));
+      }
+    }
+    return List.copyOf(addresses);
   }
 
-  private static boolean isOwn(MailAddress target, AccountId account) {
-    return target.domain().equals(account.domain())
-        && AccountId.fold(target.localPart()).equals(account.localPart());
+  private static String folded(MailAddress address) {
+    return AccountId.fold(address.localPart()) + "@" + address.domain();
   }
 
   private static SenderIdentities of(List<String> addresses, ObjectNode set) {

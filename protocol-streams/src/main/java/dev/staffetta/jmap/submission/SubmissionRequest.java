@@ -13,10 +13,12 @@ import dev.staffetta.smtp.submission.DirectSubmission;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,8 +29,13 @@ import java.util.stream.Stream;
  * (RFC 8621 7).
  *
  * @param recipients each once
+ * @param parameters of the sender, by upper-case name
  */
-record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instant sendAt) {
+record SubmissionRequest(
+    MailAddress sender,
+    Set<MailAddress> recipients,
+    Instant sendAt,
+    Map<String, String> parameters) {
   /** What is wrong with what a client wants sent. */
   static final class InvalidSubmissionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -54,7 +61,8 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
       ObjectNode wanted, ObjectNode identity, MessageEnvelope mail, Instant now) {
     JsonNode envelope = wanted.path("envelope");
     if (envelope.isMissingNode() || envelope.isNull()) {
-      return new SubmissionRequest(address(identity.path("email").asText()), addressees(mail), now);
+      return new SubmissionRequest(
+          address(identity.path("email").asText()), addressees(mail), now, Map.of());
     }
     List<String> texts = new ArrayList<>();
     for (JsonNode each : envelope.path("rcptTo")) {
@@ -62,8 +70,12 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
       texts.add(each.path("email").asText());
     }
     JsonNode from = envelope.path("mailFrom");
+    Map<String, String> parameters = parameters(from, Set.of("HOLDFOR", "HOLDUNTIL"));
     return new SubmissionRequest(
-        address(from.path("email").asText()), recipients(texts), sendAt(from, now));
+        address(from.path("email").asText()),
+        recipients(texts),
+        sendAt(parameters, now),
+        parameters);
   }
 
   /** Everybody whom the header names. */
@@ -109,14 +121,18 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
   }
 
   /** RFC 4865 3: HOLDFOR seconds, or HOLDUNTIL a time. */
-  private static Instant sendAt(JsonNode from, Instant now) {
-    Map<String, String> parameters = parameters(from, Set.of("HOLDFOR", "HOLDUNTIL"));
+  private static Instant sendAt(Map<String, String> parameters, Instant now) {
+    if (parameters.size() > 1) {
+      throw new InvalidSubmissionException(invalid("HOLDFOR and HOLDUNTIL exclude each other"));
+    }
     Instant sendAt = now;
     try {
       if (parameters.containsKey("HOLDFOR")) {
-        sendAt = now.plusSeconds(Integer.parseUnsignedInt(parameters.get("HOLDFOR")));
+        sendAt =
+            now.plusSeconds(
+                Integer.toUnsignedLong(Integer.parseUnsignedInt(parameters.get("HOLDFOR"))));
       } else if (parameters.containsKey("HOLDUNTIL")) {
-        sendAt = Instant.parse(parameters.get("HOLDUNTIL"));
+        sendAt = Instant.parse(parameters.get("HOLDUNTIL")).truncatedTo(ChronoUnit.SECONDS);
       }
     } catch (NumberFormatException | DateTimeParseException e) {
       throw new InvalidSubmissionException(
@@ -135,10 +151,14 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
   private static Map<String, String> parameters(JsonNode address, Set<String> known) {
     Map<String, String> parameters = new HashMap<>();
     for (Map.Entry<String, JsonNode> each : address.path("parameters").properties()) {
-      if (!known.contains(each.getKey())) {
+      // RFC 5321 2.4: names are case-insensitive.
+      String name = each.getKey().toUpperCase(Locale.ROOT);
+      if (!known.contains(name)) {
         throw new InvalidSubmissionException(invalid("unsupported parameter " + each.getKey()));
       }
-      parameters.put(each.getKey(), each.getValue().asText());
+      if (parameters.put(name, each.getValue().asText()) != null) {
+        throw new InvalidSubmissionException(invalid(name + " is given twice"));
+      }
     }
     return parameters;
   }
@@ -154,7 +174,11 @@ record SubmissionRequest(MailAddress sender, Set<MailAddress> recipients, Instan
   /** The envelope as it is noted. */
   ObjectNode envelope() {
     ObjectNode envelope = JmapJson.object();
-    envelope.putObject("mailFrom").put("email", sender.toString()).putNull("parameters");
+    ObjectNode from =
+        envelope.putObject("mailFrom").put("email", sender.toString()).putNull("parameters");
+    if (!parameters.isEmpty()) {
+      parameters.forEach(from.putObject("parameters")::put);
+    }
     ArrayNode to = envelope.putArray("rcptTo");
     recipients.forEach(each -> to.addObject().put("email", each.toString()).putNull("parameters"));
     return envelope;

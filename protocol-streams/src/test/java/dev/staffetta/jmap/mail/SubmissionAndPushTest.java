@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.model.MailAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -198,5 +199,50 @@ class SubmissionAndPushTest {
     }
     assertThat(devices("PushSubscription/get", "").at("/list/0/types"))
         .isEqualTo(json("[\"Email\"]"));
+  }
+
+  @Test
+  void aliasesThatLeadToTheAccountAreIdentities() {
+    String state = call("Identity/get", "").get("state").asText();
+    alice.memory().addAccount("bob@example.com", "secret");
+    alias("info", "alice");
+    alias("sales", "info");
+    alias("other", "bob");
+    assertThat(call("Identity/get", "").findValuesAsText("email"))
+        .containsExactly("alice@example.com", "info@example.com", "sales@example.com");
+    assertThat(call("Identity/changes", ", 'sinceState': '%s'".formatted(state)).get("created"))
+        .hasSize(2);
+  }
+
+  private void alias(String name, String target) {
+    alice
+        .memory()
+        .directory()
+        .addAlias(
+            new MailAddress(name, "example.com"), List.of(new MailAddress(target, "example.com")))
+        .toCompletableFuture()
+        .join();
+  }
+
+  @Test
+  void anIdentityKeepsItsNameAddressesAndSignatures() {
+    String values =
+        "{'name': 'Alice', 'replyTo': [{'name': null, 'email': 'r@example.org'}], 'bcc': [{'name': 'B', 'email': 'b@example.org'}], 'textSignature': 'A', 'htmlSignature': '<b>A</b>'}";
+    String state =
+        call("Identity/set", ", 'update': {'%s': %s}".formatted(identity(), values))
+            .get("oldState")
+            .asText();
+    ObjectNode stored = (ObjectNode) call("Identity/get", "").at("/list/0");
+    assertThat(
+            stored
+                .remove(List.of("id", "email", "mayDelete"))
+                .equals(json(values.replace('\'', '"'))))
+        .as("%s", stored)
+        .isTrue();
+    assertThat(
+            call("Identity/changes", ", 'sinceState': '%s'".formatted(state))
+                .at("/updated/0")
+                .asText())
+        .isEqualTo(identity());
   }
 }

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** RFC 8621 7 and 7.5. */
 class SubmissionRequestTest {
@@ -64,5 +66,38 @@ class SubmissionRequestTest {
                     "To: b@example.com")
                 .type())
         .isEqualTo("noRecipients");
+  }
+
+  private static String held(String parameters) {
+    return "{'envelope': {'mailFrom': {'email': 'alice@example.com', 'parameters': {"
+        + parameters
+        + "}}, 'rcptTo': [{'email': 'b@example.com'}]}}";
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'holdFor': '600'",
+        "'HOLDFOR': 600",
+        "'holdUntil': '2026-01-02T04:14:05.250+01:00'"
+      })
+  void theHoldParametersHaveNoCase(String parameters) {
+    SubmissionRequest request = read(held(parameters), "To: b@example.com");
+    assertThat(request.sendAt()).isEqualTo(NOW.plusSeconds(600));
+    assertThat(request.envelope().at("/mailFrom/parameters")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'holdFor': '4294967295'",
+        "'holdFor': '-1'",
+        "'holdFor': null",
+        "'holdFor': '1', 'HOLDFOR': '2'",
+        "'holdFor': '1', 'holdUntil': '2026-01-03T00:00:00Z'",
+        "'holdUntil': '2027-01-01T00:00:00Z'"
+      })
+  void aHoldThatCannotBeKeptIsRefused(String parameters) {
+    assertThat(error(held(parameters), "To: b@example.com").type()).isEqualTo("invalidProperties");
   }
 }
