@@ -85,9 +85,12 @@ final class HttpLayers {
   HttpLayers(ActorSystem system, WebSettings settings) {
     this.system = system;
     this.headerTimeout = settings.headerTimeout();
-    ServerSettings defaults =
+    ServerSettings http =
         ServerSettings.create(
             ConfigFactory.parseMap(LIMITS)
+                // RequestTimeout does this for both versions of HTTP.
+                .withValue(
+                    "pekko.http.server.request-timeout", ConfigValueFactory.fromAnyRef("infinite"))
                 // Each connection would have a copy of what all know of header fields, with the
                 // passwords
                 // that came on it.
@@ -100,12 +103,6 @@ final class HttpLayers {
                     ConfigValueFactory.fromAnyRef(
                         settings.idleTimeout().dividedBy(2).toMillis() + "ms"))
                 .withFallback(system.settings().config()));
-    ServerSettings http =
-        defaults.withTimeouts(
-            defaults
-                .getTimeouts()
-                .withRequestTimeout(
-                    scala.jdk.javaapi.DurationConverters.toScala(settings.requestTimeout())));
     this.http1 = Http.get(system).serverLayer(http).atop(WITHOUT_TLS);
     this.http2 = http2(http);
   }

@@ -71,9 +71,12 @@ public final class WebService implements SessionFactory {
             2 * context.settings().jmap().maxUploadSizeInBytes(),
             settings.headerTimeout(),
             Materializer.matFromSystem(context.system()));
+    RequestTimeout timeout =
+        new RequestTimeout(settings.requestTimeout(), Materializer.matFromSystem(context.system()));
     Function<HttpRequest, CompletionStage<HttpResponse>> answers =
         new Cors(settings.origins())
-            .around(new RootRoute(context, routes).route().handler(context.system()));
+            .around(
+                timeout.around(new RootRoute(context, routes).route().handler(context.system())));
     return new WebService(
         settings,
         new HttpLayers(context.system().classicSystem(), settings),
