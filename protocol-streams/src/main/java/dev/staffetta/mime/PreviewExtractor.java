@@ -1,5 +1,8 @@
 package dev.staffetta.mime;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jsoup.Jsoup;
@@ -20,6 +23,8 @@ public final class PreviewExtractor {
    */
   private static final int HTML_IN_BYTES = 64 * 1024;
 
+  private static final int MAX_CANDIDATES = 8;
+
   private static final int COMBINING_GRAPHEME_JOINER = 0x34f;
 
   private static final String QUOTATIONS = "blockquote, .gmail_quote";
@@ -39,27 +44,31 @@ public final class PreviewExtractor {
    * choice, not the HTML. Empty: there is none, as in encrypted mail.
    */
   public static Optional<BodyPart> textOf(BodyPart message) {
-    boolean isChoice = message.type().is("multipart", "alternative");
+    List<BodyPart> texts = candidates(message);
+    // Without reading it, a text of two octets cannot be told from an empty line.
+    return texts.stream()
+        .filter(text -> text.bodySize() > "\r\n".length())
+        .findFirst()
+        .or(() -> texts.stream().findFirst());
+  }
+
+  /** The first few parts that may give a preview, in the order in which to try them. */
+  public static List<BodyPart> candidates(BodyPart message) {
     if (!(message.contained() instanceof BodyPart.Parts multipart)) {
-      return Optional.of(message).filter(PreviewExtractor::isText);
+      return isText(message) ? List.of(message) : List.of();
     }
-    // Each part is visited once: a second pass for the fallback would double the work at every
-    // level.
-    Optional<BodyPart> fallback = Optional.empty();
-    for (BodyPart part : multipart.parts()) {
-      Optional<BodyPart> text = textOf(part);
-      if (text.isPresent() && !(isChoice && isHtml(text.get()))) {
-        return text;
-      }
-      fallback = fallback.or(() -> text);
+    List<BodyPart> texts = new ArrayList<>();
+    multipart.parts().forEach(part -> texts.addAll(candidates(part)));
+    if (message.type().is("multipart", "alternative")) {
+      texts.sort(Comparator.comparing(PreviewExtractor::isHtml));
     }
-    return fallback;
+    return List.copyOf(texts.subList(0, Math.min(texts.size(), MAX_CANDIDATES)));
   }
 
   private static boolean isText(BodyPart part) {
     return (part.type().is("text", "plain") || isHtml(part))
         && part.disposition().filter(shown -> shown.type().equals("attachment")).isEmpty()
-        && part.bodySize() > "\r\n".length()
+        && part.bodySize() > 0
         && TransferDecoder.isKnown(part.encoding());
   }
 

@@ -1,7 +1,6 @@
 package dev.staffetta.jmap.mail;
 
 import dev.staffetta.mime.BodyPart;
-import dev.staffetta.mime.ContentDisposition;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.MimeParameter;
 import java.util.ArrayList;
@@ -27,15 +26,25 @@ public record EmailBodyPartLists(
     return new EmailBodyPartLists(sorter.text, sorter.html, sorter.attachments);
   }
 
-  /** Whether there is something to be downloaded. */
+  /**
+   * Whether there is something to be downloaded. Apple Mail marks documents and photos as inline,
+   * so the disposition alone does not tell.
+   */
   public boolean hasAttachment() {
-    return attachments.stream()
-        .anyMatch(
-            part ->
-                part.disposition()
-                    .map(ContentDisposition::type)
-                    .filter(type -> type.equals("inline"))
-                    .isEmpty());
+    return attachments.stream().anyMatch(part -> !isInline(part) || isFile(part))
+        || htmlBody.stream().anyMatch(part -> isMedia(part) && isFile(part));
+  }
+
+  private static boolean isInline(BodyPart part) {
+    return part.disposition().filter(shown -> shown.type().equals("inline")).isPresent();
+  }
+
+  /** Whether an inline part is a file, and not a signature or something that the HTML embeds. */
+  private static boolean isFile(BodyPart part) {
+    if (isMedia(part) || part.type().is("text") || part.type().is("application", "octet-stream")) {
+      return nameOf(part).isPresent() && part.id().isEmpty() && part.location().isEmpty();
+    }
+    return !part.type().subtype().endsWith("-signature");
   }
 
   /** The name that a part is to be saved under. */

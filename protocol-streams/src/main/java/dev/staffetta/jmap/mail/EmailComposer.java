@@ -68,6 +68,10 @@ final class EmailComposer {
   private final String domain;
   private final StringBuilder header = new StringBuilder();
   private final Set<String> fields = new HashSet<>();
+
+  /** Of these, the ones given as an empty list, which are not written. */
+  private final Set<String> omitted = new HashSet<>();
+
   private final List<Segment> pieces = new ArrayList<>();
 
   /** Where the client gave each part, for what is said of it. */
@@ -100,16 +104,16 @@ final class EmailComposer {
       }
       field(name, entry.getValue(), header, fields, "");
     }
-    if (!fields.contains("date")) {
+    if (!hasField("date")) {
       header
           .append("Date: ")
           .append(HeaderComposer.DATE.format(now.atOffset(ZoneOffset.UTC)))
           .append("\r\n");
     }
-    if (!fields.contains("message-id")) {
+    if (!hasField("message-id")) {
       header.append("Message-ID: <").append(id).append('@').append(domain).append(">\r\n");
     }
-    if (!fields.contains("mime-version")) {
+    if (!hasField("mime-version")) {
       header.append("MIME-Version: 1.0\r\n");
     }
     part(structure(), header, new HashSet<>(fields), 0);
@@ -142,7 +146,15 @@ final class EmailComposer {
       throw SetErrorException.invalid("a header field is given twice", part + name);
     }
     reserve((long) fieldName.length() * (field.get().isAll() ? value.size() : 1));
-    to.append(HeaderComposer.compose(part + name, field.get(), value));
+    String composed = HeaderComposer.compose(part + name, field.get(), value);
+    if (composed.isEmpty() && !isOfPart) {
+      omitted.add(fieldName);
+    }
+    to.append(composed);
+  }
+
+  private boolean hasField(String name) {
+    return fields.contains(name) && !omitted.contains(name);
   }
 
   /** Counts what a short request can repeat many times, before it is copied. */
@@ -210,20 +222,22 @@ final class EmailComposer {
 
   private Optional<JsonNode> only(String list, String type) {
     JsonNode parts = email.path(list);
-    if (parts.isMissingNode() || parts.isNull()) {
+    if (parts.isMissingNode() || parts.isNull() || (parts.isArray() && parts.isEmpty())) {
       return Optional.empty();
     }
     if (!parts.isArray()
         || parts.size() != 1
         || !parts.get(0).isObject()
-        || !parts.get(0).path("type").asText(type).equalsIgnoreCase(type)) {
+        || !PartContentType.named(parts.get(0).path("type").asText(type))
+            .name()
+            .equalsIgnoreCase(type)) {
       throw SetErrorException.invalid("must be a single part of type " + type, list);
     }
     ObjectNode part = parts.get(0).deepCopy();
     paths.put(part, list + "/0");
     // A field of its own says it as well.
     boolean hasField = part.properties().stream().anyMatch(each -> isContentType(each.getKey()));
-    return Optional.of(hasField ? part : part.put("type", type));
+    return Optional.of(hasField || part.hasNonNull("type") ? part : part.put("type", type));
   }
 
   /** One part is what it is. */
@@ -326,7 +340,9 @@ final class EmailComposer {
   }
 
   private void blob(JsonNode part, PartContentType type, StringBuilder begun) {
-    begun.append("Content-Type: ").append(type.without("boundary"));
+    begun
+        .append("Content-Type: ")
+        .append(type.without(part.hasNonNull("charset") ? "charset" : "boundary"));
     if (part.hasNonNull("charset")) {
       begun
           .append("; charset=")

@@ -59,7 +59,8 @@ final class HeaderComposer {
           case URLS -> " " + String.join("," + FOLD, inAngles(property, value));
           case DATE -> " " + date(property, text(property, value));
         };
-    return field.field() + ":" + text + "\r\n";
+    // An empty list means no field: RFC 5322 3.6 requires at least one address or id.
+    return value.isArray() && text.isBlank() ? "" : field.field() + ":" + text + "\r\n";
   }
 
   private static String text(String property, JsonNode value) {
@@ -127,7 +128,9 @@ final class HeaderComposer {
       if (!one.isObject() || email.indexOf('<') >= 0 || email.indexOf('>') >= 0) {
         throw SetErrorException.invalid("must be a list of addresses", property);
       }
-      addresses.add(name.isEmpty() ? email : phrase(name) + " <" + email + ">");
+      if (!name.isEmpty() || !email.isEmpty()) {
+        addresses.add(name.isEmpty() ? email : phrase(name) + " <" + email + ">");
+      }
     }
     return addresses;
   }
@@ -154,6 +157,7 @@ final class HeaderComposer {
       String name = oneLine(group.path("name").asText(""));
       groups.add(name.isEmpty() ? members : phrase(name) + ": " + members + ";");
     }
+    groups.removeIf(String::isEmpty);
     return String.join("," + FOLD, groups);
   }
 

@@ -89,7 +89,10 @@ enum HeaderParsedForm {
         !name.equals(StandardFields.LIST_ID)
             && (StandardFields.OTHERS.contains(name)
                 || Arrays.stream(values()).anyMatch(form -> form.fields.contains(name)));
-    return this == RAW || fields.contains(name) || !isDefined;
+    // RFC 8621 4.1.2.2 forbids this, but Twake Mail lists no mail without it.
+    boolean isTolerated =
+        this == TEXT && (URLS.fields.contains(name) || StandardFields.OTHERS.contains(name));
+    return this == RAW || fields.contains(name) || !isDefined || isTolerated;
   }
 
   /** A field's value in this form. */

@@ -15,8 +15,17 @@ import org.apache.pekko.util.ByteString;
  * @param name such as {@code text/plain}
  */
 record PartContentType(String name, List<MimeParameter> parameters) {
-  static PartContentType named(String name) {
-    return new PartContentType(name, List.of());
+  /**
+   * What the {@code type} property says. RFC 8621 has no parameters there, but clients send them.
+   */
+  static PartContentType named(String type) {
+    int semicolon = type.indexOf(';');
+    if (semicolon < 0 || type.chars().anyMatch(Character::isISOControl)) {
+      return new PartContentType(type, List.of());
+    }
+    return new PartContentType(
+        type.substring(0, semicolon).strip(),
+        of("Content-Type: text/plain" + type.substring(semicolon)).parameters());
   }
 
   /** What a field says, with its name and line end. */
@@ -29,6 +38,10 @@ record PartContentType(String name, List<MimeParameter> parameters) {
   }
 
   boolean isValid() {
+    return isValidName(name);
+  }
+
+  static boolean isValidName(String name) {
     return name.matches("[A-Za-z0-9!#$&^_.+-]+/[A-Za-z0-9!#$&^_.+-]+");
   }
 
