@@ -16,6 +16,7 @@ import com.typesafe.config.Config;
  * @param maxConcurrentUploads of one account on one node at a time
  * @param maxUploadedInBytes by one account on one node within an hour
  * @param maxMailboxDepth levels of an account's folders, whatever made them
+ * @param maxMessageSizeInBytes of a message that is sent
  */
 public record JmapSettings(
     int maxRequestSizeInBytes,
@@ -27,9 +28,13 @@ public record JmapSettings(
     long maxUploadSizeInBytes,
     int maxConcurrentUploads,
     long maxUploadedInBytes,
-    int maxMailboxDepth) {
+    int maxMailboxDepth,
+    long maxMessageSizeInBytes) {
   private static final int MIN_REQUEST_IN_BYTES = 64 * 1024;
   private static final int MAX_REQUEST_IN_BYTES = 100 << 20;
+
+  /** Of a message, the room that is kept for its header and text. */
+  private static final long TEXT_RESERVE_IN_BYTES = 2 << 20;
 
   public JmapSettings {
     if (maxRequestSizeInBytes < MIN_REQUEST_IN_BYTES
@@ -64,8 +69,9 @@ public record JmapSettings(
    * Reads the section.
    *
    * @param maxMailboxDepth what the section {@code accounts} says of it
+   * @param maxMessageSizeInBytes from the section {@code smtp}
    */
-  public static JmapSettings from(Config section, int maxMailboxDepth) {
+  public static JmapSettings from(Config section, int maxMailboxDepth, long maxMessageSizeInBytes) {
     return new JmapSettings(
         (int) Math.min(Integer.MAX_VALUE, section.getBytes("max-request-size")),
         (int) Math.min(Integer.MAX_VALUE, section.getBytes("max-response-size")),
@@ -76,6 +82,16 @@ public record JmapSettings(
         section.getBytes("max-upload-size"),
         section.getInt("max-concurrent-uploads"),
         section.getBytes("max-upload-bytes-per-hour"),
-        maxMailboxDepth);
+        maxMailboxDepth,
+        maxMessageSizeInBytes);
+  }
+
+  /**
+   * The total size of attachments with which a message can still be saved and sent. Base64 turns 57
+   * bytes into a line of 78.
+   */
+  public long maxAttachmentsSizeInBytes() {
+    long message = Math.min(maxUploadSizeInBytes, maxMessageSizeInBytes);
+    return (message - Math.min(TEXT_RESERVE_IN_BYTES, message / 8)) / 78 * 57;
   }
 }

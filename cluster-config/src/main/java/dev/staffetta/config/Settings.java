@@ -50,7 +50,9 @@ public record Settings(
         ImapSettings.from(staffetta.getConfig("imap")),
         WebSettings.from(staffetta.getConfig("web")),
         JmapSettings.from(
-            staffetta.getConfig("jmap"), staffetta.getInt("accounts.max-folder-depth")),
+            staffetta.getConfig("jmap"),
+            staffetta.getInt("accounts.max-folder-depth"),
+            staffetta.getBytes("smtp.max-message-size")),
         StoreSettings.from(staffetta.getConfig("store")),
         ClusterSettings.from(staffetta.getConfig("cluster")),
         AccountSettings.from(staffetta.getConfig("accounts")),

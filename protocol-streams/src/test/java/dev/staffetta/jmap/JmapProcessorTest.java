@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 final class JmapProcessorTest {
   private static final JmapSettings SETTINGS =
-      new JmapSettings(100_000, 200_000, 4, 40, 10, 10, 100_000, 4, 100_000, 30);
+      new JmapSettings(100_000, 200_000, 4, 40, 10, 10, 100_000, 4, 100_000, 30, 100_000);
   private static final JmapPorts NO_PORTS =
       new JmapPorts(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null);

@@ -239,7 +239,7 @@ class SieveAndVacationRequestsTest {
 
   private static JmapSettings settings() {
     return new JmapSettings(
-        10_000_000, 30_000_000, 4, 32, 500, 500, 50_000_000, 4, 100_000_000, 30);
+        10_000_000, 30_000_000, 4, 32, 500, 500, 50_000_000, 4, 100_000_000, 30, 50_000_000);
   }
 
   /** The responses to calls, which are written with ' for ". */

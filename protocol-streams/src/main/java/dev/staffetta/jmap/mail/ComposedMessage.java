@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
@@ -51,6 +52,7 @@ record ComposedMessage(List<Segment> pieces) {
     CompletionStage<List<Source<ByteString, NotUsed>>> all =
         CompletableFuture.completedStage(new ArrayList<>());
     List<String> missing = new ArrayList<>();
+    AtomicLong room = new AtomicLong(context.settings().maxAttachmentsSizeInBytes());
     for (Segment piece : pieces) {
       if (piece instanceof Text text) {
         all = all.thenApply(list -> plus(list, Source.single(text.bytes())));
@@ -65,7 +67,9 @@ record ComposedMessage(List<Segment> pieces) {
                     return list;
                   }
                   Source<ByteString, NotUsed> bytes = blob.get().bytes();
-                  return plus(list, wanted.isEncoded() ? base64(bytes) : bytes.concat(LINE_END));
+                  return plus(
+                      list,
+                      wanted.isEncoded() ? base64(within(room, bytes)) : bytes.concat(LINE_END));
                 });
       }
     }
@@ -85,6 +89,19 @@ record ComposedMessage(List<Segment> pieces) {
       List<Source<ByteString, NotUsed>> list, Source<ByteString, NotUsed> one) {
     list.add(one);
     return list;
+  }
+
+  /** Counts an attachment against the advertised limit (RFC 8621 1.3.1). */
+  private static Source<ByteString, NotUsed> within(
+      AtomicLong room, Source<ByteString, NotUsed> bytes) {
+    return bytes.map(
+        chunk -> {
+          if (room.addAndGet(-chunk.size()) < 0) {
+            throw new SetErrorException(
+                "tooLarge", "the attachments exceed maxSizeAttachmentsPerEmail");
+          }
+          return chunk;
+        });
   }
 
   private static Source<ByteString, NotUsed> base64(Source<ByteString, NotUsed> bytes) {

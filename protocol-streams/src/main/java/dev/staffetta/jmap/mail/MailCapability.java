@@ -27,7 +27,7 @@ public enum MailCapability implements JmapCapability {
     json.put("maxMailboxesPerEmail", MAX_MAILBOXES);
     json.put("maxMailboxDepth", settings.maxMailboxDepth());
     json.put("maxSizeMailboxName", MAX_NAME_LENGTH);
-    json.put("maxSizeAttachmentsPerEmail", settings.maxUploadSizeInBytes());
+    json.put("maxSizeAttachmentsPerEmail", settings.maxAttachmentsSizeInBytes());
     ArrayNode orders = json.putArray("emailQuerySortOptions");
     EmailQueryParser.ORDERS.keySet().stream().sorted().forEach(orders::add);
     return json.put("mayCreateTopLevelMailbox", true);

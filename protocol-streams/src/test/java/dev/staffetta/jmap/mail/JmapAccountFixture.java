@@ -64,6 +64,11 @@ final class JmapAccountFixture implements AutoCloseable {
 
   /** Whose contents are read through others. */
   JmapAccountFixture(UnaryOperator<ContentStore> through) {
+    this(through, 50_000_000);
+  }
+
+  /** With this limit on uploads and messages, in bytes. */
+  JmapAccountFixture(UnaryOperator<ContentStore> through, long maxSize) {
     JmapPorts ports =
         new JmapPorts(
             mail.accounts(),
@@ -81,7 +86,8 @@ final class JmapAccountFixture implements AutoCloseable {
             new MemorySenderListStore(),
             SystemMaterializer.get(system).materializer());
     JmapSettings settings =
-        new JmapSettings(10_000_000, 30_000_000, 4, 32, 500, 500, 50_000_000, 4, 100_000_000, 30);
+        new JmapSettings(
+            10_000_000, 30_000_000, 4, 32, 500, 500, maxSize, 4, 100_000_000, 30, maxSize);
     this.context =
         new JmapCallContext(
             account,
