@@ -20,13 +20,13 @@ import org.apache.pekko.util.ByteString;
 public final class UploadHandler {
   private final JmapSettings settings;
   private final JmapPorts ports;
-  private final UploadQuotaLimiter uploaded;
+  private final HourlyLimiter uploaded;
 
   /** Of one node, with one count of what each account has uploaded. */
   public UploadHandler(JmapSettings settings, JmapPorts ports) {
     this.settings = settings;
     this.ports = ports;
-    this.uploaded = new UploadQuotaLimiter(settings.maxUploadedInBytes());
+    this.uploaded = new HourlyLimiter(settings.maxUploadedInBytes());
   }
 
   /** What was uploaded. */

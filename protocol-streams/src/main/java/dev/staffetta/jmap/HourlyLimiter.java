@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how much each account has uploaded recently, since an upload occupies the store for an
- * hour whether or not it is used. Counted in memory, so the counts are lost when a node restarts.
+ * Limits how much of something, such as uploaded bytes, each account may use in an hour. Counted in
+ * memory, so the counts are lost when a node restarts.
  *
  * <p>Thread-safe: each method holds the lock briefly.
  */
-final class UploadQuotaLimiter {
+public final class HourlyLimiter {
   private static final long PERIOD = Duration.ofHours(1).toNanos();
 
   private final long most;
@@ -24,19 +24,19 @@ final class UploadQuotaLimiter {
   private Map<AccountId, Long> before = new HashMap<>();
   private long begin;
 
-  /** With so many bytes for each account in an hour. */
-  UploadQuotaLimiter(long most) {
+  /** With this amount for each account in an hour. */
+  public HourlyLimiter(long most) {
     this(most, System::nanoTime);
   }
 
-  UploadQuotaLimiter(long most, LongSupplier nanoTime) {
+  HourlyLimiter(long most, LongSupplier nanoTime) {
     this.most = most;
     this.nanoTime = nanoTime;
     this.begin = nanoTime.getAsLong();
   }
 
-  /** Counts an upload, if there is room for it. */
-  synchronized boolean tryAcquire(AccountId account, long bytes) {
+  /** Counts an amount, if there is room for it. */
+  public synchronized boolean tryAcquire(AccountId account, long amount) {
     long passed = nanoTime.getAsLong() - begin;
     if (passed >= PERIOD) {
       before = passed < 2 * PERIOD ? now : new HashMap<>();
@@ -44,10 +44,10 @@ final class UploadQuotaLimiter {
       begin = nanoTime.getAsLong();
     }
     long already = now.getOrDefault(account, 0L);
-    if (already + before.getOrDefault(account, 0L) + bytes > most) {
+    if (already + before.getOrDefault(account, 0L) + amount > most) {
       return false;
     }
-    now.put(account, already + bytes);
+    now.put(account, already + amount);
     return true;
   }
 }
