@@ -1,5 +1,6 @@
 package dev.staffetta.web;
 
+import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.blob.BlobResolver;
 import dev.staffetta.jmap.mail.EmailBlob;
 import dev.staffetta.model.AccountId;
@@ -60,7 +61,7 @@ final class JmapDownloadRoute extends JmapRoute {
 
   private CompletionStage<HttpResponse> bytes(
       AccountId account, String blobId, String name, ContentType type) {
-    return BlobResolver.open(context().ports(), account, blobId)
+    return BlobResolver.open(context().ports(), account, blobId, BlobReadBudget.unlimited())
         .thenApply(
             opened ->
                 opened

@@ -57,6 +57,7 @@ final class AccountIsolationTest {
           "JmapWebSocketRoute",
           "JmapUploadRoute",
           "JmapDownloadRoute",
+          "JmapUnsubscribeRoute",
           "JmapEventSourceRoute");
 
   /**
@@ -198,6 +199,26 @@ final class AccountIsolationTest {
         assertThat(bob.download(account, id).statusCode()).as(id).isEqualTo(404);
       }
     }
+  }
+
+  @Test
+  void onlyTheOwnerUnsubscribesByAnEmail() throws Exception {
+    List<Integer> ofOwner = new ArrayList<>();
+    for (String id : victim.ids()) {
+      ofOwner.add(unsubscribe(alice, alice.accountId(), id));
+      assertThat(unsubscribe(bob, bob.accountId(), id)).as(id).isEqualTo(404);
+      assertThat(unsubscribe(bob, alice.accountId(), id)).as(id).isEqualTo(404);
+    }
+    assertThat(ofOwner).as("her emails are found, and offer nothing").contains(409);
+  }
+
+  private static int unsubscribe(JmapUser user, String account, String id) throws Exception {
+    return user.web()
+        .send(
+            user.web()
+                .request("/jmap/unsubscribe/" + account + "/" + id)
+                .POST(HttpRequest.BodyPublishers.noBody()))
+        .statusCode();
   }
 
   @Test

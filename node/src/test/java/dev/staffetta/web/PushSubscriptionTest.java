@@ -9,7 +9,9 @@ import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.wire.TestCertificate;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -22,17 +24,23 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.Location;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A device hears of changes through a push service, here one on this machine (RFC 8620 7.2). */
+/**
+ * Requests from the node to a server on this machine: push messages (RFC 8620 7.2) and one-click
+ * unsubscription (RFC 8058).
+ */
 final class PushSubscriptionTest {
   private static final ActorSystem<Void> SYSTEM =
       ActorSystem.create(Behaviors.empty(), "push-service");
@@ -42,6 +50,9 @@ final class PushSubscriptionTest {
 
   /** By whom, as far as it was said. */
   private static final BlockingQueue<String> SENDERS = new LinkedBlockingQueue<>();
+
+  /** The requests to the same service in its role as a mailing list's server. */
+  private static final BlockingQueue<HttpRequest> TO_LIST = new LinkedBlockingQueue<>();
 
   @TempDir private static Path data;
   private static SSLContext authorities;
@@ -70,6 +81,9 @@ final class PushSubscriptionTest {
   }
 
   private static CompletionStage<HttpResponse> take(HttpRequest request) {
+    if (request.getUri().path().startsWith("/list")) {
+      return takeForList(request);
+    }
     SENDERS.add(request.getHeader("Authorization").map(HttpHeader::value).orElse(""));
     return request
         .entity()
@@ -155,5 +169,121 @@ final class PushSubscriptionTest {
     ObjectNode subscription = JmapJson.object().put("url", url.replace("/1", "/guarded"));
     assertThatThrownBy(() -> TestNode.await(service.send(subscription, JmapJson.object())))
         .hasStackTraceContaining("is not of the public network");
+  }
+
+  private static CompletionStage<HttpResponse> takeForList(HttpRequest request) {
+    return request
+        .toStrict(10_000, SYSTEM)
+        .thenApply(
+            whole -> {
+              TO_LIST.add(whole);
+              return request.getUri().path().endsWith("moved")
+                  ? HttpResponse.create()
+                      .withStatus(StatusCodes.TEMPORARY_REDIRECT)
+                      .addHeader(Location.create("/list/new"))
+                  : HttpResponse.create()
+                      .withEntity("done")
+                      .addHeader(RawHeader.create("Set-Cookie", "a=b"));
+            });
+  }
+
+  @Test
+  void oneClickUnsubscribePostsToTheSignedUrlOnly() throws Exception {
+    node.addAccount("reader@example.com", TestNode.PASSWORD);
+    WebClient client =
+        WebClient.of(node, data, HttpClient.Version.HTTP_1_1)
+            .as("reader@example.com", TestNode.PASSWORD);
+    String account =
+        WebClient.json(client.send(client.request("/jmap/session")))
+            .path("accounts")
+            .fieldNames()
+            .next();
+    String signed = importListMail(client, account, "pass", "/list/u?t=a%2Bb");
+    assertThat(
+            mailCall(
+                    client,
+                    account,
+                    "Email/get",
+                    "'ids':['" + signed + "'],'properties':['oneClickUnsubscribe']")
+                .at("/list/0/oneClickUnsubscribe/host")
+                .asText())
+        .isEqualTo("localhost");
+
+    assertThat(unsubscribe(client, account, importListMail(client, account, "fail", "/list/u")))
+        .isEqualTo(409);
+    assertThat(TO_LIST).isEmpty();
+    assertThat(unsubscribe(client, account, importListMail(client, account, "pass", "/list/moved")))
+        .isEqualTo(502);
+    assertThat(unsubscribe(client, account, signed)).isEqualTo(204);
+
+    assertThat(TO_LIST)
+        .map(request -> request.getUri().toRelative().toString())
+        .containsExactly("/list/moved", "/list/u?t=a%2Bb");
+    assertThat(TO_LIST)
+        .allSatisfy(
+            request -> {
+              assertThat(request.method().name()).isEqualTo("POST");
+              assertThat(request.getHeaders())
+                  .map(HttpHeader::lowercaseName)
+                  .doesNotContain("cookie", "authorization", "referer");
+              assertThat(request.entity().getContentType().toString())
+                  .isEqualTo("application/x-www-form-urlencoded");
+              assertThat(((HttpEntity.Strict) request.entity()).getData().utf8String())
+                  .isEqualTo("List-Unsubscribe=One-Click");
+            });
+
+    for (int sent = 2; sent < JmapUnsubscribeRoute.MAX_PER_HOUR; sent++) {
+      assertThat(unsubscribe(client, account, signed)).isEqualTo(204);
+    }
+    assertThat(unsubscribe(client, account, signed)).isEqualTo(429);
+    assertThat(TO_LIST).hasSize(JmapUnsubscribeRoute.MAX_PER_HOUR);
+  }
+
+  private static int unsubscribe(WebClient client, String account, String id) throws Exception {
+    return client
+        .send(
+            client.request("/jmap/unsubscribe/" + account + "/" + id).POST(BodyPublishers.noBody()))
+        .statusCode();
+  }
+
+  /** A message as this server stores it after its DKIM check; gives its id. */
+  private static String importListMail(WebClient client, String account, String dkim, String path)
+      throws Exception {
+    String message =
+        """
+    Return-Path: <>
+    Authentication-Results: mx.example; dkim=%s header.d=list.example header.b=abcdefgh
+    Received: by mx.example with ESMTP id 1; date
+    DKIM-Signature: v=1; a=rsa-sha256; d=list.example; s=one; b=abcdefgh;
+     h=From:List-Unsubscribe:List-Unsubscribe-Post
+    List-Unsubscribe: <%s>
+    List-Unsubscribe-Post: List-Unsubscribe=One-Click
+
+    """
+            .formatted(dkim, URI.create(url).resolve(path))
+            .replace("\n", "\r\n");
+    String blob =
+        WebClient.json(
+                client.send(
+                    client
+                        .request("/jmap/upload/" + account)
+                        .POST(BodyPublishers.ofString(message))))
+            .path("blobId")
+            .asText();
+    return mailCall(
+            client,
+            account,
+            "Email/import",
+            "'emails':{'m':{'blobId':'" + blob + "','mailboxIds':{'F1':true}}}")
+        .at("/created/m/id")
+        .asText();
+  }
+
+  private static JsonNode mailCall(
+      WebClient client, String account, String method, String arguments) throws Exception {
+    String json =
+        "{'using':['urn:ietf:params:jmap:mail'],'methodCalls':[['%s',{'accountId':'%s',%s},'0']]}"
+            .formatted(method, account, arguments);
+    return WebClient.json(client.jmap(json.replace('\'', '"'))).at("/methodResponses/0/1");
   }
 }

@@ -81,28 +81,43 @@ public record SenderVerdict(Status status, String domain) {
                 .matches();
     SenderVerdict unverified = new SenderVerdict(Status.UNVERIFIED, domain);
 
-    List<Field> own = header.stream().takeWhile(field -> !field.is("Received")).toList();
-    if (own.isEmpty() || own.size() == header.size() || !own.get(0).is("Return-Path")) {
-      return unverified;
-    }
-    Matcher received = RECEIVED.matcher(header.get(own.size()).octets());
-    if (!received.lookingAt()) {
-      return unverified;
-    }
-    if (AUTHENTICATED.matcher(received.group(2)).matches()) {
+    List<Field> own = aboveReceived(header);
+    if (ownReceived(header)
+        .filter(received -> AUTHENTICATED.matcher(received.group(2)).matches())
+        .isPresent()) {
       return isUnambiguous && own.stream().skip(1).allMatch(field -> field.is("DKIM-Signature"))
           ? new SenderVerdict(Status.SUBMITTED, domain)
           : unverified;
     }
-    String server = DomainName.normalize(received.group(1));
-    return own.stream()
+    return ownResults(header)
+        .flatMap(results -> of(results, authors, isUnambiguous))
+        .orElse(unverified);
+  }
+
+  /** The results that this server recorded when it received an inbound message. */
+  static Optional<ParsedAuthenticationResults> ownResults(List<Field> header) {
+    Optional<String> server =
+        ownReceived(header)
+            .filter(received -> !AUTHENTICATED.matcher(received.group(2)).matches())
+            .map(received -> DomainName.normalize(received.group(1)));
+    return aboveReceived(header).stream()
         .skip(1)
         .findFirst()
         .filter(field -> field.is("Authentication-Results"))
         .flatMap(field -> ParsedAuthenticationResults.parse(field.octets()))
-        .filter(results -> DomainName.normalize(results.server()).equals(server))
-        .flatMap(results -> of(results, authors, isUnambiguous))
-        .orElse(unverified);
+        .filter(results -> server.equals(Optional.of(DomainName.normalize(results.server()))));
+  }
+
+  private static List<Field> aboveReceived(List<Field> header) {
+    return header.stream().takeWhile(field -> !field.is("Received")).toList();
+  }
+
+  /** The first Received field, matched by {@link #RECEIVED}, if this server wrote it. */
+  private static Optional<Matcher> ownReceived(List<Field> header) {
+    List<Field> own = aboveReceived(header);
+    return own.isEmpty() || own.size() == header.size() || !own.get(0).is("Return-Path")
+        ? Optional.empty()
+        : Optional.of(RECEIVED.matcher(header.get(own.size()).octets())).filter(Matcher::lookingAt);
   }
 
   private static Optional<SenderVerdict> of(

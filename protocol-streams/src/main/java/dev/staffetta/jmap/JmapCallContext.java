@@ -13,6 +13,7 @@ import java.util.List;
  * @param created what the request has created so far
  * @param using the capabilities that the client knows
  * @param credential what the client logged in by, see {@link AuthenticatedSession#credential}
+ * @param readBudget how many bytes of blobs the request may still read
  */
 public record JmapCallContext(
     AccountId account,
@@ -21,7 +22,8 @@ public record JmapCallContext(
     UploadHandler uploads,
     CreatedIds created,
     List<String> using,
-    String credential) {
+    String credential,
+    BlobReadBudget readBudget) {
   public JmapCallContext {
     using = List.copyOf(using);
   }
@@ -34,7 +36,15 @@ public record JmapCallContext(
       UploadHandler uploads,
       CreatedIds created,
       List<String> using) {
-    this(account, ports, settings, uploads, created, using, AuthenticatedSession.OWN_PASSWORD);
+    this(
+        account,
+        ports,
+        settings,
+        uploads,
+        created,
+        using,
+        AuthenticatedSession.OWN_PASSWORD,
+        BlobReadBudget.of(settings));
   }
 
   /** By which clients know the account: addresses are no ids (RFC 8620 1.2). */

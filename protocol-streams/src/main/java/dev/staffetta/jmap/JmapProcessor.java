@@ -80,7 +80,14 @@ public final class JmapProcessor {
     CreatedIds created = new CreatedIds(request.createdIds().orElse(Map.of()));
     JmapCallContext context =
         new JmapCallContext(
-            account, ports, settings, uploads, created, request.using(), credential);
+            account,
+            ports,
+            settings,
+            uploads,
+            created,
+            request.using(),
+            credential,
+            BlobReadBudget.of(settings));
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
     for (JmapInvocation call : request.methodCalls()) {
       responses = responses.thenCompose(before -> call(call, request.using(), before, context));

@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.blob;
 
+import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.mail.EmailBlob;
 import dev.staffetta.jmap.sieve.SieveScriptBlob;
@@ -14,11 +15,11 @@ public final class BlobResolver {
 
   /** Opens one; empty: there is none of this id. */
   public static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
-      JmapPorts ports, AccountId account, String blobId) {
+      JmapPorts ports, AccountId account, String blobId, BlobReadBudget budget) {
     return SieveScriptBlob.isScriptBlobId(blobId)
         ? SieveScriptBlob.open(ports.scripts(), account, blobId)
         : EmailBlob.of(blobId)
-            .map(blob -> blob.open(ports.contents(), account))
+            .map(blob -> blob.open(ports, account, budget))
             .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
   }
 }

@@ -16,7 +16,10 @@ final class BlobSlicer {
   static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
       JmapCallContext context, String blobId) {
     return BlobResolver.open(
-        context.ports(), context.account(), context.created().resolveOrKeep(blobId));
+        context.ports(),
+        context.account(),
+        context.created().resolveOrKeep(blobId),
+        context.readBudget());
   }
 
   /**

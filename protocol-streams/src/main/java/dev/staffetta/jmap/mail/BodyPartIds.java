@@ -50,7 +50,8 @@ final class BodyPartIds {
   /**
    * A part that was found.
    *
-   * @param within empty: it is the one; else that part of the message which this one is, encoded
+   * @param within empty: it is the one; else that part of the encoded message, or that file of the
+   *     TNEF stream, which this one is
    */
   record FoundPart(BodyPart part, Optional<String> within) {}
 
@@ -72,10 +73,12 @@ final class BodyPartIds {
       if (met.get().equals(left)) {
         return Optional.of(new FoundPart(part, Optional.empty()));
       }
-      if (part.message().isEmpty()) {
-        return Optional.empty();
-      }
       left = left.substring(met.get().length() + 1);
+      if (part.message().isEmpty()) {
+        return TnefAttachments.isTnef(part)
+            ? Optional.of(new FoundPart(part, Optional.of(left)))
+            : Optional.empty();
+      }
       if (!TransferDecoder.isIdentity(part.encoding())) {
         return Optional.of(new FoundPart(part, Optional.of(left)));
       }

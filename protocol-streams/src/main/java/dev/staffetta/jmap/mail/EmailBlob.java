@@ -1,18 +1,23 @@
 package dev.staffetta.jmap.mail;
 
+import dev.staffetta.jmap.BlobReadBudget;
+import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.TnefScanner;
 import dev.staffetta.mime.TransferDecoder;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.ports.ContentStore;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -66,30 +71,69 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
             part.isEmpty() ? Optional.empty() : Optional.of(part.substring(1).replace('_', '.'))));
   }
 
-  /** Opens it; empty: the account has no such mail or part. */
-  public CompletionStage<Optional<OpenBlob>> open(ContentStore contents, AccountId account) {
-    return contents
+  /**
+   * Opens it; empty: the account has no such mail or part.
+   *
+   * @param budget is charged for all stored bytes that are read
+   */
+  public CompletionStage<Optional<OpenBlob>> open(
+      JmapPorts ports, AccountId account, BlobReadBudget budget) {
+    return ports
+        .contents()
         .summaryIfOwned(account, mail)
-        .thenApply(found -> found.flatMap(summary -> open(contents, account, summary)));
+        .thenCompose(
+            found ->
+                found
+                    .map(
+                        summary ->
+                            open(
+                                summary,
+                                (offset, length) ->
+                                    budget.charge(
+                                        ports.contents().read(account, mail, offset, length)),
+                                ports.materializer()))
+                    .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())));
   }
 
-  private Optional<OpenBlob> open(
-      ContentStore contents, AccountId account, MessageSummary summary) {
+  /** Reads a range of the stored message. */
+  private interface RangeReader {
+    Source<ByteString, NotUsed> read(long offset, long length);
+  }
+
+  private CompletionStage<Optional<OpenBlob>> open(
+      MessageSummary summary, RangeReader stored, Materializer materializer) {
     if (partId.isEmpty()) {
-      return Optional.of(
-          new OpenBlob(
-              Optional.of(summary.size()),
-              "message/rfc822",
-              contents.read(account, mail, 0, summary.size())));
+      return CompletableFuture.completedStage(
+          Optional.of(
+              new OpenBlob(
+                  Optional.of(summary.size()), "message/rfc822", stored.read(0, summary.size()))));
     }
-    return BodyPartIds.find(summary.body(), partId.get())
-        .map(
-            found -> {
-              BodyPart part = found.part();
-              OpenBlob opened =
-                  open(part, contents.read(account, mail, part.bodyOffset(), part.bodySize()));
-              return found.within().map(inner -> nestedPartId(opened, inner)).orElse(opened);
-            });
+    Optional<BodyPartIds.FoundPart> found = BodyPartIds.find(summary.body(), partId.get());
+    if (found.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    BodyPart part = found.get().part();
+    Optional<String> within = found.get().within();
+    OpenBlob opened = open(part, stored.read(part.bodyOffset(), part.bodySize()));
+    return within.isPresent() && part.message().isEmpty()
+        ? openTnefFile(opened, within.get(), materializer)
+        : CompletableFuture.completedStage(
+            Optional.of(within.map(inner -> nestedPartId(opened, inner)).orElse(opened)));
+  }
+
+  private static CompletionStage<Optional<OpenBlob>> openTnefFile(
+      OpenBlob tnef, String number, Materializer materializer) {
+    return TnefAttachments.scan(tnef.bytes())
+        .runWith(Sink.head(), materializer)
+        .thenApply(
+            files ->
+                TnefAttachments.find(files, number)
+                    .map(
+                        file ->
+                            new OpenBlob(
+                                Optional.of(file.size()),
+                                TnefAttachments.typeOf(file),
+                                TnefAttachments.bytes(tnef.bytes(), file))));
   }
 
   /** What a part holds of a message that is encoded: only decoding all of it tells where it is. */
@@ -113,8 +157,19 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
               ByteString body =
                   DecodedSizeCalculator.decoded(
                       part, message.slice(from, from + (int) part.bodySize()));
-              return found.within().map(inner -> part(body, inner)).orElse(body);
+              return found
+                  .within()
+                  .map(
+                      inner ->
+                          part.message().isPresent() ? part(body, inner) : tnefFile(body, inner))
+                  .orElse(body);
             })
+        .orElse(ByteString.emptyByteString());
+  }
+
+  private static ByteString tnefFile(ByteString tnef, String number) {
+    return TnefAttachments.find(new TnefScanner().offer(tnef.toArrayUnsafe()).finish(), number)
+        .map(file -> tnef.slice((int) file.offset(), (int) (file.offset() + file.size())))
         .orElse(ByteString.emptyByteString());
   }
 

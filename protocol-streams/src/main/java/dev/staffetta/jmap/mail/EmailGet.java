@@ -74,7 +74,7 @@ final class EmailGet implements JmapMethod {
   /** A mail whose content is gone is gone itself. */
   static CompletionStage<List<ObjectNode>> write(
       EmailList found, EmailPropertySelection request, JmapCallContext context) {
-    EmailJsonWriter writer = new EmailJsonWriter(request, new ResponseSizeLimiter(context));
+    EmailJsonWriter writer = new EmailJsonWriter(request, context);
     if (request.needsOnlyIndex()) {
       return CompletableFuture.completedStage(
           found.mails().stream().map(writer::writeIndexProperties).toList());

@@ -1,7 +1,11 @@
 package dev.staffetta.jmap.mail;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.authentication.OneClickUnsubscribe;
 import dev.staffetta.authentication.SenderVerdict;
+import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.MessageSummary;
@@ -26,11 +30,13 @@ final class EmailJsonWriter {
   private static final int PREVIEW_CHARACTERS = 256;
 
   private final EmailPropertySelection request;
+  private final JmapCallContext context;
   private final ResponseSizeLimiter room;
 
-  EmailJsonWriter(EmailPropertySelection request, ResponseSizeLimiter room) {
+  EmailJsonWriter(EmailPropertySelection request, JmapCallContext context) {
     this.request = request;
-    this.room = room;
+    this.context = context;
+    this.room = new ResponseSizeLimiter(context);
   }
 
   /** What the call wants. */
@@ -99,6 +105,15 @@ final class EmailJsonWriter {
     written = withList(written, "textBody", lists.textBody(), parts);
     written = withList(written, "htmlBody", lists.htmlBody(), parts);
     written = withList(written, "attachments", lists.attachments(), parts);
+    if (request.wants(EmailPropertySelection.TNEF_ATTACHMENTS)) {
+      written =
+          written.thenCompose(
+              so ->
+                  TnefAttachments.write(lists.attachments(), ids, message, context)
+                      .thenApply(
+                          files ->
+                              so.set(EmailPropertySelection.TNEF_ATTACHMENTS, room.charge(files))));
+    }
     return request.wants("bodyValues")
         ? written.thenCompose(so -> withValues(so, wantedTexts(body, lists), ids, message))
         : written;
@@ -114,17 +129,19 @@ final class EmailJsonWriter {
         && !json.has(EmailPropertySelection.SENDER_VERDICT)) {
       json.set(EmailPropertySelection.SENDER_VERDICT, room.charge(senderVerdict(header)));
     }
+    if (request.wants(EmailPropertySelection.ONE_CLICK_UNSUBSCRIBE)
+        && !json.has(EmailPropertySelection.ONE_CLICK_UNSUBSCRIBE)) {
+      json.set(
+          EmailPropertySelection.ONE_CLICK_UNSUBSCRIBE,
+          OneClickUnsubscribe.url(header.toVerify())
+              .<JsonNode>map(url -> JmapJson.object().put("host", url.getHost()))
+              .orElse(NullNode.instance));
+    }
     return json;
   }
 
   private static ObjectNode senderVerdict(RawHeaderFields header) {
-    // The rest of a truncated header may hold another From field.
-    List<RawHeaderFields.Field> fields = header.isWhole() ? header.fields() : List.of();
-    SenderVerdict verdict =
-        SenderVerdict.of(
-            fields.stream()
-                .map(each -> new SenderVerdict.Field(each.name(), each.octets()))
-                .toList());
+    SenderVerdict verdict = SenderVerdict.of(header.toVerify());
     return JmapJson.object().put("status", verdict.status().text()).put("domain", verdict.domain());
   }
 
@@ -140,18 +157,28 @@ final class EmailJsonWriter {
 
   /** The first words of a message, as many characters at most. */
   static CompletionStage<String> preview(BodyPart body, MessageByteSource message, int most) {
-    return PreviewExtractor.textOf(body)
-        .map(
-            part ->
-                message
-                    .read(part.bodyOffset(), PreviewExtractor.bytesNeeded(part))
-                    .thenApply(
-                        bytes -> {
-                          PreviewExtractor preview = new PreviewExtractor(part);
-                          preview.offer(bytes.toArrayUnsafe());
-                          return preview.finish(most);
-                        }))
-        .orElseGet(() -> CompletableFuture.completedStage(""));
+    CompletionStage<String> preview = CompletableFuture.completedStage("");
+    for (BodyPart part : PreviewExtractor.candidates(body)) {
+      preview =
+          preview.thenCompose(
+              text ->
+                  text.isEmpty()
+                      ? previewOfPart(part, message, most)
+                      : CompletableFuture.completedStage(text));
+    }
+    return preview;
+  }
+
+  private static CompletionStage<String> previewOfPart(
+      BodyPart part, MessageByteSource message, int most) {
+    return message
+        .read(part.bodyOffset(), PreviewExtractor.bytesNeeded(part))
+        .thenApply(
+            bytes -> {
+              PreviewExtractor preview = new PreviewExtractor(part);
+              preview.offer(bytes.toArrayUnsafe());
+              return preview.finish(most);
+            });
   }
 
   private Set<BodyPart> wantedTexts(BodyPart body, EmailBodyPartLists lists) {

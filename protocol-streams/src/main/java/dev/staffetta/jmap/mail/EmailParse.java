@@ -38,7 +38,8 @@ final class EmailParse implements JmapMethod {
           "keywords",
           "receivedAt",
           "threadId",
-          EmailPropertySelection.SENDER_VERDICT);
+          EmailPropertySelection.SENDER_VERDICT,
+          EmailPropertySelection.ONE_CLICK_UNSUBSCRIBE);
 
   @Override
   public String name() {
@@ -61,7 +62,7 @@ final class EmailParse implements JmapMethod {
     GetArguments.checkCount(blobIds.size(), context);
     EmailPropertySelection request =
         EmailPropertySelection.of(arguments, EmailPropertySelection.PARSE_DEFAULTS);
-    EmailJsonWriter writer = new EmailJsonWriter(request, new ResponseSizeLimiter(context));
+    EmailJsonWriter writer = new EmailJsonWriter(request, context);
     ObjectNode parsed = JmapJson.object();
     ArrayNode notFound = JmapJson.array();
     ArrayNode notParsable = JmapJson.array();

@@ -27,6 +27,12 @@ record EmailPropertySelection(
   /** Our own property, returned only on request: see {@code docs/web.md}. */
   static final String SENDER_VERDICT = "senderVerdict";
 
+  /** Likewise: whether the server can unsubscribe from the message's list (RFC 8058). */
+  static final String ONE_CLICK_UNSUBSCRIBE = "oneClickUnsubscribe";
+
+  /** Likewise: the files in {@code winmail.dat} parts. */
+  static final String TNEF_ATTACHMENTS = "tnefAttachments";
+
   /** Properties that stand for no header field. */
   static final Set<String> NON_HEADER_PROPERTIES =
       Set.of(
@@ -45,7 +51,9 @@ record EmailPropertySelection(
           "attachments",
           "hasAttachment",
           "preview",
-          SENDER_VERDICT);
+          SENDER_VERDICT,
+          ONE_CLICK_UNSUBSCRIBE,
+          TNEF_ATTACHMENTS);
 
   /** Unless the client says otherwise, {@code Email/get}. */
   static final List<String> GET_DEFAULTS =
@@ -124,7 +132,7 @@ record EmailPropertySelection(
 
   /** Whether the header of each message is read. */
   boolean readsHeader() {
-    return !fields.isEmpty() || wantsAny("headers", SENDER_VERDICT);
+    return !fields.isEmpty() || wantsAny("headers", SENDER_VERDICT, ONE_CLICK_UNSUBSCRIBE);
   }
 
   /** Whether it is asked how large parts are. */
@@ -143,6 +151,7 @@ record EmailPropertySelection(
             "htmlBody",
             "attachments",
             "hasAttachment",
-            "preview");
+            "preview",
+            TNEF_ATTACHMENTS);
   }
 }

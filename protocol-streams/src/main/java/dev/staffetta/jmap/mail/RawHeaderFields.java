@@ -1,5 +1,6 @@
 package dev.staffetta.jmap.mail;
 
+import dev.staffetta.authentication.SenderVerdict;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,5 +72,12 @@ record RawHeaderFields(List<Field> fields, boolean isWhole) {
   /** All fields of a name, in any case. */
   List<Field> named(String name) {
     return fields.stream().filter(field -> field.name().equalsIgnoreCase(name)).toList();
+  }
+
+  /** The fields for checks of the sender; none if truncated, as the rest could contradict them. */
+  List<SenderVerdict.Field> toVerify() {
+    return isWhole
+        ? fields.stream().map(each -> new SenderVerdict.Field(each.name(), each.octets())).toList()
+        : List.of();
   }
 }

@@ -19,7 +19,10 @@ final class SieveScriptBlobReader {
   /** Reads a blob; fails with {@link SetErrorException} if it is no script that could be kept. */
   static CompletionStage<String> read(JmapCallContext context, String blobId) {
     return BlobResolver.open(
-            context.ports(), context.account(), context.created().resolveOrKeep(blobId))
+            context.ports(),
+            context.account(),
+            context.created().resolveOrKeep(blobId),
+            context.readBudget())
         .thenCompose(
             blob ->
                 blob.orElseThrow(

@@ -1,0 +1,137 @@
+package dev.staffetta.web;
+
+import com.google.common.base.CharMatcher;
+import dev.staffetta.config.Settings;
+import dev.staffetta.relay.route.OutboundAddressFilter;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.http.javadsl.ClientTransport;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Sends one HTTPS request to a URL that an account holder or a sender has chosen. Only public
+ * addresses are contacted, whatever the name resolves to, unless the settings allow others ({@code
+ * relay.dns.allowed-networks}). It sends no cookies, follows no redirects and reads no response
+ * body.
+ */
+final class PublicHttpsClient {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int HTTPS_PORT = 443;
+
+  private final ActorSystem<?> system;
+  private final OutboundAddressFilter reachable;
+  private final SSLContext authorities;
+  private final Executor blocking;
+
+  /**
+   * @param authorities by which the servers' certificates are checked
+   */
+  PublicHttpsClient(ActorSystem<?> system, Settings settings, SSLContext authorities) {
+    this.system = system;
+    this.reachable = new OutboundAddressFilter(settings.relay().dns().allowedNetworks());
+    this.authorities = authorities;
+    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  /** One that trusts Java's default CAs. */
+  static PublicHttpsClient of(WebContext context) {
+    try {
+      return new PublicHttpsClient(context.system(), context.settings(), SSLContext.getDefault());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has TLS", e);
+    }
+  }
+
+  /**
+   * Gives the status of the response.
+   *
+   * @param url with a host; its path and query are sent as they are, since they may be signed
+   * @param request its method, header fields and body
+   */
+  CompletionStage<Integer> send(URI url, HttpRequest request) {
+    String host = CharMatcher.anyOf("[]").trimFrom(url.getHost());
+    int port = url.getPort() < 0 ? HTTPS_PORT : url.getPort();
+    String target =
+        (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+            + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+    HttpRequest addressed =
+        request
+            .addHeader(RawRequestURI.create(target))
+            .addHeader(
+                RawHeader.create("Host", url.getHost() + (port == HTTPS_PORT ? "" : ":" + port)));
+    return CompletableFuture.supplyAsync(() -> address(host), blocking)
+        .thenCompose(address -> send(host, port, addressed, address))
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private InetAddress address(String host) {
+    try {
+      return Stream.of(InetAddress.getAllByName(host))
+          .filter(reachable::allows)
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      host + " is not of the public network (relay.dns.allowed-networks)"));
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(host + " has no address", e);
+    }
+  }
+
+  /** Connects to the address that was checked, without a second lookup. */
+  private CompletionStage<Integer> send(
+      String host, int port, HttpRequest request, InetAddress address) {
+    scala.concurrent.duration.FiniteDuration timeout =
+        scala.jdk.javaapi.DurationConverters.toScala(TIMEOUT);
+    ClientConnectionSettings connection =
+        ClientConnectionSettings.create(system.classicSystem())
+            .withConnectingTimeout(timeout)
+            .withIdleTimeout(timeout)
+            .withTransport(
+                ClientTransport.withCustomResolver(
+                    (name, ignored) ->
+                        CompletableFuture.completedStage(new InetSocketAddress(address, port))));
+    return Source.single(request)
+        .concat(Source.maybe())
+        .via(
+            Http.get(system)
+                .connectionTo(host)
+                .toPort(port)
+                .withCustomHttpsConnectionContext(ConnectionContext.httpsClient(authorities))
+                .withClientConnectionSettings(connection)
+                .https())
+        .map(
+            response -> {
+              // Whatever it says besides: the connection ends with the stream.
+              response.entity().getDataBytes().runWith(Sink.cancelled(), system);
+              return response.status().intValue();
+            })
+        .completionTimeout(TIMEOUT)
+        .runWith(Sink.headOption(), system)
+        .thenCompose(
+            status ->
+                status
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> CompletableFuture.failedStage(new IOException("no answer"))));
+  }
+}

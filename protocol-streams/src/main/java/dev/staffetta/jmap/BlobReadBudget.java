@@ -1,0 +1,49 @@
+package dev.staffetta.jmap;
+
+import dev.staffetta.config.JmapSettings;
+import dev.staffetta.model.Refusal;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Limits the bytes of blobs that one request reads, since a short request can name a large blob
+ * thousands of times. Thread-safe.
+ */
+public final class BlobReadBudget {
+  /** The limit, in multiples of the maximum upload size. */
+  private static final int UPLOADS_PER_REQUEST = 10;
+
+  private final long limitInBytes;
+  private final AtomicLong readBytes = new AtomicLong();
+
+  private BlobReadBudget(long limitInBytes) {
+    this.limitInBytes = limitInBytes;
+  }
+
+  /** The budget of one API request. */
+  public static BlobReadBudget of(JmapSettings settings) {
+    return new BlobReadBudget(
+        UPLOADS_PER_REQUEST
+            * Math.max(settings.maxUploadSizeInBytes(), settings.maxMessageSizeInBytes()));
+  }
+
+  /** For a download, which names one blob. */
+  public static BlobReadBudget unlimited() {
+    return new BlobReadBudget(Long.MAX_VALUE);
+  }
+
+  /** The same bytes; fails with {@link Refusal.Code#TOOBIG} once the budget is exhausted. */
+  public Source<ByteString, NotUsed> charge(Source<ByteString, NotUsed> bytes) {
+    return bytes.map(
+        chunk -> {
+          if (readBytes.addAndGet(chunk.size()) > limitInBytes) {
+            throw new Refusal(
+                Refusal.Code.TOOBIG,
+                "one request may read at most " + limitInBytes + " bytes of blobs; split it up");
+          }
+          return chunk;
+        });
+  }
+}
