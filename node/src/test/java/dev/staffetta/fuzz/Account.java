@@ -11,6 +11,7 @@ import dev.staffetta.config.SmtpSettings;
 import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.ImapPorts;
 import dev.staffetta.imap.ImapProtocol;
+import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.JmapCapabilities;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapIds;
@@ -155,7 +156,7 @@ final class Account {
 
   /** Reads a blob to its end, as a download does; empty if there is none. */
   Optional<Long> download(String blobId) {
-    return BlobResolver.open(ports, id, blobId)
+    return BlobResolver.open(ports, id, blobId, BlobReadBudget.unlimited())
         .toCompletableFuture()
         .join()
         .map(
