@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import java.util.Locale;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -19,6 +20,9 @@ final class DownloadType {
           "multipart/.*|[^/]*/(?:.*\\+xml|(?:x-)?(?:html|xml|xsl|css|wasm|shockwave-flash"
               + "|(?:java|ecma|j|live|vb)script[0-9.]*))");
 
+  /** The parser is recursive. */
+  private static final int MAX_LENGTH = 512;
+
   private DownloadType() {}
 
   /**
@@ -27,10 +31,12 @@ final class DownloadType {
   static ContentType of(Optional<String> requested) {
     try {
       return requested
+          .filter(text -> text.length() <= MAX_LENGTH)
           .map(ContentTypes::parse)
           .filter(DownloadType::isPassive)
           .orElse(ContentTypes.APPLICATION_OCTET_STREAM);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | NoSuchElementException e) {
+      // The library reports a syntax error with the latter.
       return ContentTypes.APPLICATION_OCTET_STREAM;
     }
   }

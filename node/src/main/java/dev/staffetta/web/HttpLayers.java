@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.event.Logging;
+import org.apache.pekko.event.NoLogging;
 import org.apache.pekko.http.impl.engine.http2.Http2;
 import org.apache.pekko.http.impl.engine.http2.Http2Blueprint;
 import org.apache.pekko.http.impl.engine.http2.NoOpTelemetry$;
@@ -21,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
@@ -88,6 +89,11 @@ final class HttpLayers {
     ServerSettings http =
         ServerSettings.create(
             ConfigFactory.parseMap(LIMITS)
+                // Browsers leave characters such as | and [ unescaped. Under HTTP/2 the library
+                // closes the whole connection for a URL that it cannot parse.
+                .withValue(
+                    "pekko.http.server.parsing.uri-parsing-mode",
+                    ConfigValueFactory.fromAnyRef("relaxed"))
                 // RequestTimeout does this for both versions of HTTP.
                 .withValue(
                     "pekko.http.server.request-timeout", ConfigValueFactory.fromAnyRef("infinite"))
@@ -114,13 +120,19 @@ final class HttpLayers {
     return (BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, ServerTerminator>)
         (BidiFlow<?, ?, ?, ?, ?>)
             BidiFlow.fromGraph(
-                Http2Blueprint.serverStack(
-                    (org.apache.pekko.http.scaladsl.settings.ServerSettings) settings,
-                    Logging.getLogger(system, HttpLayers.class),
-                    Http2Blueprint.serverStack$default$3(),
-                    false,
-                    NoOpTelemetry$.MODULE$,
-                    org.apache.pekko.http.scaladsl.Http.apply(system).dateHeaderRendering()));
+                    Http2Blueprint.serverStack(
+                        (org.apache.pekko.http.scaladsl.settings.ServerSettings) settings,
+                        // Any client could fill the log with the errors of its malformed requests.
+                        NoLogging.getInstance(),
+                        Http2Blueprint.serverStack$default$3(),
+                        false,
+                        NoOpTelemetry$.MODULE$,
+                        org.apache.pekko.http.scaladsl.Http.apply(system).dateHeaderRendering()))
+                .addAttributes(
+                    Attributes.createLogLevels(
+                        Attributes.logLevelOff(),
+                        Attributes.logLevelOff(),
+                        Attributes.logLevelOff()));
   }
 
   /** One request after the other. The value takes no more of them. */

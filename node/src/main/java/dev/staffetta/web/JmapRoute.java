@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 
 /** The base class of the JMAP routes, which all report errors in the same way. */
 abstract class JmapRoute extends WebRoute {
@@ -37,6 +38,9 @@ abstract class JmapRoute extends WebRoute {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof JmapRequestException error) {
         return JmapHttpResponses.problem(error);
+      }
+      if (t instanceof EntityStreamException) {
+        return text(StatusCodes.BAD_REQUEST, "the request body is malformed or incomplete");
       }
     }
     Refusal refusal = Refusal.of(failure);

@@ -1,5 +1,6 @@
 package dev.staffetta.web;
 
+import dev.staffetta.model.Refusal;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -8,6 +9,7 @@ import org.apache.pekko.http.javadsl.server.MethodRejection;
 import org.apache.pekko.http.javadsl.server.Rejection;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,13 @@ final class RootRoute extends WebRoute {
 
   private ExceptionHandler exceptions() {
     return ExceptionHandler.newBuilder()
+        .match(
+            IllegalUriException.class,
+            malformed -> complete(text(StatusCodes.BAD_REQUEST, "the URL is malformed")))
+        .match(
+            Refusal.class,
+            refusal -> refusal.code() == Refusal.Code.UNAVAILABLE,
+            refusal -> complete(text(StatusCodes.SERVICE_UNAVAILABLE, "try again later")))
         .matchAny(
             failure -> {
               LOG.warn("a request could not be answered", failure);

@@ -321,4 +321,33 @@ final class WebListenerTest {
     assertThat(WebClient.json(client.jmap("{")).path("type").asText())
         .isEqualTo("urn:ietf:params:jmap:error:notJSON");
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void anUnusableDownloadTypeIsReplaced(HttpClient.Version version) throws Exception {
+    WebClient client = WebClient.of(node, data, version);
+    String account =
+        WebClient.json(client.send(client.request("/jmap/session")))
+            .path("accounts")
+            .fieldNames()
+            .next();
+    String blob =
+        WebClient.json(
+                client.send(
+                    client
+                        .request("/jmap/upload/" + account)
+                        .POST(HttpRequest.BodyPublishers.ofString("x"))))
+            .path("blobId")
+            .asText();
+    for (String type :
+        List.of("", "/", "%00", "%ff", "a/b;c=%22%0d%0a%22", "[x]", "a/b" + ";c=d".repeat(1500))) {
+      HttpResponse<String> download =
+          client.send(
+              client.request("/jmap/download/" + account + "/" + blob + "/x?accept=" + type));
+      assertThat(download.statusCode()).as(type).isEqualTo(200);
+      assertThat(download.headers().firstValue("Content-Type"))
+          .as(type)
+          .contains("application/octet-stream");
+    }
+  }
 }

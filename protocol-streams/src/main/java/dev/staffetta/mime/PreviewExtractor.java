@@ -23,7 +23,7 @@ public final class PreviewExtractor {
    */
   private static final int HTML_IN_BYTES = 64 * 1024;
 
-  private static final int MAX_CANDIDATES = 8;
+  private static final int MAX_CANDIDATES = 4;
 
   private static final int COMBINING_GRAPHEME_JOINER = 0x34f;
 
