@@ -1,7 +1,7 @@
 import {begin} from '../parts/dialog.js';
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {folderFor, folderOf, nameOf} from './folders.js';
+import {folderFor, folderOf, nameOf} from './mailboxes.js';
 import {set} from './jmap.js';
 import {go, here, threadLink} from './place.js';
 import {t} from './texts.js';

@@ -7,10 +7,11 @@ import {mark, openRows, rowsOf, toggleStar} from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
 import {answer, forward, resume} from './draft.js';
 import {SIEVE, capability, downloadPath} from './jmap.js';
-import {hasPictures, isTrusted, letterView, textView, trust} from './letter.js';
+import {isTrusted, letterView, textView, trust} from './letter.js';
 import {hueOf, letterOf, toolsView} from './list.js';
 import {readOpened} from './mails.js';
 import {go, threadLink} from './place.js';
+import {hasPictures} from './sanitize.js';
 import {longTime, briefTime, t} from './texts.js';
 
 /** The letters of a conversation, from the first to the last. */

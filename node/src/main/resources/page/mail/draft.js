@@ -1,11 +1,11 @@
 import {notify, patience} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import {allWritten, clean, firstBad, nameOf, read, written} from './addresses.js';
-import {folderFor} from './folders.js';
-import {cleaned} from './letter.js';
+import {folderFor} from './mailboxes.js';
 import {SUBMISSION, ask, call, capability, from, set, userName} from './jmap.js';
 import {wholeMails} from './mails.js';
 import {Unreachable} from './reach.js';
+import {cleaned} from './sanitize.js';
 import {signature} from './signature.js';
 import {escaped, isPlain} from './text.js';
 import {longTime, t} from './texts.js';

@@ -3,7 +3,7 @@ import {change, state} from '../parts/state.js';
 import * as actions from './actions.js';
 import {lastLetter} from './conversation.js';
 import {answer, forward, write} from './draft.js';
-import {folderOf} from './folders.js';
+import {folderOf} from './mailboxes.js';
 import {askWhere, choose, seen, toRow} from './list.js';
 import {ensure} from './mails.js';
 import {folderLink, go, here, threadLink} from './place.js';

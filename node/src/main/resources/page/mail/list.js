@@ -6,6 +6,7 @@ import * as actions from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
 import {resume} from './draft.js';
 import * as folders from './folders.js';
+import {folderOf, nameOf as folderName} from './mailboxes.js';
 import {ensure} from './mails.js';
 import {folderLink, go, here, searchLink, threadLink} from './place.js';
 import {KNOWN} from './query.js';
@@ -44,7 +45,7 @@ function scrolled(/** @type {Event} */ event) {
 function search(/** @type {SubmitEvent} */ event) {
   event.preventDefault();
   const text = String(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('text')).trim();
-  go(text ? searchLink(text) : folderLink(folders.folderOf('inbox').id));
+  go(text ? searchLink(text) : folderLink(folderOf('inbox').id));
 }
 
 export function choose(/** @type {string} */ thread) {
@@ -72,7 +73,7 @@ export function listView(/** @type {any} */ {list, chosen, folders: all, trouble
 }
 
 const titleView = (/** @type {any} */ mailbox, /** @type {string} */ sought, /** @type {any} */ list) => html`<div class="title">
-  <h1 class="cut grow">${sought ? t('found') : folders.nameOf(mailbox)}</h1>
+  <h1 class="cut grow">${sought ? t('found') : folderName(mailbox)}</h1>
   <span class="soft small">${list.total > 0 ? list.total.toLocaleString(t.language) : ''}</span>
   ${mailbox && !mailbox.role
     ? html`${iconButton('write', t('rename'), () => folders.rename(mailbox))}${iconButton('trash', t('delete'), () => folders.remove(mailbox))}`
@@ -84,7 +85,7 @@ const chosenView = (/** @type {Set<string>} */ chosen) => html`<div class="title
 
 /** What can be done with conversations, chosen or read. */
 export const toolsView = (/** @type {() => Row[]} */ rows) => {
-  const isJunk = here().folder === folders.folderOf('junk')?.id;
+  const isJunk = here().folder === folderOf('junk')?.id;
   return html`
     ${iconButton('archive', `${t('toArchive')} (e)`, () => actions.archive(rows()))}
     ${iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, () => actions.junk(rows()))}
@@ -100,7 +101,7 @@ export function askWhere(rows = actions.meant()) {
     begin({
       title: t('moveTo', rows.length),
       button: t('move'),
-      fields: [{name: 'to', label: t('folder'), options: others.map((/** @type {any} */ each) => [each.id, folders.nameOf(each)])}],
+      fields: [{name: 'to', label: t('folder'), options: others.map((/** @type {any} */ each) => [each.id, folderName(each)])}],
       run: async ({to}) => {
         actions.moveTo(rows, to);
       },
@@ -151,7 +152,7 @@ function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place
 /** Whose conversation it is: who wrote, or to whom, where the reader wrote it all. */
 function who(/** @type {Row} */ {mail, mails}) {
   const {folder} = here();
-  const own = [folders.folderOf('sent')?.id, folders.folderOf('drafts')?.id];
+  const own = [folderOf('sent')?.id, folderOf('drafts')?.id];
   if (folder && own.includes(folder)) {
     return mail.to ?? [];
   }

@@ -3,7 +3,7 @@ import {html} from '../../parts/html.js';
 import {icon, iconButton} from '../../parts/icons.js';
 import {notify} from '../../parts/notice.js';
 import {change, state} from '../../parts/state.js';
-import {nameOf, wholeName} from '../folders.js';
+import {nameOf, wholeName} from '../mailboxes.js';
 import {t} from '../texts.js';
 import {newRule, ruleDialog} from './rule.js';
 import {faultIn, saveRules, saveScript, use} from './scripts.js';

@@ -2,7 +2,7 @@ import {html} from '../../parts/html.js';
 import {icon, iconButton} from '../../parts/icons.js';
 import {change, state} from '../../parts/state.js';
 import {firstBad} from '../addresses.js';
-import {nameOf, wholeName} from '../folders.js';
+import {nameOf, wholeName} from '../mailboxes.js';
 import {t} from '../texts.js';
 import {FIELDS} from './script.js';
 
