@@ -1,9 +1,12 @@
 import {begin} from '../parts/dialog.js';
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
+import {batches, set} from './jmap.js';
 import {folderFor, folderOf, nameOf} from './mailboxes.js';
-import {set} from './jmap.js';
+import {loadRows} from './mails.js';
 import {go, here, threadLink} from './place.js';
+import {selectedRows} from './selection.js';
+import {cancel, scheduleOf} from './submissions.js';
 import {t} from './texts.js';
 
 /** @typedef {import('./mails.js').Row} Row */
@@ -15,8 +18,13 @@ export const rowsOf = (/** @type {Iterable<string>} */ ids) => {
   return state.list.rows.filter((/** @type {Row | undefined} */ row) => row && wanted.has(row.id));
 };
 
-/** What a key is about: what is chosen, else what is read. A narrow screen hides the list while one reads. @returns {Row[]} */
-export const meant = () => (state.chosen.size && (state.isWide || !state.thread) ? rowsOf(state.chosen) : openRows());
+/**
+ * What a key acts on: the selection, else the open conversation, else the row at the cursor. A narrow screen hides the list
+ * while a conversation is open.
+ * @returns {Promise<Row[]>}
+ */
+export const meant = async () =>
+  state.chosen.size && (state.isWide || !state.thread) ? selectedRows() : state.thread ? openRows() : rowsOf([state.cursor]);
 
 /** The conversation that is open, if any. @returns {Row[]} */
 export function openRows() {
@@ -29,11 +37,41 @@ export function openRows() {
 const mailsHere = (/** @type {Row[]} */ rows) => {
   const {folder} = here();
   const passed = [folderOf('trash')?.id, folderOf('junk')?.id];
-  return rows.flatMap((row) => row.mails.filter((mail) => (folder ? mail.mailboxIds[folder] : !passed.some((each) => each && mail.mailboxIds[each])) || row.mails.length === 1));
+  return rows.flatMap((row) => {
+    const mails = row.mails.filter((mail) => (folder ? mail.mailboxIds[folder] : !passed.some((each) => each && mail.mailboxIds[each])));
+    // A search also finds conversations that are wholly in Trash or Junk.
+    return mails.length || (folder && row.mails.length > 1) ? mails : row.mails;
+  });
 };
 
 /** Changes mails on the server. @param {[Mail, object][]} changes what of each */
-const update = (changes) => set('Email', {update: Object.fromEntries(changes.map(([mail, patch]) => [mail.id, patch]))});
+async function update(changes) {
+  for (const batch of batches(changes)) {
+    await set('Email', {update: Object.fromEntries(batch.map(([mail, patch]) => [mail.id, patch]))});
+  }
+}
+
+/** Deletes messages from a folder for good. Those that are in another folder too stay there. */
+async function expunge(/** @type {Mail[]} */ mails, /** @type {string} */ folder) {
+  const isElsewhere = (/** @type {Mail} */ mail) => Object.keys(mail.mailboxIds).some((id) => id !== folder);
+  await update(mails.filter(isElsewhere).map((mail) => [mail, {[`mailboxIds/${folder}`]: null}]));
+  for (const batch of batches(mails.filter((mail) => !isElsewhere(mail)))) {
+    await set('Email', {destroy: batch.map((mail) => mail.id)});
+  }
+}
+
+/** Empties the open folder, after asking. */
+export const empty = (/** @type {import('./mailboxes.js').Mailbox} */ folder) => begin({
+  title: t('emptyFolder', nameOf(folder)),
+  text: t('emptyFolderText', folder.totalEmails),
+  button: t('empty'),
+  isDanger: true,
+  run: async () => {
+    const mails = (await loadRows(0, Infinity)).flatMap((row) => row.mails).filter((mail) => mail.mailboxIds[folder.id]);
+    go(threadLink(''), false);
+    await expunge(mails, folder.id);
+  },
+});
 
 /** Says that it could not be done, and shows what is. */
 function failed(/** @type {Error} */ refusal) {
@@ -46,11 +84,13 @@ function hide(/** @type {Row[]} */ rows) {
   const gone = new Set(rows.map((row) => row.id));
   const before = state.list.rows;
   const open = here().thread;
+  const at = before.findIndex((/** @type {Row | undefined} */ row) => row?.id === (open || state.cursor));
+  const stays = (/** @type {Row | undefined} */ row) => row && !gone.has(row.id);
+  const next = at < 0 ? undefined : before.slice(at).find(stays);
   if (gone.has(open)) {
-    const at = before.findIndex((/** @type {Row | undefined} */ row) => row?.id === open);
-    const next = before.slice(at).find((/** @type {Row | undefined} */ row) => row && !gone.has(row.id));
     go(threadLink(state.isWide && next ? next.id : ''), false);
   }
+  const cursor = gone.has(state.cursor) ? (next ?? before.findLast(stays))?.id ?? '' : state.cursor;
   const left = before.slice();
   // From the end, so that places that nobody has seen yet stay where they are.
   for (let index = left.length - 1; index >= 0; index--) {
@@ -58,10 +98,10 @@ function hide(/** @type {Row[]} */ rows) {
       left.splice(index, 1);
     }
   }
-  change({list: {...state.list, total: left.length, rows: left}, chosen: new Set([...state.chosen].filter((id) => !gone.has(id)))});
+  change({list: {...state.list, total: left.length, rows: left}, cursor, chosen: new Map([...state.chosen].filter(([id]) => !gone.has(id)))});
 }
 
-/** Moves conversations, with a way back from the first moment on. */
+/** Moves conversations, with a way back from the first moment on, which it also returns. */
 export async function moveTo(/** @type {Row[]} */ rows, /** @type {string} */ to, said = '') {
   const {folder} = here();
   const mails = mailsHere(rows).filter((mail) => !mail.mailboxIds[to]);
@@ -76,10 +116,17 @@ export async function moveTo(/** @type {Row[]} */ rows, /** @type {string} */ to
   const name = nameOf(state.folders.find((/** @type {any} */ each) => each.id === to));
   // Where they are now: what is known of them changes as soon as they have moved.
   const back = mails.map((mail) => /** @type {[Mail, object]} */ ([mail, {mailboxIds: mail.mailboxIds}]));
-  const moved = update(mails.map((mail) => [mail, {mailboxIds: after(mail)}]));
-  notify(said || t('moved', rows.length, name), t('undo'), () =>
-    moved.then(() => update(back)).then(() => dispatchEvent(new Event('changed')), failed));
+  const patches = mails.map((mail) => /** @type {[Mail, object]} */ ([mail, {mailboxIds: after(mail)}]));
+  // A scheduled message that is deleted must not be sent. Cancelling makes it a draft, and Undo restores it as one.
+  const scheduled = to === folderOf('trash')?.id ? mails.flatMap((mail) => scheduleOf(mail) ?? []) : [];
+  for (const each of back.filter(([mail]) => scheduled.some(({emailId}) => emailId === mail.id))) {
+    each[1] = {mailboxIds: {[folderOf('drafts').id]: true}};
+  }
+  const moved = Promise.all(scheduled.map(({id}) => cancel(id))).then(() => update(patches));
+  const undo = () => moved.then(() => update(back)).then(() => dispatchEvent(new Event('changed')), failed);
+  notify(said || t('moved', rows.length, name), t('undo'), undo);
   await moved.catch(failed);
+  return undo;
 }
 
 const toRole = async (/** @type {string} */ role, /** @type {any} */ text, /** @type {Row[]} */ rows) => {
@@ -88,13 +135,13 @@ const toRole = async (/** @type {string} */ role, /** @type {any} */ text, /** @
   }
 };
 
-export const archive = (rows = meant()) => toRole('archive', 'archived', rows);
+export const archive = (/** @type {Row[]} */ rows) => toRole('archive', 'archived', rows);
 
 /** To Junk, or out of it again: the server learns from either. */
-export const junk = (rows = meant()) => (here().folder === folderOf('junk')?.id ? toRole('inbox', 'notJunkDone', rows) : toRole('junk', 'junkDone', rows));
+export const junk = (/** @type {Row[]} */ rows) => (here().folder === folderOf('junk')?.id ? toRole('inbox', 'notJunkDone', rows) : toRole('junk', 'junkDone', rows));
 
 /** To the trash; from there for good, which is asked before. */
-export function remove(rows = meant()) {
+export function remove(/** @type {Row[]} */ rows) {
   const trash = folderOf('trash')?.id;
   if (!rows.length || here().folder !== trash) {
     return toRole('trash', 'deleted', rows);
@@ -107,7 +154,7 @@ export function remove(rows = meant()) {
     isDanger: true,
     run: async () => {
       hide(rows);
-      await set('Email', {destroy: mails.map((mail) => mail.id)});
+      await expunge(mails, trash);
     },
   });
 }
@@ -126,11 +173,11 @@ export async function mark(/** @type {Mail[]} */ mails, /** @type {string} */ ke
 }
 
 /** Everything of these conversations, or the newest of each for a star. */
-export const toggleSeen = (rows = meant()) => {
+export const toggleSeen = (/** @type {Row[]} */ rows) => {
   const mails = rows.flatMap((row) => row.mails);
   return mark(mails, '$seen', mails.some((mail) => !mail.keywords.$seen));
 };
-export const toggleStar = (rows = meant()) => {
+export const toggleStar = (/** @type {Row[]} */ rows) => {
   const isStarred = rows.every((row) => row.mails.some((mail) => mail.keywords.$flagged));
   return mark(rows.flatMap((row) => (isStarred ? row.mails : [row.mail])), '$flagged', !isStarred);
 };

@@ -44,3 +44,28 @@ export function completed(/** @type {string} */ text, /** @type {Address} */ add
   const before = last ? text.slice(0, text.lastIndexOf(last)) : text;
   return `${before}${before && !/\s$/.test(before) ? ' ' : ''}${written(address)}, `;
 }
+
+const ADDRESS = /[^\s<>,;:"()[\]]+@[^\s<>,;:"()[\]]+/g;
+
+/**
+ * Turns pasted text into a list for an address field: a spreadsheet column, rows of name and address, or another client's list.
+ * What is not an address is kept, so that sending reports it and no recipient is lost silently.
+ * @param {string} text
+ */
+export function pastedAddresses(text) {
+  return text.replace(/\bmailto:/gi, '').split(/[\r\n]+/).flatMap((line) => {
+    const cells = line.split('\t').map((cell) => cell.trim()).filter(Boolean);
+    const [names, emails] = [cells.filter((cell) => !cell.includes('@')), cells.filter((cell) => cell.includes('@'))];
+    return names.length && emails.length === 1 && !/[\s<,;]/.test(emails[0]) ? [written({name: names.join(' '), email: emails[0]})] : cells.flatMap(addressesInLine);
+  }).join(', ');
+}
+
+function addressesInLine(/** @type {string} */ line) {
+  // Outlook separates addresses by semicolons and does not quote the comma in "Doe, Jane <jane@example.net>".
+  const quoted = line.replace(/(^|;)\s*([^"<>@;,]+,[^"<>@;,]+?)\s*(?=<)/g, '$1"$2" ');
+  return read(quoted).flatMap((address) => {
+    const found = address.email.match(ADDRESS) ?? [];
+    const name = address.name ?? address.email.replace(ADDRESS, '').replace(/["()[\]]/g, '').trim();
+    return found.length === 1 ? [written({name, email: found[0]})] : found.length ? address.email.split(/\s+/) : [written(address)];
+  });
+}

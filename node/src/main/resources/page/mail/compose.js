@@ -1,14 +1,17 @@
 import {bytes} from '../parts/amounts.js';
-import {html, nothing, repeat} from '../parts/html.js';
+import {begin} from '../parts/dialog.js';
+import {html, live, nothing, repeat} from '../parts/html.js';
 import {icon, iconButton} from '../parts/icons.js';
 import {change, state} from '../parts/state.js';
-import {completed, lastPiece, nameOf, wayOf} from './addresses.js';
+import {completed, lastPiece, nameOf, pastedAddresses, wayOf, written} from './addresses.js';
 import {attach} from './attach.js';
+import {lookUpContacts, suggestionsFor} from './contacts.js';
 import {close, discard, edit, focusOn, send} from './draft.js';
-import {editorView, formatView} from './editor.js';
+import {changeSender, editorView, formatView} from './editor.js';
+import {fromOf, identityOf, updateIdentity} from './identities.js';
+import {askWhenToSend} from './send-later.js';
+import {maxDelayInSeconds} from './submissions.js';
 import {t} from './texts.js';
-
-const SUGGESTED = 6;
 
 /** Ctrl+Enter sends. Enter in a header field goes on to the next field. */
 function entered(/** @type {KeyboardEvent} */ event) {
@@ -49,10 +52,7 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
     <header class="line"><b class="grow cut" dir=${wayOf(letter.subject)}>${letter.subject || t('newLetter')}</b>
       <span class="soft small" role="status">${isSaved ? t('saved') : ''}</span>
       ${iconButton('close', t('closeLetter'), close)}</header>
-    ${identities.length > 1
-      ? html`<label class="entry"><span>${t('fieldFrom')}</span><select @change=${(/** @type {any} */ event) => edit({identity: event.target.value})}>
-          ${identities.map((/** @type {any} */ each) => html`<option value=${each.id} ?selected=${each.id === letter.identity}>${each.email}</option>`)}</select></label>`
-      : ''}
+    ${senderView(letter, identities)}
     ${peopleView('to', letter.to, hasCopies ? '' : html`<button type="button" class="link small" @click=${() => (change({isCopyShown: true}), focusOn('[name=cc]'))}>${t('copies')}</button>`)}
     ${hasCopies ? html`${peopleView('cc', letter.cc)}${peopleView('bcc', letter.bcc)}` : ''}
     <label class="entry"><span>${t('fieldSubject')}</span>
@@ -66,7 +66,8 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
       : ''}
     ${letterTrouble ? html`<p class="wrong pad" role="alert">${letterTrouble}</p>` : ''}
     <footer class="line">
-      <button type="button" class="first" title="Ctrl+Enter" @click=${send}>${icon('sent')} ${t('send')}</button>
+      <button type="button" class="first" title="Ctrl+Enter" @click=${() => send()}>${icon('sent')} ${t('send')}</button>
+      ${maxDelayInSeconds() ? iconButton('clock', t('sendLater'), askWhenToSend) : ''}
       <label class="button plain only-icon" title=${t('attach')}>${icon('attach')}<input class="unseen" type="file" multiple aria-label=${t('attach')} @change=${picked}></label>
       <span class="format">${formatView()}</span>
       <span class="grow"></span>
@@ -75,17 +76,47 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
   </form>`;
 }
 
-/** People whom one has written to, by what is written of the last name. */
-function found(/** @type {string} */ text) {
-  const piece = lastPiece(text).toLowerCase();
-  return piece && !piece.includes('>')
-    ? (state.people ?? []).filter((/** @type {any} */ each) => `${each.name ?? ''} ${each.email}`.toLowerCase().includes(piece) && each.email !== piece).slice(0, SUGGESTED)
-    : [];
+/** The From field: shown if there is a choice, or if mail would leave without the user's name. */
+function senderView(/** @type {import('./draft.js').Letter} */ letter, /** @type {import('./senders.js').Identity[]} */ identities) {
+  const current = identityOf(letter);
+  const hasName = Boolean(fromOf(letter).name);
+  const choices = [
+    ...(letter.from ? [{identity: letter.identity, from: letter.from}] : []),
+    ...identities.filter((each) => !each.email.startsWith('*@')).map((each) => ({identity: each.id})),
+  ];
+  if (!current || (hasName && choices.length < 2)) {
+    return '';
+  }
+  const chosen = letter.from ? 0 : choices.findIndex((each) => each.identity === current.id);
+  return html`<div class="entry"><label for="letter-from">${t('fieldFrom')}</label>
+    <select id="letter-from" name="from" @change=${(/** @type {any} */ event) => changeSender(choices[event.target.selectedIndex])}>
+      ${choices.map((each, index) => html`<option .selected=${live(index === chosen)}>${written(fromOf(each))}</option>`)}</select>
+    ${hasName ? '' : html`<button type="button" class="link small" @click=${askForName}>${t('addName')}</button>`}</div>`;
+}
+
+const askForName = () => begin({
+  title: t('addName'),
+  text: t('addNameText'),
+  button: t('save'),
+  fields: [{name: 'name', label: t('senderName'), complete: 'name'}],
+  run: ({name}) => updateIdentity(state.identities[0].id, {name: name.trim()}),
+});
+
+/** A text field would join pasted lines by spaces. */
+function pasted(/** @type {ClipboardEvent} */ event) {
+  const text = event.clipboardData?.getData('text/plain') ?? '';
+  const field = /** @type {HTMLInputElement} */ (event.target);
+  if (text.includes('@') && /[\s,;:]/.test(text)) {
+    event.preventDefault();
+    const before = field.value.slice(0, field.selectionStart ?? 0);
+    // Unlike setting the value, this can be undone.
+    document.execCommand('insertText', false, `${/[^\s,;]\s*$/.test(before) ? ', ' : ''}${pastedAddresses(text)}, `);
+  }
 }
 
 /** A field for addresses; those that are known are offered. */
 function peopleView(/** @type {'to' | 'cc' | 'bcc'} */ name, /** @type {string} */ value, /** @type {unknown} */ more = '') {
-  const offered = state.writtenTo === name ? found(value) : [];
+  const offered = state.writtenTo === name ? suggestionsFor(lastPiece(value)) : [];
   const at = Math.min(state.offered ?? 0, offered.length - 1);
   const take = (/** @type {any} */ person) => {
     edit({[name]: completed(value, person)});
@@ -107,8 +138,8 @@ function peopleView(/** @type {'to' | 'cc' | 'bcc'} */ name, /** @type {string} 
   return html`<div class="entry"><label for="letter-${name}">${t(/** @type {any} */ ({to: 'fieldTo', cc: 'fieldCc', bcc: 'fieldBcc'}[name]))}</label>
     <input id="letter-${name}" name=${name} role="combobox" autocomplete="off" spellcheck="false" inputmode="email" dir=${value ? 'auto' : nothing} .value=${value}
       aria-expanded=${offered.length > 0} aria-controls="offered-${name}" aria-autocomplete="list" aria-activedescendant=${offered.length ? `offered-${name}-${at}` : nothing}
-      @input=${(/** @type {any} */ event) => (change({writtenTo: name, offered: 0}), edit({[name]: event.target.value}))}
-      @keydown=${pressed} @blur=${() => setTimeout(() => change({writtenTo: ''}), 200)}>
+      @input=${(/** @type {any} */ event) => (change({writtenTo: name, offered: 0}), edit({[name]: event.target.value}), lookUpContacts(lastPiece(event.target.value)))}
+      @paste=${pasted} @keydown=${pressed} @blur=${() => setTimeout(() => state.writtenTo === name && change({writtenTo: ''}), 200)}>
     ${more}
     <ul class="offered" id="offered-${name}" role="listbox" aria-label=${t('known')} ?hidden=${!offered.length}>${offered.map((/** @type {any} */ person, /** @type {number} */ index) => html`
       <li id="offered-${name}-${index}" role="option" aria-selected=${index === at} @mousedown=${(/** @type {Event} */ event) => (event.preventDefault(), take(person))}>

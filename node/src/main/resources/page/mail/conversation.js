@@ -1,18 +1,21 @@
-import {bytes} from '../parts/amounts.js';
-import {guard, html, repeat} from '../parts/html.js';
+import {html, repeat} from '../parts/html.js';
 import {icon, iconButton} from '../parts/icons.js';
+import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {decoded} from '../parts/text.js';
-import {mark, openRows, rowsOf, toggleStar} from './actions.js';
+import {mark, moveTo, openRows, rowsOf, toggleStar} from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
-import {answer, forward, resume} from './draft.js';
-import {SIEVE, capability, downloadPath} from './jmap.js';
-import {isTrusted, letterView, textView, trust} from './letter.js';
+import {bodyView} from './body.js';
+import {SENDER_LISTS, SIEVE, capability, downloadPath} from './jmap.js';
 import {hueOf, letterOf, toolsView} from './list.js';
+import {folderOf} from './mailboxes.js';
 import {readOpened} from './mails.js';
-import {go, threadLink} from './place.js';
-import {hasPictures} from './sanitize.js';
+import {go, here, threadLink} from './place.js';
+import {printOnly} from './print.js';
+import {answer, forward, resume} from './reply.js';
+import {isOwn} from './senders.js';
+import {cancel, scheduleOf} from './submissions.js';
 import {longTime, briefTime, t} from './texts.js';
+import {unsubscribeView} from './unsubscribe.js';
 
 /** The letters of a conversation, from the first to the last. */
 export function conversationView(/** @type {any} */ {thread}) {
@@ -20,7 +23,7 @@ export function conversationView(/** @type {any} */ {thread}) {
     return html`<main class="conversation none"><p class="soft">${t('chooseOne')}<br><span class="small">${t('keysHint')}</span></p></main>`;
   }
   const subject = clean(thread.mails[0]?.subject);
-  return html`<main class="conversation">
+  return html`<main class="conversation" @filled=${keepAnchor}>
     <div class="tools" role="toolbar" aria-label=${t('conversation')}>
       <span class="back">${iconButton('back', `${t('back')} (u)`, () => go(threadLink('')))}</span>
       ${toolsView(openRows)}
@@ -33,6 +36,35 @@ export function conversationView(/** @type {any} */ {thread}) {
         ${repeat(thread.mails, (/** @type {any} */ mail) => mail.id, (/** @type {any} */ mail, index) =>
           mail.keywords.$draft ? draftView(mail) : thread.opened.has(mail.id) ? openView(mail, index === thread.mails.length - 1) : closedView(mail))}`}
   </main>`;
+}
+
+/** Room for the toolbar and a glimpse of the message before. */
+const ANCHOR_MARGIN_PX = 100;
+
+/** The conversation that was last scrolled to a message, and how far. */
+let anchor = {id: '', index: 0, scrollTop: 0};
+
+/** Scrolls a conversation that has just been opened to its first unread message, or else to its last. */
+export async function scrollToUnread() {
+  const {thread} = state;
+  if (thread?.id !== anchor.id) {
+    anchor = {id: thread?.id ?? '', index: thread?.mails.findIndex((/** @type {any} */ mail) => thread.opened.has(mail.id)) ?? 0, scrollTop: -1};
+    // After the pending redraw.
+    await Promise.resolve();
+    keepAnchor();
+  }
+}
+
+/** Frames grow after the first scroll, which then could not go far enough. Once the user has scrolled, nothing moves. */
+function keepAnchor() {
+  const pane = document.querySelector('.conversation');
+  if (pane && anchor.id === state.thread?.id && [-1, pane.scrollTop].includes(anchor.scrollTop)) {
+    const top = pane.querySelectorAll(':scope > .mail')[anchor.index]?.getBoundingClientRect().top ?? 0;
+    const offset = top - pane.getBoundingClientRect().top + pane.scrollTop;
+    // Near the top, the subject stays in view.
+    pane.scrollTop = offset < pane.clientHeight / 2 ? 0 : offset - ANCHOR_MARGIN_PX;
+    anchor.scrollTop = pane.scrollTop;
+  }
 }
 
 async function open(/** @type {any} */ mail) {
@@ -63,13 +95,14 @@ function openView(/** @type {any} */ mail, /** @type {boolean} */ isLast) {
       <div class="grow">
         <div class="line"><b dir="auto">${nameOf(from) || t('nobody')}</b>
           ${from && nameOf(from) !== from.email ? html`<span class="soft small"><bdi>${clean(from.email)}</bdi></span>` : ''}
-          ${mail.bodyValues && from ? verdictView(mail) : ''}</div>
+          ${mail.bodyValues && from ? html`${verdictView(mail)}${unsubscribeView(mail)}` : ''}</div>
         <details class="people small soft"><summary class="cut">${t('to', named([...(mail.to ?? []), ...(mail.cc ?? [])]) || t('nobody'))}</summary>${fieldsView(mail)}</details>
       </div>
       <time class="soft small" datetime=${mail.receivedAt} title=${longTime(mail.receivedAt)}>${briefTime(mail.receivedAt)}</time>
       ${iconButton('reply', `${t('reply')} (r)`, () => answer(mail, false))}
       ${mail.bodyValues ? menuView(mail) : ''}
     </header>
+    ${scheduleView(mail)}
     ${mail.bodyValues ? bodyView(mail) : html`<p class="soft">…</p>`}
     ${isLast && mail.bodyValues
       ? html`<footer class="line">
@@ -81,11 +114,19 @@ function openView(/** @type {any} */ mail, /** @type {boolean} */ isLast) {
   </article>`;
 }
 
+function scheduleView(/** @type {any} */ mail) {
+  const submission = scheduleOf(mail);
+  return submission
+    ? html`<div class="ask small">${icon('clock')}<span class="grow">${t('scheduledFor', longTime(submission.sendAt))}</span>
+        <button class="link" @click=${() => cancel(submission.id).then(() => resume(mail.id), () => notify(t('tooLate')))}>${t('cancelSend')}</button></div>`
+    : '';
+}
+
 /** What is done with one letter less often; it closes when one goes elsewhere. */
 const menuView = (/** @type {any} */ mail) => {
-  const item = (/** @type {any} */ name, /** @type {string} */ label, /** @type {() => unknown} */ run) => html`<li><button class="plain" @click=${(/** @type {any} */ event) => {
+  const item = (/** @type {any} */ name, /** @type {string} */ label, /** @type {(article: Element) => unknown} */ run) => html`<li><button class="plain" @click=${(/** @type {any} */ event) => {
     event.target.closest('details').open = false;
-    run();
+    run(event.target.closest('article'));
   }}>${icon(name)} ${label}</button></li>`;
   const left = (/** @type {any} */ event) => {
     const menu = event.currentTarget;
@@ -93,8 +134,29 @@ const menuView = (/** @type {any} */ mail) => {
   };
   return html`<details class="menu" @focusout=${left}><summary class="button plain only-icon" title=${t('more')} aria-label=${t('more')}>${icon('more')}</summary>
     <ul>${item('all', t('replyAll'), () => answer(mail, true))}${item('forward', t('forward'), () => forward(mail))}
-      ${capability(SIEVE) ? item('settings', t('filterLikeThis'), () => filterLike(mail)) : ''}</ul></details>`;
+      ${capability(SIEVE) ? item('settings', t('filterLikeThis'), () => filterLike(mail)) : ''}
+      ${capability(SENDER_LISTS) && mail.from?.[0]?.email && !isOwn(mail.from[0], state.identities)
+        ? html`${item('block', t('blockSender'), () => listSender(mail, 'blocked'))}${item('check', t('allowSender'), () => listSender(mail, 'allowed'))}`
+        : ''}
+      ${item('print', t('print'), printOnly)}</ul></details>`;
 };
+
+/** Blocks or allows the sender, and files this message accordingly. */
+async function listSender(/** @type {any} */ mail, /** @type {'blocked' | 'allowed'} */ name) {
+  const {email} = mail.from[0];
+  const text = t(name === 'blocked' ? 'senderBlocked' : 'senderAllowed', clean(email));
+  try {
+    const lists = await import('./settings/sender-lists.js');
+    const before = await lists.listSender(email, name);
+    const junk = folderOf('junk');
+    const target = name === 'blocked' ? junk : mail.mailboxIds[junk?.id] && folderOf('inbox');
+    const row = {id: mail.threadId, mail, mails: [mail]};
+    const moveBack = target && here().thread === row.id ? await moveTo([row], target.id, text) : undefined;
+    notify(text, t('undo'), () => Promise.all([lists.listSender(email, before), moveBack?.()]).catch((refusal) => notify(t('notDone', refusal.message))));
+  } catch (refusal) {
+    notify(t('notDone', /** @type {Error} */ (refusal).message));
+  }
+}
 
 const filterLike = async (/** @type {any} */ mail) => (await import('./rules/cards.js')).filterLike(mail);
 
@@ -107,6 +169,10 @@ const fieldsView = (/** @type {any} */ mail) => html`<dl>${[['fieldFrom', mail.f
 /** The server's verdict on the From address (docs/web.md); a node of an earlier release has none. */
 function verdictView(/** @type {any} */ mail) {
   const {status, domain} = mail.senderVerdict ?? {status: 'unverified', domain: ''};
+  // The user's own copy never went through the checks.
+  if (status === 'unverified' && mail.mailboxIds[folderOf('sent')?.id] && isOwn(mail.from[0], state.identities)) {
+    return '';
+  }
   const [look, text, why] = /** @type {[string, string, string][]} */ ([
     ['good', t('sure'), t('sureWhy', domain)],
     ['bad', t('false', domain), t('falseWhy', domain)],
@@ -115,52 +181,6 @@ function verdictView(/** @type {any} */ mail) {
   ])[['verified', 'failed', 'unverified', 'submitted'].indexOf(status)];
   return html`<span class="pill ${look}" title=${why}>${text}</span>`;
 }
-
-/** What browsers show as it is, and a mail may have between its texts, or alone. */
-const PICTURE = /^image\/(?:png|jpeg|gif|webp|avif|bmp)$/i;
-
-/** Looked through once, however long it is: the page is drawn again with each key and each step of the list. */
-function bodyView(/** @type {any} */ mail) {
-  const withPictures = state.picturesIn.has(mail.id) || (isTrusted(mail.from?.[0]?.email ?? '') && mail.senderVerdict?.status !== 'failed');
-  return guard([mail.bodyValues, withPictures, t.language], () => piecesView(mail, withPictures));
-}
-
-/** What the mail has: its text and pictures, in several pieces perhaps, and what is attached. */
-function piecesView(/** @type {any} */ mail, /** @type {boolean} */ withPictures) {
-  const sender = mail.from?.[0]?.email ?? '';
-  const pieces = mail.htmlBody.filter((/** @type {any} */ part) => mail.bodyValues[part.partId] || PICTURE.test(part.type));
-  const parts = pieces.filter((/** @type {any} */ part) => mail.bodyValues[part.partId]);
-  const isHtml = parts.some((/** @type {any} */ part) => part.type === 'text/html');
-  const text = (/** @type {any} */ part) => mail.bodyValues[part.partId].value;
-  const wantsPictures = isHtml && !withPictures && parts.some((/** @type {any} */ part) => hasPictures(text(part)));
-  const shown = new Set(parts.flatMap((/** @type {any} */ part) => [...text(part).matchAll(/cid:([^"'\s)>]+)/gi)].map(([, cid]) => decoded(cid))));
-  const attached = [...new Set([...mail.htmlBody, ...mail.attachments])].filter((/** @type {any} */ part) => !pieces.includes(part) && !(part.cid && shown.has(part.cid)));
-  return html`
-    ${wantsPictures
-      ? html`<div class="ask small">${icon('image')}<span class="grow">${t('picturesHidden')}</span>
-          <button class="link" @click=${() => change({picturesIn: new Set([...state.picturesIn, mail.id])})}>${t('showPictures')}</button>
-          ${sender && mail.senderVerdict?.status !== 'failed' ? html`<button class="link" @click=${() => trust(sender)}>${t('alwaysPictures')}</button>` : ''}</div>`
-      : ''}
-    <div class="body">${pieces.map((/** @type {any} */ part) =>
-      !parts.includes(part) ? pictureView(part) : part.type === 'text/html' ? frameView(mail, text(part), withPictures) : textView(text(part)))}</div>
-    ${parts.some((/** @type {any} */ part) => mail.bodyValues[part.partId].isTruncated) ? html`<p class="soft small">${t('truncated')}</p>` : ''}
-    ${attached.length ? html`<ul class="attached">${attached.map(attachmentView)}</ul>` : ''}`;
-}
-
-/** A frame that has been filled is not filled with anything else: another one takes its place. */
-const frameView = (/** @type {any} */ mail, /** @type {string} */ text, /** @type {boolean} */ withPictures) =>
-  html`${repeat([`${mail.id} ${withPictures}`], (key) => key, () => letterView(mail, text, withPictures))}`;
-
-const pictureView = (/** @type {any} */ part) => {
-  const name = clean(part.name) || t('unnamed');
-  return html`<a class="picture" href=${downloadPath(part)} download=${name} title=${name}><img src=${downloadPath(part)} alt=${name}></a>`;
-};
-
-const attachmentView = (/** @type {any} */ part) => {
-  const name = clean(part.name) || t('unnamed');
-  return html`<li><a class="button" href=${downloadPath(part)} download=${name} title=${name}>${icon(/^image\//.test(part.type) ? 'image' : 'attach')}
-    <bdi class="cut">${name}</bdi><span class="soft small">${bytes(part.size)}</span></a></li>`;
-};
 
 /** The last letter that is no draft: what keys answer. */
 export const lastLetter = () => state.thread?.mails.findLast((/** @type {any} */ mail) => !mail.keywords.$draft && mail.bodyValues);

@@ -1,12 +1,13 @@
 import {notify, patience} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {allWritten, clean, firstBad, nameOf, read, written} from './addresses.js';
+import {firstBad, read} from './addresses.js';
+import {refreshContacts} from './contacts.js';
+import {fromOf, identityOf, loadIdentities, signatureOf} from './identities.js';
+import {ask, call, from, set, userName} from './jmap.js';
 import {folderFor} from './mailboxes.js';
-import {SUBMISSION, ask, call, capability, from, set, userName} from './jmap.js';
-import {wholeMails} from './mails.js';
 import {Unreachable} from './reach.js';
 import {cleaned} from './sanitize.js';
-import {signature} from './signature.js';
+import {cancel, maxDelayInSeconds, submit} from './submissions.js';
 import {escaped, isPlain} from './text.js';
 import {longTime, t} from './texts.js';
 
@@ -28,6 +29,7 @@ import {longTime, t} from './texts.js';
  * @property {{id: string, keyword: string}=} answered what it answers or forwards
  * @property {string=} draft id of the saved draft
  * @property {string=} identity
+ * @property {string=} from the From address, if it is not the identity's own
  * @property {boolean=} isPrefilled it came from a URL and the user has not edited it: it is not autosaved
  */
 
@@ -42,14 +44,27 @@ let saving = 0;
 /** @type {Promise<void>} one at a time */
 let saved = Promise.resolve();
 
-const newId = () => `${crypto.randomUUID()}@${userName().split('@')[1] ?? 'localhost'}`;
+/** Each save replaces a draft by a new message, which the list shows a moment later. @type {Map<string, string>} */
+const successors = new Map();
+
+/** The id that a draft has once pending saves are done. */
+export async function currentDraftId(/** @type {string} */ id) {
+  await saved.catch(() => {});
+  let current = id;
+  for (let steps = successors.size; steps > 0 && successors.has(current); steps--) {
+    current = successors.get(current) ?? current;
+  }
+  return current;
+}
+
+export const newId = () => `${crypto.randomUUID()}@${userName().split('@')[1] ?? 'localhost'}`;
+
+/** The signature as it stands in a draft; the editor finds it by its class when the identity changes. */
+export const signatureHtml = (/** @type {string} */ text) => (text ? `<div class="signature"><br>-- <br>${escaped(text.replace(/^-- ?\n/, ''))}</div>` : '');
 
 /** Begins a letter. @param {Partial<Letter> & {text?: string}} about */
 export function write({text = '', ...about} = {}) {
-  const body = () => {
-    const end = signature() && !about.draft ? `<div><br></div><div>-- <br>${escaped(signature())}</div>` : '';
-    return `${text ? `<div>${escaped(text)}</div>` : '<div><br></div>'}${end}${about.html ?? ''}`;
-  };
+  const body = () => `<div>${escaped(text) || '<br>'}</div>${signatureHtml(signatureOf(about))}${about.html ?? ''}`;
   const first = body();
   const letter = {id: newId(), to: '', cc: '', bcc: '', subject: '', files: [], ...about, text: '', html: first};
   open(letter);
@@ -68,13 +83,13 @@ export function write({text = '', ...about} = {}) {
 export const focusOn = (/** @type {string} */ selector) =>
   queueMicrotask(() => /** @type {HTMLElement | null} */ (document.querySelector(`.compose ${selector}`))?.focus());
 
-function open(/** @type {Letter} */ letter) {
+export function open(/** @type {Letter} */ letter) {
   if (state.letter) {
     save();
   }
   change({letter, isSaved: Boolean(letter.draft), isMenuOpen: false, letterTrouble: ''});
   focusOn(letter.to ? '.editor' : '[name=to]');
-  loadPeople();
+  refreshContacts();
 }
 
 /** A change of it, kept at once. */
@@ -102,15 +117,17 @@ export async function goOn() {
 }
 
 /** As a mail of JMAP (RFC 8621 4.6). */
-async function mailOf(/** @type {Letter} */ letter) {
+async function mailOf(/** @type {Letter} */ letter, /** @type {string=} */ sentAt) {
   const inHtml = !isPlain(letter.html);
-  const used = letter.files.filter((file) => file.disposition !== 'inline' || letter.html.includes(`cid:${file.cid}`));
+  const used = letter.files.filter((file) => file.disposition !== 'inline' || letter.html.replaceAll('&amp;', '&').includes(`cid:${file.cid}`));
   return {
     mailboxIds: {[(await folderFor('drafts')).id]: true},
     keywords: {$draft: true, $seen: true},
     messageId: [letter.id],
     ...(letter.inReplyTo ? {inReplyTo: letter.inReplyTo, references: letter.references} : {}),
-    from: [sender(letter)],
+    ...(sentAt ? {sentAt} : {}),
+    from: [fromOf(letter)],
+    replyTo: identityOf(letter)?.replyTo ?? null,
     to: read(letter.to),
     cc: read(letter.cc),
     bcc: read(letter.bcc),
@@ -120,26 +137,6 @@ async function mailOf(/** @type {Letter} */ letter) {
     ...(inHtml ? {htmlBody: [{partId: 'html', type: 'text/html'}]} : {}),
     attachments: used.map(({blobId, type, name, disposition, cid}) => ({blobId, type, name, disposition, ...(cid ? {cid} : {})})),
   };
-}
-
-/** @type {{of: string, loaded: Promise<void>}} */
-let identities = {of: '', loaded: Promise.resolve()};
-
-/** As whom the reader may write: nothing is saved or sent before that is known. */
-export function loadIdentities(isRefresh = false) {
-  if (isRefresh || identities.of !== userName()) {
-    const loaded = call(['Identity/get', {ids: null}]).then(([{list}]) => change({identities: list}));
-    identities = {of: userName(), loaded};
-    loaded.catch(() => (identities.of = ''));
-  }
-  return identities.loaded;
-}
-
-const identityOf = (/** @type {Letter} */ letter) => state.identities.find((/** @type {any} */ each) => each.id === letter.identity) ?? state.identities[0];
-
-function sender(/** @type {Letter} */ letter) {
-  const {name, email} = identityOf(letter) ?? {email: userName()};
-  return {name: name || null, email};
 }
 
 /** Saves it on the server, in place of what was there. */
@@ -159,15 +156,19 @@ export function save() {
   return saved;
 }
 
-/** @param {Letter & {isUncertain?: boolean}} letter */
-async function put(letter) {
+/**
+ * @param {Letter & {isUncertain?: boolean}} letter
+ * @param {string=} sentAt its Date, if that is not now
+ */
+async function put(letter, sentAt) {
   await loadIdentities();
   const written = JSON.stringify(letter);
   const before = letter.isUncertain ? await earlier(letter) : letter.draft ? [letter.draft] : [];
   letter.isUncertain = true;
-  const [{created}] = await set('Email', {create: {draft: await mailOf(letter)}, destroy: before});
+  const [{created}] = await set('Email', {create: {draft: await mailOf(letter, sentAt)}, destroy: before});
   letter.isUncertain = false;
   letter.draft = created.draft.id;
+  before.forEach((/** @type {string} */ id) => successors.set(id, created.draft.id));
   if (state.letter === letter) {
     keep();
     change({isSaved: JSON.stringify({...letter, draft: undefined, isUncertain: undefined}) === JSON.stringify({...JSON.parse(written), draft: undefined, isUncertain: undefined})});
@@ -211,8 +212,11 @@ export async function discard() {
   notify(t('discarded'), t('undo'), () => open({...letter, draft: undefined}));
 }
 
-/** Sends it, unless a file or a recipient is missing; for some seconds it can be had back. */
-export async function send() {
+/**
+ * Sends it, unless a file or a recipient is missing; for some seconds it can be had back.
+ * @param {string=} sendAt a later time, in UTC
+ */
+export async function send(sendAt) {
   const {letter} = state;
   const all = [letter.to, letter.cc, letter.bcc].join(', ');
   const bad = firstBad(all);
@@ -224,9 +228,9 @@ export async function send() {
   end();
   keep(letter);
   try {
-    saved = saved.then(() => put(letter));
+    saved = saved.then(() => put(letter, sendAt));
     await saved;
-    await submit(letter);
+    await submitDraft(letter, sendAt);
   } catch (refusal) {
     saved = Promise.resolve();
     open(letter);
@@ -238,127 +242,18 @@ export async function send() {
   }
 }
 
-async function submit(/** @type {Letter} */ letter) {
-  const [drafts, sent] = [(await folderFor('drafts')).id, (await folderFor('sent')).id];
+/**
+ * @param {Letter} letter
+ * @param {string=} sendAt
+ */
+async function submitDraft(letter, sendAt) {
   const held = patience() + ON_ITS_WAY;
-  const isHeld = (capability(SUBMISSION)?.maxDelayedSend ?? 0) >= held;
-  const all = [...read(letter.to), ...read(letter.cc), ...read(letter.bcc)];
-  const [{created}] = await set('EmailSubmission', {
-    create: {
-      letter: {
-        emailId: letter.draft,
-        identityId: identityOf(letter)?.id,
-        envelope: {
-          mailFrom: {email: sender(letter).email, parameters: isHeld ? {HOLDFOR: String(held)} : null},
-          rcptTo: all.map(({email}) => ({email, parameters: null})),
-        },
-      },
-    },
-    onSuccessUpdateEmail: {'#letter': {[`mailboxIds/${drafts}`]: null, [`mailboxIds/${sent}`]: true, 'keywords/$draft': null}},
-  });
+  const hold = sendAt ? {HOLDUNTIL: sendAt} : maxDelayInSeconds() >= held ? {HOLDFOR: String(held)} : null;
+  const id = await submit(/** @type {string} */ (letter.draft), letter, [...read(letter.to), ...read(letter.cc), ...read(letter.bcc)], hold);
   if (letter.answered) {
     ask(['Email/set', {update: {[letter.answered.id]: {[`keywords/${letter.answered.keyword}`]: true}}}]);
   }
-  notify(t('sentDone'), isHeld ? t('undo') : undefined, async () => {
-    try {
-      await set('EmailSubmission', {
-        update: {[created.letter.id]: {undoStatus: 'canceled'}},
-        onSuccessUpdateEmail: {[created.letter.id]: {[`mailboxIds/${sent}`]: null, [`mailboxIds/${drafts}`]: true, 'keywords/$draft': true}},
-      });
-      open(letter);
-    } catch {
-      notify(t('tooLate'));
-    }
-  });
+  notify(sendAt ? t('scheduledFor', longTime(sendAt)) : t('sentDone'), hold ? t('undo') : undefined,
+    () => cancel(id).then(() => open(letter), () => notify(t('tooLate'))));
   dispatchEvent(new Event('changed'));
-}
-
-const prefixed = (/** @type {string} */ prefix, /** @type {string | null} */ subject) => (new RegExp(`^${prefix}:`, 'i').test(subject ?? '') ? subject : `${prefix}: ${subject ?? ''}`) ?? '';
-
-/** What is answered, as it stands below the answer: without anything that loads. */
-async function quoted(/** @type {any} */ mail) {
-  const parts = await Promise.all(mail.htmlBody.map(async (/** @type {any} */ part) => {
-    const value = mail.bodyValues[part.partId]?.value ?? '';
-    return part.type === 'text/html' ? (await cleaned(value, false, (cid) => `cid:${cid}`)).querySelector('body')?.innerHTML : `<div dir="auto">${escaped(value)}</div>`;
-  }));
-  return parts.join('');
-}
-
-/** Answers a mail, to its author or to everybody. */
-export async function answer(/** @type {any} */ mail, /** @type {boolean} */ toAll) {
-  const own = new Set([userName(), ...state.identities.map((/** @type {any} */ each) => each.email)].map((email) => email.toLowerCase()));
-  const others = (/** @type {any[]} */ people) => people.filter(({email}) => !own.has(email.toLowerCase()));
-  const author = mail.replyTo?.length ? mail.replyTo : mail.from ?? [];
-  const to = others(author).length ? author : mail.to ?? [];
-  const rest = toAll ? others([...(mail.to ?? []), ...(mail.cc ?? [])]).filter(({email}) => !to.some((/** @type {any} */ one) => one.email === email)) : [];
-  write({
-    to: allWritten(to),
-    cc: allWritten(rest),
-    subject: prefixed('Re', mail.subject),
-    inReplyTo: mail.messageId,
-    references: [...(mail.references ?? mail.inReplyTo ?? []), ...(mail.messageId ?? [])],
-    answered: {id: mail.id, keyword: '$answered'},
-    html: `<div><br></div><div dir="auto">${escaped(t('wrote', longTime(mail.receivedAt), nameOf(mail.from?.[0])))}</div><blockquote type="cite" dir="auto">${await quoted(mail)}</blockquote>`,
-  });
-}
-
-/**
- * All parts of a message that are not its text. Only an image that the text shows is inline: a Content-ID alone says nothing.
- * @param {any} mail
- * @param {string} html its text, as it is quoted
- */
-function filesOf(mail, html) {
-  const parts = [...mail.htmlBody.filter((/** @type {any} */ part) => !mail.bodyValues[part.partId]), ...mail.attachments];
-  return [...new Map(parts.map((part) => [part.partId, part])).values()].map((part) =>
-    part.cid && /^image\//.test(part.type) && html.includes(`"cid:${part.cid}"`)
-      ? {...part, disposition: 'inline'}
-      : {...part, cid: null, disposition: 'attachment'});
-}
-
-/** Sends a mail on, with all that is attached. */
-export async function forward(/** @type {any} */ mail) {
-  const html = await quoted(mail);
-  const fields = [[t('fieldFrom'), (mail.from ?? []).map(written)], [t('fieldDate'), [longTime(mail.receivedAt)]], [t('fieldSubject'), [clean(mail.subject)]], [t('fieldTo'), (mail.to ?? []).map(written)]];
-  write({
-    subject: prefixed('Fwd', mail.subject),
-    files: filesOf(mail, html),
-    answered: {id: mail.id, keyword: '$forwarded'},
-    html: `<div><br></div><div>— ${escaped(t('forwarded'))} —</div>${fields.map(([name, values]) => `<div>${escaped(`${name}: ${/** @type {string[]} */ (values).join(', ')}`)}</div>`).join('')}<div><br></div>${html}`,
-  });
-}
-
-/** Goes on with a draft. */
-export async function resume(/** @type {string} */ id) {
-  const [mail] = await wholeMails([id]);
-  if (mail) {
-    const html = await quoted(mail);
-    open({
-      id: mail.messageId?.[0] ?? newId(), draft: id, to: allWritten(mail.to), cc: allWritten(mail.cc), bcc: allWritten(mail.bcc),
-      subject: mail.subject ?? '', text: '', html, inReplyTo: mail.inReplyTo ?? undefined, references: mail.references ?? undefined,
-      files: filesOf(mail, html),
-    });
-  }
-}
-
-/** How many mails sent are looked at for addresses. */
-const LOOKED_AT = 250;
-
-/** Whom the reader writes to, the most frequent first. */
-async function loadPeople() {
-  const sent = state.folders.find((/** @type {any} */ each) => each.role === 'sent');
-  if (state.people || !sent) {
-    return;
-  }
-  change({people: []});
-  const [, mails] = await ask(
-    ['Email/query', {filter: {inMailbox: sent.id}, sort: [{property: 'receivedAt', isAscending: false}], limit: LOOKED_AT}],
-    ['Email/get', {'#ids': {resultOf: '0', name: 'Email/query', path: '/ids'}, properties: ['to', 'cc']}],
-  );
-  /** @type {Map<string, any>} */
-  const known = new Map();
-  for (const person of (mails.list ?? []).flatMap((/** @type {any} */ mail) => [...(mail.to ?? []), ...(mail.cc ?? [])])) {
-    const one = known.get(person.email.toLowerCase()) ?? {...person, times: 0};
-    known.set(person.email.toLowerCase(), {...one, name: one.name || person.name, times: one.times + 1});
-  }
-  change({people: [...known.values()].sort((a, b) => b.times - a.times)});
 }

@@ -1,10 +1,13 @@
 import {html} from '../parts/html.js';
 import {begin} from '../parts/dialog.js';
 import {iconButton} from '../parts/icons.js';
+import {state} from '../parts/state.js';
 import {attach} from './attach.js';
-import {edit, send} from './draft.js';
+import {edit, send, signatureHtml} from './draft.js';
+import {signatureOf} from './identities.js';
 import {imageUrl} from './images.js';
 import {FRAME, SANDBOX} from './letter.js';
+import {hasColours} from './sanitize.js';
 import {textOf} from './text.js';
 import {t} from './texts.js';
 
@@ -27,7 +30,8 @@ function fill(/** @type {import('./draft.js').Letter} */ letter) {
     return;
   }
   const style = field.createElement('style');
-  style.textContent = STYLE;
+  // Quoted text with colours of its own is only legible on white.
+  style.textContent = hasColours(letter.html) ? `${STYLE} :root { color-scheme: light; background: #fff; }` : STYLE;
   field.head.append(style);
   const {body} = field;
   body.innerHTML = letter.html;
@@ -75,6 +79,28 @@ function changed() {
     }
   }
   edit({html: copy.innerHTML, text: textOf(body)});
+}
+
+/** Changes the sender, and with it the signature, unless the user has edited that. */
+export function changeSender(/** @type {import('./senders.js').Sender} */ sender) {
+  const field = page();
+  const [before, after] = [state.letter, sender].map((each) => {
+    const holder = field?.createElement('div');
+    holder?.insertAdjacentHTML('afterbegin', signatureHtml(signatureOf(each)));
+    return holder?.firstElementChild;
+  });
+  edit({from: undefined, ...sender});
+  if (!field?.body.isContentEditable) {
+    return;
+  }
+  const block = [...field.querySelectorAll('.signature:not(blockquote *)')].find((each) => each.textContent === before?.textContent);
+  if (block) {
+    block.replaceWith(after ?? '');
+  } else if (after && !before) {
+    const quote = field.querySelector('.quote-start');
+    quote ? quote.before(after) : field.body.append(after);
+  }
+  changed();
 }
 
 function pasted(/** @type {ClipboardEvent} */ event) {

@@ -17,7 +17,8 @@ export const MAIL = 'urn:ietf:params:jmap:mail';
 export const SUBMISSION = 'urn:ietf:params:jmap:submission';
 export const SIEVE = 'urn:ietf:params:jmap:sieve';
 export const VACATION = 'urn:ietf:params:jmap:vacationresponse';
-const USED = [CORE, MAIL, SUBMISSION, SIEVE, VACATION, 'urn:ietf:params:jmap:quota'];
+export const SENDER_LISTS = 'https://staffetta.dev/jmap/senderlists';
+const USED = [CORE, MAIL, SUBMISSION, SIEVE, VACATION, SENDER_LISTS, 'urn:ietf:params:jmap:quota'];
 
 /** @type {any} the session object (RFC 8620 2) */
 let session = null;
@@ -112,6 +113,18 @@ export async function set(/** @type {string} */ kind, /** @type {object} */ chan
   return [done, ...others];
 }
 
+/**
+ * Splits objects into batches that one /get or /set call may name (RFC 8620 2).
+ * @template T
+ * @param {T[]} all
+ */
+export function batches(all) {
+  const size = batchSize();
+  return Array.from({length: Math.ceil(all.length / size)}, (_, index) => all.slice(index * size, (index + 1) * size));
+}
+
+export const batchSize = () => Math.min(500, session.capabilities[CORE].maxObjectsInGet, session.capabilities[CORE].maxObjectsInSet);
+
 /** An argument that is taken from an earlier call's answer (RFC 8620 3.7). */
 export const from = (/** @type {number} */ call, /** @type {string} */ name, /** @type {string} */ pointer) => ({resultOf: String(call), name, path: pointer});
 
@@ -127,6 +140,9 @@ const filled = (/** @type {string} */ template, /** @type {Record<string, string
 /** Where the bytes of something are (RFC 8620 6.2). */
 export const downloadPath = (/** @type {{blobId: string, type: string, name?: string | null}} */ blob) =>
   filled(session.downloadUrl, {accountId: account(), blobId: blob.blobId, type: blob.type, name: blob.name || 'attachment'});
+
+/** Where a one-click unsubscribe is requested (docs/web.md). */
+export const unsubscribePath = (/** @type {string} */ emailId) => `/jmap/unsubscribe/${encodeURIComponent(account())}/${encodeURIComponent(emailId)}`;
 
 /** Brings a file to the server (RFC 8620 6.1), and tells how far it is: from 0 to 1. */
 export function upload(/** @type {Blob} */ file, /** @type {(part: number) => void} */ progress) {
@@ -157,7 +173,7 @@ let source = null;
 export function listen(changed, look) {
   let isAgain = false;
   source?.close();
-  const mine = new EventSource(filled(session.eventSourceUrl, {types: 'Mailbox,Email,Thread', closeafter: 'no', ping: '30'}));
+  const mine = new EventSource(filled(session.eventSourceUrl, {types: 'Mailbox,Email,Thread,EmailSubmission', closeafter: 'no', ping: '30'}));
   source = mine;
   mine.addEventListener('state', changed);
   mine.addEventListener('open', () => {

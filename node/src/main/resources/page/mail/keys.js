@@ -2,20 +2,26 @@ import {takeBack} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import * as actions from './actions.js';
 import {lastLetter} from './conversation.js';
-import {answer, forward, write} from './draft.js';
+import {write} from './draft.js';
+import {askWhere, seen, toRow} from './list.js';
 import {folderOf} from './mailboxes.js';
-import {askWhere, choose, seen, toRow} from './list.js';
-import {ensure} from './mails.js';
+import {ensure, wholeMails} from './mails.js';
 import {folderLink, go, here, threadLink} from './place.js';
+import {answer, forward} from './reply.js';
+import {extendTo, placeOf, selectAll, selectNone, toggle} from './selection.js';
 
-/** The conversation so many rows further. */
-function step(/** @type {number} */ rows) {
+/** @typedef {import('./mails.js').Row} Row */
+
+/** The conversation so many rows further; with Shift, the selection grows to it. */
+function step(/** @type {number} */ rows, isExtending = false) {
   const {list, thread} = state;
-  const at = list.rows.findIndex((/** @type {any} */ row) => row?.id === (here().thread || state.cursor));
+  const at = placeOf(here().thread || state.cursor);
   const next = Math.max(0, Math.min(list.total - 1, at < 0 ? 0 : at + rows));
   const row = list.rows[next];
   if (row) {
-    change({cursor: row.id});
+    // Else Enter would activate the row that was last clicked, not the highlighted one.
+    /** @type {HTMLElement | null} */ (document.querySelector('.row :focus, .folders :focus'))?.blur();
+    isExtending ? extendTo(row) : change({cursor: row.id});
     toRow(next);
     ensure(seen);
     if (thread) {
@@ -24,8 +30,20 @@ function step(/** @type {number} */ rows) {
   }
 }
 
-const answered = (/** @type {(letter: any) => unknown} */ run) => () => {
-  const letter = lastLetter();
+/** @returns {Row | undefined} */
+const highlighted = () => actions.rowsOf([here().thread || state.cursor])[0];
+
+const onHighlighted = (/** @type {(row: Row) => unknown} */ run) => () => {
+  const row = highlighted();
+  row && run(row);
+};
+
+const onMeant = (/** @type {(rows: Row[]) => unknown} */ run) => async () => run(await actions.meant());
+
+/** Runs with the last message of the open conversation, else with that of the highlighted row. */
+const answered = (/** @type {(letter: any) => unknown} */ run) => async () => {
+  const listed = highlighted()?.mails.findLast((mail) => !mail.keywords.$draft);
+  const letter = lastLetter() ?? (listed && (await wholeMails([listed.id]))[0]);
   letter && run(letter);
 };
 
@@ -33,20 +51,26 @@ const answered = (/** @type {(letter: any) => unknown} */ run) => () => {
 const KEYS = {
   j: () => step(1),
   k: () => step(-1),
+  J: () => step(1, true),
+  K: () => step(-1, true),
   o: () => state.cursor && go(threadLink(state.cursor)),
   u: () => go(threadLink('')),
-  x: () => (here().thread || state.cursor) && choose(here().thread || state.cursor),
+  x: onHighlighted(toggle),
+  X: onHighlighted(extendTo),
+  '*a': selectAll,
+  '*n': selectNone,
+  Escape: selectNone,
   c: () => write(),
   r: answered((letter) => answer(letter, false)),
   a: answered((letter) => answer(letter, true)),
   f: answered(forward),
-  e: actions.archive,
-  '#': actions.remove,
-  Delete: actions.remove,
-  '!': actions.junk,
-  v: askWhere,
-  m: actions.toggleSeen,
-  s: () => actions.toggleStar(),
+  e: onMeant(actions.archive),
+  '#': onMeant(actions.remove),
+  Delete: onMeant(actions.remove),
+  '!': onMeant(actions.junk),
+  v: onMeant(askWhere),
+  m: onMeant(actions.toggleSeen),
+  s: onMeant(actions.toggleStar),
   z: () => state.notice?.run && takeBack(),
   '/': () => /** @type {HTMLElement | null} */ (document.querySelector('.search input'))?.focus(),
   '?': () => change({isHelpOpen: true}),
@@ -59,13 +83,23 @@ let before = '';
 export function pressed(/** @type {KeyboardEvent} */ event) {
   const target = /** @type {Element | Window | null} */ (event.target);
   const isWriting = target instanceof Element && target.matches('input, textarea, select, [contenteditable], dialog *, .compose *');
-  if (event.ctrlKey || event.metaKey || event.altKey || isWriting || !state.list) {
+  if (isWriting || !state.list || event.key === 'Shift' || document.querySelector('dialog')) {
+    return;
+  }
+  if (event.ctrlKey || event.metaKey || event.altKey) {
+    // In an open message, Ctrl+A selects its text.
+    const isInList = !state.thread || (target instanceof Element && target.closest('.list'));
+    if (event.key === 'a' && !event.altKey && isInList && !here().isSettings) {
+      event.preventDefault();
+      selectAll();
+    }
     return;
   }
   const isEnter = event.key === 'Enter' && (!(target instanceof Element) || target === document.body);
   const run = KEYS[before + event.key] ?? KEYS[isEnter ? 'o' : event.key];
-  before = event.key === 'g' ? 'g' : '';
-  if (run && event.key.length >= 1) {
+  before = ['g', '*'].includes(event.key) ? event.key : '';
+  // The settings hide the list, so nothing in it is highlighted.
+  if (run && (!here().isSettings || ['c', 'z', '?', 'i'].includes(event.key))) {
     event.preventDefault();
     run();
   }

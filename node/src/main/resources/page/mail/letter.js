@@ -3,7 +3,8 @@ import {change, state} from '../parts/state.js';
 import {decoded} from '../parts/text.js';
 import {write} from './draft.js';
 import {imageUrl} from './images.js';
-import {cleaned} from './sanitize.js';
+import {quoteIn, splitQuote} from './quotes.js';
+import {cleaned, hasColours} from './sanitize.js';
 import {t} from './texts.js';
 
 /**
@@ -16,10 +17,7 @@ import {t} from './texts.js';
 const file = (/** @type {string} */ name) => new URL(`../${name}`, import.meta.url).pathname;
 export const FRAME = file('letter.html');
 const FRAME_WITH_PICTURES = file('letter-with-pictures.html');
-export const SANDBOX = 'allow-same-origin allow-popups allow-popups-to-escape-sandbox';
-
-/** What the reader's own colours would spoil: a letter that has colours of its own stands on white. */
-const hasColours = (/** @type {string} */ text) => /(?:bgcolor|background(?:-color)?|[^-]color)\s*[:=]/i.test(text);
+export const SANDBOX = 'allow-same-origin allow-modals allow-popups allow-popups-to-escape-sandbox';
 
 /** What is quoted in still more quotes goes no further to the side. */
 const DEEPEST = 8;
@@ -36,16 +34,15 @@ const STYLE = `
   pre { white-space: pre-wrap; }
   blockquote { margin: .5em 0; padding-inline-start: .9em; border-inline-start: 2px solid #8886; }
   ${'blockquote '.repeat(DEEPEST)} { margin-inline: 0 !important; padding-inline: 0 !important; border: 0 !important; }
-  details > summary { cursor: pointer; width: fit-content; padding: 0 .7em; border-radius: 9px; background: #8883; list-style: none; margin: .6em 0; }`;
-
-/** Where mail programs put what is answered. */
-const QUOTE = 'blockquote[type=cite], .gmail_quote, #divRplyFwdMsg, .moz-cite-prefix, .protonmail_quote';
+  details > summary { cursor: pointer; width: fit-content; padding: 0 .7em; border-radius: 9px; background: #8883; list-style: none; margin: .6em 0; }
+  .printed details > summary { display: none; }
+  .printed.alone { overflow: visible; }`;
 
 /** The letter in its frame, as high as it is. @param {any} mail */
 export function letterView(mail, /** @type {string} */ text, /** @type {boolean} */ withPictures) {
   const filled = (/** @type {Event} */ event) => fill(/** @type {HTMLIFrameElement} */ (event.target), mail, text, withPictures);
-  return html`<iframe class="letter ${hasColours(text) ? 'coloured' : ''}" title=${t('letter')} sandbox=${SANDBOX} referrerpolicy="no-referrer"
-    src=${withPictures ? FRAME_WITH_PICTURES : FRAME} @load=${filled}></iframe>`;
+  return html`<div class="frame"><iframe class="letter ${hasColours(text) ? 'coloured' : ''}" title=${t('letter')} sandbox=${SANDBOX} referrerpolicy="no-referrer"
+    src=${withPictures ? FRAME_WITH_PICTURES : FRAME} @load=${filled}></iframe></div>`;
 }
 
 async function fill(/** @type {HTMLIFrameElement} */ frame, /** @type {any} */ mail, /** @type {string} */ text, /** @type {boolean} */ withPictures) {
@@ -61,12 +58,13 @@ async function fill(/** @type {HTMLIFrameElement} */ frame, /** @type {any} */ m
   if (!page) {
     return;
   }
+  ignoreDarkRules(clean);
   page.replaceChild(page.importNode(clean, true), page.documentElement);
   const style = page.createElement('style');
-  style.textContent = hasColours(text) ? STYLE : `:root { color-scheme: ${matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light'}; } ${STYLE}`;
+  style.textContent = `* { color-scheme: ${hasColours(text) ? 'light' : 'light dark'} !important; } .printed, .printed * { color-scheme: light !important; } ${STYLE}`;
   page.head.prepend(style);
   page.body.dir ||= 'auto';
-  foldQuote(page);
+  foldQuote(page, mail.subject ?? '');
   keepRoom(page);
   const measure = () => fit(frame);
   page.addEventListener('load', measure, true);
@@ -86,6 +84,7 @@ async function fill(/** @type {HTMLIFrameElement} */ frame, /** @type {any} */ m
     }
   }).observe(/** @type {Element} */ (frame.parentElement));
   measure();
+  frame.dispatchEvent(new Event('filled', {bubbles: true}));
   for (const image of page.images) {
     const part = wanted.get(image.src);
     if (part) {
@@ -95,7 +94,7 @@ async function fill(/** @type {HTMLIFrameElement} */ frame, /** @type {any} */ m
 }
 
 /** As high as the letter is; one that is too wide for the screen gets smaller, as on paper. */
-function fit(/** @type {HTMLIFrameElement} */ frame) {
+export function fit(/** @type {HTMLIFrameElement} */ frame) {
   const page = frame.contentDocument;
   if (page?.body) {
     const {documentElement: root, body} = page;
@@ -109,6 +108,7 @@ function fit(/** @type {HTMLIFrameElement} */ frame) {
       body.style.zoom = String(Math.max(0.4, root.clientWidth / root.scrollWidth));
     }
     frame.style.height = `${Math.max(24, root.offsetHeight, body.scrollHeight)}px`;
+    frame.parentElement?.style.setProperty('--height', frame.style.height);
   }
 }
 
@@ -128,16 +128,25 @@ function keepRoom(/** @type {Document} */ page) {
   }
 }
 
-/** What is answered is there, behind a click. */
-function foldQuote(/** @type {Document} */ page) {
-  const quote = page.querySelector(QUOTE);
-  if (quote && page.body.textContent?.trim() !== quote.textContent?.trim()) {
+/** Hides the quoted history behind a click. */
+function foldQuote(/** @type {Document} */ page, /** @type {string} */ subject) {
+  const quote = quoteIn(page.body, subject);
+  if (quote) {
     const details = page.createElement('details');
     const summary = page.createElement('summary');
     summary.textContent = '•••';
-    quote.replaceWith(details);
-    details.append(summary, quote);
+    summary.setAttribute('aria-label', t('quoted'));
+    details.append(summary, quote.extractContents());
+    quote.insertNode(details);
   }
+}
+
+/** A message with colours is shown on white, so its own rules for a dark screen must not apply. */
+function ignoreDarkRules(/** @type {HTMLElement} */ root) {
+  const light = (/** @type {string} */ css) =>
+    css.replace(/\(\s*prefers-color-scheme\s*:\s*(dark|light)\s*\)/gi, (_, scheme) => (/dark/i.test(scheme) ? '(max-width: 0px)' : '(min-width: 0px)'));
+  root.querySelectorAll('style').forEach((style) => (style.textContent = light(style.textContent ?? '')));
+  root.querySelectorAll('[media]').forEach((element) => element.setAttribute('media', light(element.getAttribute('media') ?? '')));
 }
 
 /** Who clicks an address writes to it here. */
@@ -145,23 +154,27 @@ function followed(/** @type {Event} */ event) {
   const link = /** @type {Element} */ (event.target).closest?.('a[href^="mailto:" i]')?.getAttribute('href');
   if (link) {
     event.preventDefault();
-    const {pathname, searchParams} = new URL(link);
-    write({to: decoded(pathname), subject: searchParams.get('subject') ?? '', text: searchParams.get('body') ?? ''});
+    writeTo(link);
   }
 }
 
+/**
+ * Begins the message that a mailto: URL describes (RFC 6068).
+ * @param {string} link
+ * @param {import('./senders.js').Sender=} sender
+ */
+export function writeTo(link, sender) {
+  // A plus sign is not a space here.
+  const {pathname, searchParams} = new URL(link.replaceAll('+', '%2B'));
+  write({...sender, to: decoded(pathname), subject: searchParams.get('subject') ?? '', text: searchParams.get('body') ?? ''});
+}
+
 /** Lines of a letter that is text: links can be followed, and what is answered is folded. */
-export function textView(/** @type {string} */ text) {
-  const lines = text.replace(/\r\n?/g, '\n').trimEnd().split('\n');
-  let end = lines.length;
-  while (end > 0 && /^(>|\s*$)/.test(lines[end - 1])) {
-    end--;
-  }
-  // The line that says who wrote it goes with what he wrote.
-  const start = end < lines.length && /[:：]\s*$/.test(lines[end - 1] ?? '') ? end - 1 : end;
-  const isAnswer = start > 0 && lines.length - start > 2;
-  return html`<div class="text" dir="auto">${linked((isAnswer ? lines.slice(0, start) : lines).join('\n'))}</div>
-    ${isAnswer ? html`<details class="text quoted"><summary aria-label=${t('quoted')}>•••</summary><div dir="auto">${linked(lines.slice(start).join('\n'))}</div></details>` : ''}`;
+export function textView(/** @type {string} */ text, /** @type {string} */ subject) {
+  const [own, quote, rest] = splitQuote(text, subject);
+  return html`<div class="text" dir="auto">${linked(own)}</div>
+    ${quote ? html`<details class="text quoted"><summary aria-label=${t('quoted')}>•••</summary><div dir="auto">${linked(quote)}</div></details>` : ''}
+    ${rest ? html`<div class="text" dir="auto">${linked(rest)}</div>` : ''}`;
 }
 
 const linked = (/** @type {string} */ text) =>

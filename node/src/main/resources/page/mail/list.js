@@ -4,12 +4,14 @@ import {icon, iconButton} from '../parts/icons.js';
 import {change, state} from '../parts/state.js';
 import * as actions from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
-import {resume} from './draft.js';
 import * as folders from './folders.js';
-import {folderOf, nameOf as folderName} from './mailboxes.js';
+import {folderOf, nameOf as folderName, pathOf} from './mailboxes.js';
 import {ensure} from './mails.js';
 import {folderLink, go, here, searchLink, threadLink} from './place.js';
 import {KNOWN} from './query.js';
+import {resume} from './reply.js';
+import {extendTo, selectAll, selectNone, selectedRows, toggle} from './selection.js';
+import {scheduleOf} from './submissions.js';
 import {briefTime, t} from './texts.js';
 
 /** @typedef {import('./mails.js').Row} Row */
@@ -48,14 +50,8 @@ function search(/** @type {SubmitEvent} */ event) {
   go(text ? searchLink(text) : folderLink(folderOf('inbox').id));
 }
 
-export function choose(/** @type {string} */ thread) {
-  const chosen = new Set(state.chosen);
-  chosen.delete(thread) || chosen.add(thread);
-  change({chosen});
-}
-
 /** The folder or what was found, however long: only what is seen is there. */
-export function listView(/** @type {any} */ {list, chosen, folders: all, trouble}) {
+export function listView(/** @type {any} */ {list, chosen, folders: all, listTrouble}) {
   const {folder, sought, thread} = here();
   const mailbox = all.find((/** @type {any} */ each) => each.id === folder);
   return html`<section class="list" aria-label=${t('conversations')}>
@@ -65,43 +61,50 @@ export function listView(/** @type {any} */ {list, chosen, folders: all, trouble
         <label class="field grow">${icon('search')}<input type="search" name="text" dir="auto" aria-label=${t('search')} placeholder=${t('search')} .value=${sought} list="known" spellcheck="false"></label>
         <datalist id="known">${KNOWN.map((word) => html`<option value=${word}></option>`)}</datalist>
       </form>
-      ${chosen.size ? chosenView(chosen) : titleView(mailbox, sought, list)}
+      ${chosen.size ? chosenView(chosen, list.total) : titleView(mailbox, sought, list)}
     </header>
-    ${trouble ? html`<p class="wrong pad" role="alert">${trouble}</p>` : ''}
+    ${listTrouble ? html`<p class="wrong pad" role="alert">${listTrouble}</p>` : ''}
     ${list.total === 0 ? emptyView(mailbox, sought) : rowsView(list, thread, chosen)}
   </section>`;
 }
 
 const titleView = (/** @type {any} */ mailbox, /** @type {string} */ sought, /** @type {any} */ list) => html`<div class="title">
+  ${list.total > 0 ? selectAllView('false', t('selectAll'), selectAll) : ''}
   <h1 class="cut grow">${sought ? t('found') : folderName(mailbox)}</h1>
-  <span class="soft small">${list.total > 0 ? list.total.toLocaleString(t.language) : ''}</span>
+  <span class="soft small">${list.total > 0 ? list.total.toLocaleString(t.locale) : ''}</span>
+  ${['trash', 'junk'].includes(mailbox?.role) && list.total > 0 ? html`<button class="empty-folder small" @click=${() => actions.empty(mailbox)}>${t('empty')}</button>` : ''}
   ${mailbox && !mailbox.role
-    ? html`${iconButton('write', t('rename'), () => folders.rename(mailbox))}${iconButton('trash', t('delete'), () => folders.remove(mailbox))}`
+    ? html`${iconButton('subfolder', t('newSubfolder'), () => folders.add(mailbox.id))}${iconButton('write', t('rename'), () => folders.rename(mailbox))}${iconButton('trash', t('delete'), () => folders.remove(mailbox))}`
     : ''}</div>`;
 
-const chosenView = (/** @type {Set<string>} */ chosen) => html`<div class="title" role="toolbar" aria-label=${t('chosen', chosen.size)}>
-  ${iconButton('close', t('chooseNone'), () => change({chosen: new Set()}))}<b class="grow">${chosen.size}</b>
-  ${toolsView(() => actions.rowsOf(state.chosen))}</div>`;
+const selectAllView = (/** @type {string} */ checked, /** @type {string} */ title, /** @type {() => void} */ run) =>
+  html`<button class="plain only-icon select-all" role="checkbox" aria-checked=${checked} aria-label=${t('selectAll')} title=${title} @click=${run}></button>`;
+
+const chosenView = (/** @type {Map<string, Row>} */ chosen, /** @type {number} */ total) => html`<div class="title" role="toolbar" aria-label=${t('chosen', chosen.size)}>
+  ${chosen.size >= total ? selectAllView('true', t('chooseNone'), selectNone) : selectAllView('mixed', t('selectAll'), selectAll)}
+  <b>${chosen.size.toLocaleString(t.locale)}</b>${iconButton('close', t('chooseNone'), selectNone)}<span class="grow"></span>
+  ${toolsView(selectedRows)}</div>`;
 
 /** What can be done with conversations, chosen or read. */
-export const toolsView = (/** @type {() => Row[]} */ rows) => {
+export const toolsView = (/** @type {() => Row[] | Promise<Row[]>} */ rows) => {
   const isJunk = here().folder === folderOf('junk')?.id;
+  const on = (/** @type {(rows: Row[]) => unknown} */ action) => async () => action(await rows());
   return html`
-    ${iconButton('archive', `${t('toArchive')} (e)`, () => actions.archive(rows()))}
-    ${iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, () => actions.junk(rows()))}
-    ${iconButton('trash', `${t('delete')} (#)`, () => actions.remove(rows()))}
-    ${iconButton('move', `${t('move')} (v)`, () => askWhere(rows()))}
-    ${iconButton('read', `${t('toggleSeen')} (m)`, () => actions.toggleSeen(rows()))}`;
+    ${iconButton('archive', `${t('toArchive')} (e)`, on(actions.archive))}
+    ${iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, on(actions.junk))}
+    ${iconButton('trash', `${t('delete')} (#)`, on(actions.remove))}
+    ${iconButton('move', `${t('move')} (v)`, on(askWhere))}
+    ${iconButton('read', `${t('toggleSeen')} (m)`, on(actions.toggleSeen))}`;
 };
 
 /** Asks for a folder. */
-export function askWhere(rows = actions.meant()) {
+export function askWhere(/** @type {Row[]} */ rows) {
   const others = state.folders.filter((/** @type {any} */ each) => each.id !== here().folder);
   if (rows.length) {
     begin({
       title: t('moveTo', rows.length),
       button: t('move'),
-      fields: [{name: 'to', label: t('folder'), options: others.map((/** @type {any} */ each) => [each.id, folderName(each)])}],
+      fields: [{name: 'to', label: t('folder'), options: others.map((/** @type {any} */ each) => [each.id, pathOf(each)])}],
       run: async ({to}) => {
         actions.moveTo(rows, to);
       },
@@ -113,7 +116,7 @@ const emptyView = (/** @type {any} */ mailbox, /** @type {string} */ sought) => 
   ${icon(sought ? 'search' : 'inbox')}<p>${sought ? t('nothingFound') : mailbox?.role === 'inbox' ? t('inboxEmpty') : t('folderEmpty')}</p>
   ${sought ? html`<p class="small">${t('searchHint')}<br><code>${KNOWN.slice(0, 8).join(' ')}</code></p>` : ''}</div>`;
 
-function rowsView(/** @type {any} */ list, /** @type {string} */ thread, /** @type {Set<string>} */ chosen) {
+function rowsView(/** @type {any} */ list, /** @type {string} */ thread, /** @type {Map<string, Row>} */ chosen) {
   // Before anything is known there are lines where it is going to be.
   const {first, last} = list.total > 0 ? seen() : {first: 0, last: UNKNOWN - 1};
   const places = Array.from({length: Math.max(0, last - first + 1)}, (_, i) => first + i);
@@ -123,7 +126,7 @@ function rowsView(/** @type {any} */ list, /** @type {string} */ thread, /** @ty
     </ul></div>`;
 }
 
-function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place, /** @type {number} */ total, /** @type {string} */ thread, /** @type {Set<string>} */ chosen) {
+function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place, /** @type {number} */ total, /** @type {string} */ thread, /** @type {Map<string, Row>} */ chosen) {
   const top = `top: ${place * ROW}px`;
   if (!row) {
     return html`<li class="row ghost" .style=${top} aria-hidden="true"></li>`;
@@ -131,8 +134,12 @@ function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place
   const {mail, mails} = row;
   const isUnseen = mails.some((each) => !each.keywords.$seen && !each.keywords.$draft);
   const people = who(row);
-  const open = (/** @type {Event} */ event) => {
-    if (mail.keywords.$draft && mails.length === 1) {
+  const select = (/** @type {MouseEvent} */ event) => (event.shiftKey ? extendTo(row) : toggle(row));
+  const open = (/** @type {MouseEvent} */ event) => {
+    if (event.shiftKey || event.ctrlKey || event.metaKey) {
+      event.preventDefault();
+      select(event);
+    } else if (mail.keywords.$draft && mails.length === 1) {
       event.preventDefault();
       resume(mail.id);
     }
@@ -142,11 +149,11 @@ function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place
       @dragstart=${(/** @type {DragEvent} */ event) => event.dataTransfer?.setData('text/x-thread', row.id)}>
       <span class="who cut">${named(people) || t('nobody')}${mails.length > 1 ? html` <span class="number">${mails.length}</span>` : ''}</span>
       <time class="soft small" datetime=${mail.receivedAt}>${briefTime(mail.receivedAt)}</time>
-      <span class="second"><span class="subject grow cut" dir=${wayOf(clean(mail.subject))}>${clean(mail.subject) || t('noSubject')}</span>${mails.some((each) => each.keywords.$flagged) ? html`<span class="star">${icon('star')}</span>` : ''}${mail.hasAttachment ? icon('attach') : ''}</span>
+      <span class="second"><span class="subject grow cut" dir=${wayOf(clean(mail.subject))}>${clean(mail.subject) || t('noSubject')}</span>${mails.some((each) => each.keywords.$flagged) ? html`<span class="star">${icon('star')}</span>` : ''}${mails.some(scheduleOf) ? html`<span class="pill good">${icon('clock')}${t('scheduled')}</span>` : ''}${mail.hasAttachment ? icon('attach') : ''}</span>
       <span class="preview cut soft" dir="auto">${clean(mail.preview)}</span>
     </a>
     <button class="avatar" role="checkbox" aria-checked=${chosen.has(row.id)} aria-label=${t('choose')} .style=${hueOf(people[0])}
-      @click=${() => choose(row.id)}>${chosen.has(row.id) ? icon('check') : letterOf(people[0])}</button></li>`;
+      @click=${select}>${chosen.has(row.id) ? icon('check') : letterOf(people[0])}</button></li>`;
 }
 
 /** Whose conversation it is: who wrote, or to whom, where the reader wrote it all. */

@@ -48,3 +48,18 @@ export async function folderFor(/** @type {string} */ role) {
   }
   return folderOf(role);
 }
+
+/** Its name with those of its parents, as the user reads it. @type {(folder: Mailbox) => string} */
+export function pathOf(folder) {
+  const parent = state.folders.find((/** @type {Mailbox} */ each) => each.id === folder.parentId);
+  return parent ? `${pathOf(parent)}/${nameOf(folder)}` : nameOf(folder);
+}
+
+/** The ids of the folders that a search means by `in:`: by path or role, else by their own name. @returns {string[]} */
+export function foldersNamed(/** @type {string} */ text) {
+  const wanted = text.toLowerCase();
+  const having = (/** @type {(folder: Mailbox) => (string | null)[]} */ names) =>
+    state.folders.filter((/** @type {Mailbox} */ each) => names(each).some((name) => name?.toLowerCase() === wanted)).map((/** @type {Mailbox} */ each) => each.id);
+  const exact = having((each) => [pathOf(each), wholeName(each), each.role, each.role === 'junk' ? 'spam' : null]);
+  return exact.length ? exact : having((each) => [each.name]);
+}

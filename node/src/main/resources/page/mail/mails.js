@@ -1,5 +1,6 @@
 import {change, state} from '../parts/state.js';
-import {ask, call, from} from './jmap.js';
+import {ask, batchSize, batches, call, from} from './jmap.js';
+import {foldersNamed} from './mailboxes.js';
 import {here} from './place.js';
 import {filterOf} from './query.js';
 
@@ -56,7 +57,7 @@ export function openList() {
     if (known.size > MOST_KNOWN) {
       known.clear();
     }
-    change({list: {...UNKNOWN, key}, chosen: new Set(), first: 0});
+    change({list: {...UNKNOWN, key}, chosen: new Map(), cursor: '', first: 0});
     return load(0);
   }
 }
@@ -111,6 +112,46 @@ export async function refreshList(/** @type {number} */ first, /** @type {number
   }
 }
 
+/** The query of the open folder or search. */
+function listQuery() {
+  const {sought, folder} = here();
+  return {filter: sought ? filterOf(sought, foldersNamed) : {inMailbox: folder}, sort: [{property: 'receivedAt', isAscending: false}], collapseThreads: true};
+}
+
+/**
+ * Loads a range of the list, however long, with only the properties that actions need.
+ * @param {number} first
+ * @param {number} last inclusive
+ * @returns {Promise<Row[]>}
+ */
+export async function loadRows(first, last) {
+  const query = listQuery();
+  /** @type {Row[]} */
+  const rows = [];
+  for (let position = first; position <= last;) {
+    const [{ids}, mails, threads] = await call(
+      ['Email/query', {...query, position, limit: Math.min(batchSize(), last - position + 1)}],
+      ['Email/get', {'#ids': from(0, 'Email/query', '/ids'), properties: OF_OTHERS}],
+      ['Thread/get', {'#ids': from(1, 'Email/get', '/list/*/threadId')}],
+    );
+    if (!ids.length) {
+      break;
+    }
+    /** @type {Map<string, Mail>} */
+    const byId = new Map(mails.list.map((/** @type {Mail} */ mail) => [mail.id, remember(mail)]));
+    /** @type {Map<string, string[]>} */
+    const ofThread = new Map(threads.list.map((/** @type {any} */ thread) => [thread.id, thread.emailIds]));
+    const listed = [...byId.values()];
+    for (const batch of batches([...ofThread.values()].flat().filter((id) => !byId.has(id)))) {
+      const [{list}] = await call(['Email/get', {ids: batch, properties: OF_OTHERS}]);
+      list.forEach((/** @type {Mail} */ mail) => byId.set(mail.id, remember(mail)));
+    }
+    rows.push(...listed.map((mail) => ({id: mail.threadId, mail, mails: (ofThread.get(mail.threadId) ?? [mail.id]).flatMap((id) => byId.get(id) ?? [])})));
+    position += ids.length;
+  }
+  return rows;
+}
+
 /** A page of the list: conversations, newest first, each with its mails. */
 async function load(/** @type {number} */ page) {
   const {key} = state.list;
@@ -120,16 +161,8 @@ async function load(/** @type {number} */ page) {
   }
   asked.add(mine);
   try {
-    const {sought, folder} = here();
     const [found, mails, threads, others] = await ask(
-      ['Email/query', {
-        filter: sought ? filterOf(sought) : {inMailbox: folder},
-        sort: [{property: 'receivedAt', isAscending: false}],
-        collapseThreads: true,
-        position: page * PAGE,
-        limit: PAGE,
-        calculateTotal: true,
-      }],
+      ['Email/query', {...listQuery(), position: page * PAGE, limit: PAGE, calculateTotal: true}],
       ['Email/get', {'#ids': from(0, 'Email/query', '/ids'), properties: PROPERTIES}],
       ['Thread/get', {'#ids': from(1, 'Email/get', '/list/*/threadId')}],
       ['Email/get', {'#ids': from(2, 'Thread/get', '/list/*/emailIds'), properties: OF_OTHERS}],
@@ -142,7 +175,7 @@ async function load(/** @type {number} */ page) {
       place(page * PAGE, found, mails.list, threads.list ?? [], others.list ?? []);
     }
   } catch (refusal) {
-    change({trouble: /** @type {Error} */ (refusal).message});
+    change({listTrouble: /** @type {Error} */ (refusal).message});
   } finally {
     asked.delete(mine);
   }
@@ -170,13 +203,13 @@ function place(/** @type {number} */ first, /** @type {any} */ found, /** @type 
       rows[first + index] = {id: mail.threadId, mail, mails: all.length ? all : [mail]};
     }
   });
-  change({list: {...state.list, total: found.total, rows}, trouble: ''});
+  change({list: {...state.list, total: found.total, rows}, listTrouble: ''});
 }
 
 const BODY = ['partId', 'blobId', 'size', 'name', 'type', 'charset', 'disposition', 'cid'];
 const WHOLE = [
-  ...PROPERTIES, 'cc', 'bcc', 'replyTo', 'messageId', 'inReplyTo', 'references', 'size', 'textBody', 'htmlBody', 'attachments', 'bodyValues',
-  'header:List-Id:asText',
+  ...PROPERTIES, 'blobId', 'cc', 'bcc', 'replyTo', 'messageId', 'inReplyTo', 'references', 'size', 'textBody', 'htmlBody', 'attachments', 'bodyValues',
+  'header:List-Id:asText', 'header:List-Unsubscribe:asURLs', 'header:Delivered-To:asText:all', 'header:X-Original-To:asText:all',
 ];
 
 /** More is no letter; the rest can be downloaded. */
@@ -184,16 +217,51 @@ const LONGEST_BODY = 1_000_000;
 
 /** Loads all that is read of mails. @returns {Promise<any[]>} */
 export async function wholeMails(/** @type {string[]} */ ids) {
-  const [mails, verdicts] = await ask(
+  const [mails, ...extras] = await ask(
     ['Email/get', {ids, properties: WHOLE, bodyProperties: BODY, fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes: LONGEST_BODY}],
-    // A call of its own: during an upgrade, a node of the previous release refuses this property.
+    // Calls of their own: during an upgrade, a node of the previous release refuses these properties.
     ['Email/get', {ids, properties: ['senderVerdict']}],
+    ['Email/get', {ids, properties: ['oneClickUnsubscribe']}],
+    ['Email/get', {ids, properties: ['tnefAttachments']}],
   );
   if (mails instanceof Error) {
     throw mails;
   }
-  verdicts.list?.forEach(remember);
+  extras.forEach((extra) => extra.list?.forEach(remember));
+  mails.list.forEach((/** @type {Mail} */ mail) => unpackTnef(mail, /** @type {any} */ (known.get(mail.id))?.tnefAttachments));
+  await nameAttachedMessages(mails.list);
   return mails.list.map(remember);
+}
+
+/** Loads an attached message (RFC 8621 4.9); undefined if it is not one, or too large. @returns {Promise<any>} */
+export async function parsedMail(/** @type {string} */ blobId) {
+  const [{parsed}, tnef] = await ask(['Email/parse', {
+    blobIds: [blobId], properties: ['from', 'to', 'cc', 'replyTo', 'subject', 'sentAt', 'htmlBody', 'attachments', 'bodyValues'],
+    bodyProperties: BODY, fetchHTMLBodyValues: true, maxBodyValueBytes: LONGEST_BODY,
+  }], ['Email/parse', {blobIds: [blobId], properties: ['tnefAttachments']}]);
+  Object.values(parsed ?? {}).forEach((mail) => unpackTnef(mail, tnef.parsed?.[blobId]?.tnefAttachments));
+  await nameAttachedMessages(Object.values(parsed ?? {}));
+  return parsed?.[blobId];
+}
+
+/**
+ * Replaces each winmail.dat by the files in it.
+ * @param {any} mail
+ * @param {Record<string, object[]>=} files by the part that holds them
+ */
+function unpackTnef(mail, files) {
+  mail.attachments = mail.attachments.flatMap((/** @type {any} */ part) => files?.[part.partId] ?? part);
+}
+
+/** Names attached messages that have no file name by their subjects. */
+async function nameAttachedMessages(/** @type {any[]} */ mails) {
+  const parts = mails.flatMap((mail) => mail.attachments).filter((part) => part.type === 'message/rfc822' && !part.name).slice(0, AT_ONCE);
+  if (parts.length) {
+    const [{parsed}] = await ask(['Email/parse', {blobIds: parts.map((part) => part.blobId), properties: ['subject']}]);
+    for (const part of parts.filter((each) => parsed?.[each.blobId]?.subject)) {
+      part.name = `${parsed[part.blobId].subject.slice(0, 100)}.eml`;
+    }
+  }
 }
 
 /** How many letters are loaded at a time. */
@@ -209,7 +277,7 @@ export async function openThread(isRefresh = false) {
     return;
   }
   if (state.thread?.id !== thread) {
-    change({thread: {id: thread, mails: [], opened: new Set()}});
+    change({thread: {id: thread, mails: [], opened: new Set()}, cursor: thread});
   }
   const [, found] = await ask(
     ['Thread/get', {ids: [thread]}],

@@ -5,11 +5,12 @@ import {noticeView} from '../parts/notice.js';
 import {change, show, state} from '../parts/state.js';
 import {nameOf, clean} from './addresses.js';
 import {composeView} from './compose.js';
-import {conversationView, sawThread} from './conversation.js';
+import {conversationView, sawThread, scrollToUnread} from './conversation.js';
 import {doorView} from './door.js';
-import {goOn, keep, loadIdentities, write} from './draft.js';
+import {goOn, keep, write} from './draft.js';
 import {moveToNode, takeCarriedDraft} from './failover.js';
 import {foldersView} from './folders.js';
+import {loadIdentities} from './identities.js';
 import {connect, listen, userName} from './jmap.js';
 import {pressed} from './keys.js';
 import {trustedSenders} from './letter.js';
@@ -17,16 +18,18 @@ import {listView, seen} from './list.js';
 import {folderOf, loadFolders} from './mailboxes.js';
 import {UNKNOWN, isBehind, openList, openThread, refreshList} from './mails.js';
 import {folderLink, go, here} from './place.js';
+import {preparePrinting} from './print.js';
 import {prepare} from './sanitize.js';
 import {loadSettings, settingsView} from './settings.js';
 import {claimStorage} from './storage.js';
+import {loadScheduled} from './submissions.js';
 import {loadTexts, t} from './texts.js';
 
 /** All that the page knows, before it knows anything. */
 change({
   isIn: null, isBusy: false, wantsCode: false, doorTrouble: '', question: null, notice: null, isAlone: false,
-  folders: [], list: null, first: 0, chosen: new Set(), cursor: '', thread: null, trouble: '', isMenuOpen: false, isHelpOpen: false, isWide: false,
-  letter: null, isSaved: false, uploads: [], letterTrouble: '', identities: [], people: null, writtenTo: '', offered: 0,
+  folders: [], list: null, first: 0, chosen: new Map(), cursor: '', thread: null, listTrouble: '', isMenuOpen: false, isHelpOpen: false, isWide: false,
+  letter: null, isSaved: false, uploads: [], letterTrouble: '', identities: [], scheduled: [], writtenTo: '', offered: 0,
   sheet: null, picturesIn: new Set(), picturesOf: new Set(), hasNotices: false,
 });
 
@@ -68,7 +71,7 @@ async function arrive() {
     await arrive();
   } else {
     change();
-    await Promise.all([openList(), openThread()]);
+    await Promise.all([openList(), openThread().then(scrollToUnread)]);
     if (state.thread?.mails.length) {
       await sawThread();
     }
@@ -127,6 +130,10 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
   if (!folder && !sought && !isSettings) {
     inbox ? go(folderLink(inbox), false) : await folders;
   }
+  if (sought) {
+    // The search may name folders.
+    await folders;
+  }
   change({isIn: true});
   await Promise.all([folders, arrive()]);
   // Browsers' own tools show it among the timings.
@@ -138,7 +145,10 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
   goOn();
   listen(changed, async () => (await isBehind()) && changed());
   loadIdentities().catch(() => {});
-  prepare();
+  loadScheduled().catch(() => {});
+  for (const type of ['pointerdown', 'keydown']) {
+    addEventListener(type, prepare, {once: true});
+  }
 }
 
 let isRefreshing = false;
@@ -154,7 +164,7 @@ async function changed() {
   const before = folderOf('inbox')?.unreadEmails ?? 0;
   const {first, last} = state.list ? seen() : {first: 0, last: 0};
   try {
-    await Promise.all([loadFolders(), refreshList(first, last), openThread(true)]);
+    await Promise.all([loadFolders(), refreshList(first, last), openThread(true), loadScheduled().catch(() => {})]);
     tell((folderOf('inbox')?.unreadEmails ?? 0) - before);
   } finally {
     isRefreshing = false;
@@ -183,12 +193,13 @@ function leave(/** @type {any} */ {detail}) {
   moveToNode(detail);
 }
 
-const wide = matchMedia('(min-width: 62rem)');
+const wide = matchMedia('not (max-width: 46rem)');
 const measure = () => change({isWide: wide.matches});
 
 takeCarriedDraft();
 await loadTexts();
 measure();
+preparePrinting();
 show((all) => {
   const unread = folderOf('inbox')?.unreadThreads;
   document.title = `${unread ? `(${unread}) ` : ''}${t('inbox')}`;

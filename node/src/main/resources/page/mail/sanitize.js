@@ -12,7 +12,7 @@ const NOT_TAKEN = ['form', 'input', 'button', 'select', 'textarea', 'option', 'a
 /** Whether there are pictures that a click would show. */
 export const hasPictures = (/** @type {string} */ text) => /(?:\b(?:src|srcset|background)\s*=\s*["']?|url\(\s*["']?)\s*(?:https?:)?\/\//i.test(text);
 
-/** It is large, and only needed when somebody reads HTML: loaded once, soon after the page. */
+/** It is large, and only needed when somebody reads HTML: loaded once, at the user's first click or key. */
 let purifier = /** @type {Promise<any> | null} */ (null);
 export const prepare = () => (purifier ??= import('../lib/dompurify/dist/purify.es.js').then((module) => module.default));
 
@@ -56,3 +56,6 @@ export async function cleaned(text, withPictures, inline) {
     ALLOW_DATA_ATTR: false,
   });
 }
+
+/** What the reader's own colours would spoil: a letter that has colours of its own stands on white. */
+export const hasColours = (/** @type {string} */ text) => /(?:bgcolor|background(?:-color)?|[^-]color)\s*[:=]/i.test(text);

@@ -5,11 +5,10 @@ import {choosePatience, patience} from '../parts/notice.js';
 import {codeView} from '../parts/qr.js';
 import {change, state} from '../parts/state.js';
 import {logOut} from './door.js';
-import {loadIdentities} from './draft.js';
+import {loadIdentities} from './identities.js';
 import {trust} from './letter.js';
 import {folderLink, go} from './place.js';
 import {reach} from './reach.js';
-import {signatureView} from './signature.js';
 import {chooseLanguage, languages, t} from './texts.js';
 
 /**
@@ -36,10 +35,12 @@ const said = (/** @type {string} */ refusal, /** @type {boolean} */ hasCode) =>
     : refusal.startsWith('there is an app password') ? t('nameTaken') : refusal;
 
 export async function loadSettings() {
-  const [{isOn}, programs] = await Promise.all([own('GET two-factor'), own('GET programs'), loadIdentities(true)]);
-  change({isTwoFactorOn: isOn, programs});
-  // Only here is it needed.
-  await (await import('./rules/cards.js')).load();
+  const [{isOn}, programs, {identitiesView}, {loadSenderLists, senderListsView}, rules] = await Promise.all([
+    own('GET two-factor'), own('GET programs'),
+    import('./settings/identities.js'), import('./settings/sender-lists.js'), import('./rules/cards.js'), loadIdentities(true),
+  ]);
+  change({isTwoFactorOn: isOn, programs, identitiesView, senderListsView});
+  await Promise.all([rules.load(), loadSenderLists()]);
 }
 
 const ownPassword = (label = t('password')) => ({name: 'password', label, type: 'password', complete: 'current-password'});
@@ -140,8 +141,8 @@ const PATIENCES = [10, 30, 60, 120];
 /** What the reader may choose. */
 export const settingsView = (/** @type {any} */ {isTwoFactorOn, programs, hasNotices, picturesOf, folders, cards, ...all}) => html`<main class="settings">
   <header class="line">${iconButton('back', t('back'), () => go(folderLink(folders[0].id)))}<h1 class="grow">${t('settings')}</h1><button @click=${logOut}>${t('logOut')}</button></header>
+  ${all.identitiesView?.() ?? ''}
   <section class="card">
-    ${signatureView()}
     <label>${t('language')}<select @change=${(/** @type {any} */ event) => chooseLanguage(event.target.value).then(() => change())}>
       ${languages.map((each) => html`<option value=${each} ?selected=${each === t.language}>${new Intl.DisplayNames(each, {type: 'language'}).of(each)}</option>`)}</select></label>
     <label>${t('patience')}<select @change=${(/** @type {any} */ event) => choosePatience(event.target.value)}>
@@ -150,13 +151,14 @@ export const settingsView = (/** @type {any} */ {isTwoFactorOn, programs, hasNot
     <label class="check"><input type="checkbox" .checked=${hasNotices} @change=${wantNotices}>${t('notices')}</label>
   </section>
   ${cards?.({folders, ...all}) ?? ''}
+  ${all.senderListsView?.() ?? ''}
   <section class="card"><div class="line"><h2 class="grow">${t('password')}</h2><button @click=${changePassword}>${t('change')}</button></div></section>
   <section class="card"><div class="line"><h2 class="grow">${t('twoFactor')}</h2>${isTwoFactorOn === undefined ? '' : isTwoFactorOn
     ? html`<button @click=${turnOff}>${t('turnOff')}</button>` : html`<button @click=${turnOn}>${t('turnOn')}</button>`}</div>
     <p class="soft">${isTwoFactorOn ? t('twoFactorIsOn') : t('twoFactorText')}</p></section>
   <section class="card"><div class="line"><h2 class="grow">${t('appPasswords')}</h2><button @click=${addProgram}>${t('make')}</button></div>
     <p class="soft">${t('appPasswordsText')}</p>
-    ${(programs ?? []).map((/** @type {any} */ each) => html`<p class="line"><span class="grow">${each.name} <span class="soft small">${each.lastUsed ? t('lastUsed', new Date(each.lastUsed).toLocaleDateString(t.language)) : t('neverUsed')}</span></span>
+    ${(programs ?? []).map((/** @type {any} */ each) => html`<p class="line"><span class="grow">${each.name} <span class="soft small">${each.lastUsed ? t('lastUsed', new Date(each.lastUsed).toLocaleDateString(t.locale)) : t('neverUsed')}</span></span>
       <button @click=${() => removeProgram(each.name)}>${t('remove')}</button></p>`)}</section>
   ${picturesOf.size
     ? html`<section class="card"><h2>${t('picturesOf')}</h2>${[...picturesOf].map((each) => html`<p class="line"><span class="grow">${each}</span>

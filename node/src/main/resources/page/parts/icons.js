@@ -8,8 +8,11 @@ const LINES = {
   attach: 'M20 11l-8.5 8.5a5 5 0 0 1-7-7L13 4a3.3 3.3 0 0 1 4.7 4.7l-8.3 8.2a1.6 1.6 0 0 1-2.3-2.3L14.5 7.2',
   back: 'M19 12H5M11 6l-6 6 6 6',
   bell: 'M6 10a6 6 0 0 1 12 0c0 5 2 6 2 7H4c0-1 2-2 2-7zM10 20h4',
+  block: 'M5.6 5.6l12.8 12.8M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0',
   bold: 'M7 5h6a3.5 3.5 0 0 1 0 7H7zM7 12h7a3.5 3.5 0 0 1 0 7H7z',
+  calendar: 'M4 6h16v14H4zM4 10h16M8 4v4M16 4v4',
   check: 'M5 13l4.5 4.5L19 7',
+  clock: 'M12 7v5l3 2M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0',
   close: 'M6 6l12 12M18 6 6 18',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
   down: 'M6 9l6 6 6-6',
@@ -29,7 +32,10 @@ const LINES = {
   menu: 'M4 7h16M4 12h16M4 17h16',
   more: 'M5 12v.1M12 12v.1M19 12v.1',
   move: 'M3 6h6l2 2h10v11H3zM9 13.5h6M12.5 11l2.5 2.5L12.5 16',
+  next: 'M9 6l6 6-6 6',
   out: 'M14 4H5v16h9M10 12h11M17 8l4 4-4 4',
+  previous: 'M15 6l-6 6 6 6',
+  print: 'M7 9V4h10v5M7 17H4V9h16v8h-3M7 14h10v6H7z',
   quote: 'M5 6v12M10 8h9M10 12h9M10 16h6',
   read: 'M3 10l9-6 9 6v10H3zM3 10l9 6 9-6',
   reply: 'M10 6l-6 5 6 5M4 11h8q8 0 8 8',
@@ -37,6 +43,7 @@ const LINES = {
   sent: 'M4 12 20 4l-5 16-3.5-7zM11.5 13 20 4',
   settings: 'M4 7h9M17 7h3M4 17h3M11 17h9M13 7a2 2 0 1 0 4 0 2 2 0 1 0-4 0M7 17a2 2 0 1 0 4 0 2 2 0 1 0-4 0',
   star: 'M12 4l2.4 5.2 5.6.7-4.1 3.9 1.1 5.6L12 16.6 7 19.4l1.1-5.6L4 9.9l5.6-.7z',
+  subfolder: 'M3 6h6l2 2h10v11H3zM12 11v5M9.5 13.5h5',
   trash: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13M10 11v5M14 11v5',
   up: 'M6 15l6-6 6 6',
   write: 'M4 20l1-5L16 4l4 4L9 19zM13.5 6.5l4 4',
@@ -45,7 +52,7 @@ const LINES = {
 /** @typedef {keyof typeof LINES} IconName */
 
 /** Those that point along the line, and turn with it. */
-const TURNING = new Set(['all', 'back', 'forward', 'link', 'list', 'move', 'out', 'quote', 'reply', 'sent']);
+const TURNING = new Set(['all', 'back', 'forward', 'link', 'list', 'move', 'next', 'out', 'previous', 'quote', 'reply', 'sent']);
 
 /** A picture that says nothing to who cannot see it: the button has its words. */
 export const icon = (/** @type {IconName} */ name) =>

@@ -2,10 +2,13 @@ package dev.staffetta.web.page;
 
 /** What a document may load and do (Content Security Policy Level 3). */
 enum ContentSecurityPolicy {
-  /** A page: its own files only, and no script that stands in a document. */
+  /**
+   * A page: its own files only, and no script that stands in a document. A blob: frame shows a PDF
+   * attachment in the browser's viewer.
+   */
   PAGE(
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob: data:;"
-          + " connect-src 'self'; frame-src 'self'; manifest-src 'self'; base-uri 'none';"
+          + " connect-src 'self'; frame-src 'self' blob:; manifest-src 'self'; base-uri 'none';"
           + " form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script';"
           + " trusted-types lit-html dompurify"),
   /** What a stranger wrote: nothing is loaded, nothing runs. */
@@ -21,13 +24,13 @@ enum ContentSecurityPolicy {
 
   /**
    * The page that shows it reaches into it and measures it, which its scripts never could: there
-   * are none.
+   * are none. Printing the frame needs {@code allow-modals}.
    */
   private static String letter(String pictures) {
     return "default-src 'none'; style-src 'unsafe-inline'; img-src "
         + pictures
         + "; base-uri 'none'; form-action 'none'; frame-ancestors 'self';"
-        + " sandbox allow-same-origin allow-popups allow-popups-to-escape-sandbox";
+        + " sandbox allow-same-origin allow-modals allow-popups allow-popups-to-escape-sandbox";
   }
 
   /** For the header {@code Content-Security-Policy}. */

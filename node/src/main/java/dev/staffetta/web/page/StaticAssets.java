@@ -58,6 +58,9 @@ public final class StaticAssets extends AllDirectives {
   /** In a page: which folders' modules it is going to load. */
   private static final Pattern MODULES = Pattern.compile("<!-- modules of ([a-z /-]+) -->");
 
+  /** Our modules have no string or regular expression that looks like the start of one. */
+  private static final Pattern JSDOC = Pattern.compile("/\\*\\*\\s.*?\\*/", Pattern.DOTALL);
+
   private static final String CACHE_IMMUTABLE = "public, max-age=31536000, immutable";
   private static final String CACHE_REVALIDATE = "no-cache";
 
@@ -122,10 +125,19 @@ public final class StaticAssets extends AllDirectives {
       throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
-        contents.put(
-            folder.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
+        String name = folder.relativize(file).toString().replace('\\', '/');
+        byte[] bytes = Files.readAllBytes(file);
+        contents.put(name, name.endsWith(".js") ? withoutJsDoc(bytes) : bytes);
       }
     }
+  }
+
+  /** JSDoc is a fifth of a compressed module. Line numbers stay as they are in the source. */
+  private static byte[] withoutJsDoc(byte[] module) {
+    return JSDOC
+        .matcher(new String(module, StandardCharsets.UTF_8))
+        .replaceAll(comment -> comment.group().replaceAll("[^\n]", ""))
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   /** As artifacts of mvnpm have them: in a folder named by the version. */

@@ -1,0 +1,99 @@
+// Drafts that begin with a stored message: replies, forwards and reopened drafts.
+import {state} from '../parts/state.js';
+import {allWritten, clean, nameOf} from './addresses.js';
+import {currentDraftId, newId, open, write} from './draft.js';
+import {fileNameOf} from './file-types.js';
+import {findSender, loadIdentities} from './identities.js';
+import {wholeMails} from './mails.js';
+import {cleaned} from './sanitize.js';
+import {isOwn, senderOf} from './senders.js';
+import {escaped} from './text.js';
+import {longTime, t} from './texts.js';
+
+/** @typedef {import('./addresses.js').Address} Address */
+
+/** Begins a reply to the author, or to everybody. */
+export async function answer(/** @type {any} */ mail, /** @type {boolean} */ toAll) {
+  const {html, files} = await contentOf(mail);
+  const sender = await findSender(mail);
+  const others = (/** @type {Address[]} */ people) => people.filter((each) => !isOwn(each, state.identities) && each.email !== sender.from);
+  const author = mail.replyTo?.length ? mail.replyTo : mail.from ?? [];
+  /** @type {Address[]} */
+  const to = others(author).length ? author : mail.to ?? [];
+  const rest = toAll ? others([...(mail.to ?? []), ...(mail.cc ?? [])]).filter(({email}) => !to.some((one) => one.email.toLowerCase() === email.toLowerCase())) : [];
+  const attribution = escaped(t('wrote', longTime(mail.receivedAt), nameOf(mail.from?.[0])));
+  write({
+    ...sender,
+    to: allWritten(to),
+    cc: allWritten(rest),
+    subject: prefixed('Re', mail.subject),
+    inReplyTo: mail.messageId,
+    references: [...(mail.references ?? mail.inReplyTo ?? []), ...(mail.messageId ?? [])],
+    answered: {id: mail.id, keyword: '$answered'},
+    files: files.filter((file) => file.disposition === 'inline'),
+    html: `<div class="quote-start"><br></div><div dir="auto">${attribution}</div><blockquote type="cite" dir="auto">${html}</blockquote>`,
+  });
+}
+
+/** Begins a forward, with all attachments. */
+export async function forward(/** @type {any} */ mail) {
+  const {html, files} = await contentOf(mail);
+  const fields = [[t('fieldFrom'), allWritten(mail.from)], [t('fieldDate'), longTime(mail.receivedAt)], [t('fieldSubject'), clean(mail.subject)], [t('fieldTo'), allWritten(mail.to)]];
+  const header = fields.map(([name, value]) => `<div>${escaped(`${name}: ${value}`)}</div>`).join('');
+  write({
+    ...(await findSender(mail)),
+    subject: prefixed('Fwd', mail.subject),
+    files,
+    answered: {id: mail.id, keyword: '$forwarded'},
+    html: `<div class="quote-start"><br></div><div>— ${escaped(t('forwarded'))} —</div>${header}<div><br></div>${html}`,
+  });
+}
+
+/** Reopens a draft. */
+export async function resume(/** @type {string} */ listedId) {
+  const id = await currentDraftId(listedId);
+  const [[mail]] = await Promise.all([wholeMails([id]), loadIdentities()]);
+  const content = mail && (await contentOf(mail));
+  // After a double click it is open already, and this copy may be out of date.
+  if (mail && !(state.letter && (state.letter.draft === id || state.letter.id === mail.messageId?.[0]))) {
+    open({
+      ...content,
+      ...(mail.from?.[0] && senderOf(mail.from[0], state.identities)),
+      id: mail.messageId?.[0] ?? newId(), draft: id, to: allWritten(mail.to), cc: allWritten(mail.cc), bcc: allWritten(mail.bcc),
+      subject: mail.subject ?? '', text: '', inReplyTo: mail.inReplyTo ?? undefined, references: mail.references ?? undefined,
+    });
+  }
+}
+
+const prefixed = (/** @type {string} */ prefix, /** @type {string | null} */ subject) =>
+  (subject && new RegExp(`^${prefix}:`, 'i').test(subject) ? subject : `${prefix}: ${subject ?? ''}`);
+
+/**
+ * The body of a message for the editor, without anything that loads, and its other parts. Only an image that the body shows
+ * is inline: a Content-ID alone says nothing.
+ * @param {any} mail
+ */
+async function contentOf(mail) {
+  const parts = [...new Map([...mail.htmlBody.filter((/** @type {any} */ part) => !mail.bodyValues[part.partId]), ...mail.attachments]
+    .map((part) => [part.blobId, part])).values()];
+  /** @type {Set<string>} */
+  const shown = new Set();
+  const texts = await Promise.all(mail.htmlBody.map(async (/** @type {any} */ part) => {
+    const value = mail.bodyValues[part.partId]?.value ?? '';
+    if (part.type !== 'text/html') {
+      return `<div dir="auto">${escaped(value)}</div>`;
+    }
+    const root = await cleaned(value, false, (cid) => {
+      shown.add(cid);
+      return parts.some((each) => each.cid === cid) ? `cid:${cid}` : '';
+    });
+    // Its style sheets would apply to the user's text too, and an image without a source looks broken.
+    root.querySelectorAll('style').forEach((style) => style.remove());
+    root.querySelectorAll('img:not([src]), img[src=""]').forEach((image) => image.replaceWith(image.getAttribute('alt') ?? ''));
+    return root.querySelector('body')?.innerHTML ?? '';
+  }));
+  const files = parts.map((part) => ({
+    ...part, name: fileNameOf(part, t('unnamed')), ...(shown.has(part.cid) ? {disposition: 'inline'} : {cid: null, disposition: 'attachment'}),
+  }));
+  return {html: texts.join(''), files};
+}

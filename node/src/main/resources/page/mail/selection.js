@@ -1,0 +1,76 @@
+// The selected conversations, `state.chosen`: rows by thread id, since the list forgets the rows that are out of view.
+import {notify} from '../parts/notice.js';
+import {change, state} from '../parts/state.js';
+import {loadRows} from './mails.js';
+import {t} from './texts.js';
+
+/** @typedef {import('./mails.js').Row} Row */
+
+/** Where a range begins: the row that was last clicked without Shift. */
+let anchor = {key: '', id: '', place: 0};
+
+/** The range that is being loaded. */
+let loading = Promise.resolve();
+
+/** Counts how often the selection was cleared, which also drops a range that is being loaded. */
+let generation = 0;
+
+/** The place of a conversation in the list, or -1. @returns {number} */
+export const placeOf = (/** @type {string} */ id) => state.list.rows.findIndex((/** @type {Row | undefined} */ row) => row?.id === id);
+
+/** Selects or deselects a row. */
+export function toggle(/** @type {Row} */ row) {
+  const chosen = new Map(state.chosen);
+  chosen.delete(row.id) || chosen.set(row.id, row);
+  anchor = {key: state.list.key, id: row.id, place: placeOf(row.id)};
+  change({chosen, cursor: row.id});
+}
+
+/** Adds the rows from the last one clicked, or else from the highlighted one, up to this one. */
+export function extendTo(/** @type {Row} */ row) {
+  const end = placeOf(row.id);
+  const hasAnchor = state.chosen.size && anchor.key === state.list.key;
+  const starts = hasAnchor ? [placeOf(anchor.id), anchor.place] : [placeOf(state.cursor)];
+  const start = starts.find((place) => place >= 0) ?? end;
+  anchor = {key: state.list.key, id: row.id, place: end};
+  change({cursor: row.id});
+  selectRange(Math.min(start, end), Math.max(start, end));
+}
+
+export const selectAll = () => selectRange(0, state.list.total - 1);
+
+export function selectNone() {
+  generation++;
+  change({chosen: new Map()});
+}
+
+/** The selected rows, once a range has been loaded; none if that failed. @returns {Promise<Row[]>} */
+export async function selectedRows() {
+  await loading;
+  const current = new Map(state.list.rows.filter(Boolean).map((/** @type {Row} */ row) => [row.id, row]));
+  return [...state.chosen.values()].map((row) => current.get(row.id) ?? row);
+}
+
+/**
+ * @param {number} first
+ * @param {number} last inclusive
+ */
+function selectRange(first, last) {
+  const add = (/** @type {Row[]} */ rows) => change({chosen: new Map([...state.chosen, ...rows.map((row) => [row.id, row])])});
+  /** @type {Row[]} */
+  const known = state.list.rows.slice(first, last + 1).filter(Boolean);
+  add(known);
+  if (known.length <= last - first) {
+    const [key, begun, knownIds] = [state.list.key, generation, new Set(known.map((row) => row.id))];
+    const isCurrent = () => state.list?.key === key && generation === begun;
+    const loaded = loadRows(first, last).then((rows) => {
+      if (isCurrent()) {
+        add(rows.filter((row) => !knownIds.has(row.id)));
+      }
+    }, (refusal) => {
+      selectNone();
+      notify(t('notDone', refusal.message));
+    });
+    loading = Promise.all([loading, loaded]).then(() => {});
+  }
+}

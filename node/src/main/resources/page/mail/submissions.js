@@ -1,0 +1,65 @@
+// Sending a stored draft, now or later (RFC 8621 7).
+import {patience} from '../parts/notice.js';
+import {change, state} from '../parts/state.js';
+import {fromOf, identityOf} from './identities.js';
+import {SUBMISSION, call, capability, from, set} from './jmap.js';
+import {folderFor} from './mailboxes.js';
+
+/** @typedef {{id: string, emailId: string, sendAt: string}} Submission */
+
+const UNDO_SLACK_IN_SECONDS = 15;
+
+/** How long the server can hold a message. @returns {number} */
+export const maxDelayInSeconds = () => capability(SUBMISSION)?.maxDelayedSend ?? 0;
+
+/**
+ * Submits a draft and moves it to Sent.
+ * @param {string} emailId
+ * @param {import('./senders.js').Sender} sender
+ * @param {{email: string}[]} recipients
+ * @param {{HOLDFOR: string} | {HOLDUNTIL: string} | null} hold RFC 4865
+ * @returns {Promise<string>} the id of the submission
+ */
+export async function submit(emailId, sender, recipients, hold) {
+  const identity = identityOf(sender);
+  const [{created}] = await set('EmailSubmission', {
+    create: {
+      message: {
+        emailId,
+        identityId: identity?.id,
+        envelope: {
+          mailFrom: {email: fromOf(sender).email, parameters: hold},
+          rcptTo: [...recipients, ...(identity?.bcc ?? [])].map(({email}) => ({email, parameters: null})),
+        },
+      },
+    },
+    onSuccessUpdateEmail: {'#message': {mailboxIds: {[(await folderFor('sent')).id]: true}, 'keywords/$draft': null}},
+  });
+  return created.message.id;
+}
+
+/** Cancels a pending submission and makes its message a draft again. Fails if it has been sent. */
+export async function cancel(/** @type {string} */ id) {
+  await set('EmailSubmission', {
+    update: {[id]: {undoStatus: 'canceled'}},
+    onSuccessUpdateEmail: {[id]: {mailboxIds: {[(await folderFor('drafts')).id]: true}, 'keywords/$draft': true}},
+  });
+  change({scheduled: state.scheduled.filter((/** @type {Submission} */ each) => each.id !== id)});
+}
+
+/** Loads the submissions that have not been sent yet. */
+export async function loadScheduled() {
+  const [, {list}] = await call(
+    ['EmailSubmission/query', {filter: {undoStatus: 'pending'}}],
+    ['EmailSubmission/get', {'#ids': from(0, 'EmailSubmission/query', '/ids'), properties: ['emailId', 'sendAt']}],
+  );
+  change({scheduled: list});
+}
+
+/**
+ * The pending submission of a message, unless it is held only for the undo period.
+ * @param {{id: string, receivedAt: string}} mail
+ * @returns {Submission | undefined}
+ */
+export const scheduleOf = (mail) => state.scheduled.find((/** @type {Submission} */ each) =>
+  each.emailId === mail.id && Date.parse(each.sendAt) - Date.parse(mail.receivedAt) > (patience() + UNDO_SLACK_IN_SECONDS) * 1000);
