@@ -5,6 +5,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,11 +14,13 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 
 /** Debian's Chromium without a window. It reaches this machine only. */
 final class Browser implements AutoCloseable {
@@ -92,6 +95,47 @@ final class Browser implements AutoCloseable {
   /** Has the screen again that it began with. */
   void resizeBack() {
     driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+  }
+
+  /** Has pages see this colour scheme, time zone and language, until {@link #emulateNothing}. */
+  void emulate(String colourScheme, String timeZone, String language) {
+    emulateNothing();
+    driver.executeCdpCommand(
+        "Emulation.setEmulatedMedia",
+        Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", colourScheme))));
+    driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", timeZone));
+    driver.executeCdpCommand(
+        "Emulation.setUserAgentOverride", Map.of("userAgent", "Test", "acceptLanguage", language));
+  }
+
+  void emulateNothing() {
+    driver.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of()));
+    driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", ""));
+    driver.executeCdpCommand("Emulation.setUserAgentOverride", Map.of("userAgent", ""));
+  }
+
+  /** Prints the page as the browser's own menu does, and returns the PDF. */
+  byte[] print() {
+    return Base64.getDecoder()
+        .decode((String) driver.executeCdpCommand("Page.printToPDF", Map.of()).get("data"));
+  }
+
+  /** Clicks with Shift held down. */
+  void shiftClick(String selector, String text) {
+    new Actions(driver).keyDown(Keys.SHIFT).click(see(selector, text)).keyUp(Keys.SHIFT).perform();
+  }
+
+  /** With {@code -Dscreenshots=FOLDER}, saves the page there as a wide and a narrow picture. */
+  void screenshots(String name) throws java.io.IOException {
+    Optional<Path> folder = Optional.ofNullable(System.getProperty("screenshots")).map(Path::of);
+    if (folder.isPresent()) {
+      for (int[] size : new int[][] {{1320, 760}, {390, 760}}) {
+        resize(size[0], size[1]);
+        runLong("requestAnimationFrame(() => requestIdleCallback(arguments[0]))");
+        photograph(folder.get().resolve(name + "-" + size[0] + ".png"));
+      }
+      resizeBack();
+    }
   }
 
   void open(String url) {

@@ -2,6 +2,7 @@ package dev.staffetta.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Resources;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -159,6 +161,25 @@ final class BrowserClusterFixture implements BeforeAllCallback {
                 .formatted(method, arguments, answer));
   }
 
+  /** Puts a message into the inbox of the user who is logged in, with no field added. */
+  void importMessage(String message) {
+    Object account = jmap("Mailbox/query", "{}", "accountId");
+    Object inbox = jmap("Mailbox/query", "{filter: {role: 'inbox'}}", "ids[0]");
+    Object blob =
+        browser()
+            .runLong(
+                """
+                const [account, body, done] = arguments;
+                fetch('/jmap/upload/' + account, {method: 'POST', body})
+                  .then(response => response.json()).then(({blobId}) => done(blobId));
+                """,
+                account,
+                message.replace("\n", "\r\n"));
+    String emails =
+        "{emails: {a: {blobId: '%s', mailboxIds: {'%s': true}}}}".formatted(blob, inbox);
+    assertThat(jmap("Email/import", emails, "created.a.size > 0")).isEqualTo(true);
+  }
+
   /** Begins a letter in the page. */
   void write(String to, String subject, String text) {
     browser().click(".folders .write");
@@ -182,6 +203,23 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     try (SmtpClient client = new SmtpClient(node(1).port(ListenerService.SMTP), TIMEOUT)) {
       client.send("chiara@posta.example", List.of(to), message.getBytes(StandardCharsets.UTF_8));
     }
+  }
+
+  /** Delivers a message from {@code letters/clients}, shaped as a well-known client writes it. */
+  void deliverSample(String to, String name) throws Exception {
+    String message =
+        Resources.toString(
+                Resources.getResource("letters/clients/" + name + ".eml"), StandardCharsets.UTF_8)
+            .replace("{to}", to)
+            .replace("{png}", Base64.getMimeEncoder().encodeToString(photo()))
+            .replaceAll("\r?\n", "\r\n");
+    try (SmtpClient client = new SmtpClient(node(1).port(ListenerService.SMTP), TIMEOUT)) {
+      client.send("chiara@posta.example", List.of(to), message.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static byte[] photo() throws java.io.IOException {
+    return Resources.toByteArray(Resources.getResource("letters/clients/photo.png"));
   }
 
   /** So many mails, one after the other. */

@@ -155,21 +155,7 @@ class HostileLinksPageTest {
         Hello
         """
             .formatted(results, from, subject);
-    Object account = PAGES.jmap("Mailbox/query", "{}", "accountId");
-    Object inbox = PAGES.jmap("Mailbox/query", "{filter: {role: 'inbox'}}", "ids[0]");
-    Object blob =
-        browser()
-            .runLong(
-                """
-                const [account, body, done] = arguments;
-                fetch('/jmap/upload/' + account, {method: 'POST', body})
-                  .then(response => response.json()).then(({blobId}) => done(blobId));
-                """,
-                account,
-                message.replace("\n", "\r\n"));
-    String emails =
-        "{emails: {a: {blobId: '%s', mailboxIds: {'%s': true}}}}".formatted(blob, inbox);
-    assertThat(PAGES.jmap("Email/import", emails, "created.a.size > 0")).isEqualTo(true);
+    PAGES.importMessage(message);
   }
 
   private static String badgeOf(String subject) {

@@ -3,6 +3,8 @@ package dev.staffetta.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -69,6 +71,14 @@ class StaticAssetsTest {
     assertThat(header(file, "Cache-Control")).isEqualTo("no-cache");
     assertThat(get("/page/0123456789abcdef/../application.conf").status().intValue())
         .isEqualTo(404);
+  }
+
+  @Test
+  void modulesAreSentWithoutJsDocButKeepTheirLineNumbers() throws Exception {
+    String source = Files.readString(Path.of("src/main/resources/page/mail/senders.js"));
+    String sent = body(get("/page/x/mail/senders.js")).utf8String();
+    assertThat(source).contains("@typedef");
+    assertThat(sent).doesNotContain("@typedef").hasLineCount((int) source.lines().count());
   }
 
   @Test

@@ -232,6 +232,10 @@ class WebmailPageTest {
   @Test
   void itIsLightAndEverybodyCanUseIt() throws Exception {
     String reader = PAGES.account("slow");
+    for (int i = 0; i < 50; i++) {
+      PAGES.deliver(
+          reader, "Subject: A full page of rows " + i, "With a long preview. ".repeat(20));
+    }
     PAGES.deliver(reader, "Subject: Light", "as a feather");
     PAGES.logIn(1, reader);
     browser().see(".row", "Light");

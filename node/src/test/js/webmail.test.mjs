@@ -1,0 +1,144 @@
+// The logic of webmail that needs no browser. PageLogicTest runs this, in the time zone Europe/Rome.
+import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {pastedAddresses} from '../../main/resources/page/mail/addresses.js';
+import {readInvitation, replyTo, unfoldBytes} from '../../main/resources/page/mail/attachments/icalendar.js';
+import {fileNameOf, previewOf} from '../../main/resources/page/mail/file-types.js';
+import {filterOf} from '../../main/resources/page/mail/query.js';
+import {splitQuote} from '../../main/resources/page/mail/quotes.js';
+import {senderForReply} from '../../main/resources/page/mail/senders.js';
+
+test('search understands in:, OR, parentheses, file names and local dates', () => {
+  const filter = (text) => filterOf(text, (name) => ({work: ['w'], 'Old mail': ['a', 'b']})[name] ?? []);
+  const [and, or, not] = ['AND', 'OR', 'NOT'].map((operator) => (...conditions) => ({operator, conditions}));
+  const [a, b, c] = ['a', 'b', 'c'].map((text) => ({text}));
+  for (const [text, expected] of [
+    ['a from:x OR from:y', and(a, or({from: 'x'}, {from: 'y'}))],
+    ['(a b) OR c', or(and(a, b), c)],
+    ['-(a OR b) AND c', and(not(or(a, b)), c)],
+    ['a or "OR"', and(a, {text: 'or'}, {text: 'OR'})],
+    ['OR a OR', a],
+    [') (a', a],
+    ['()', {text: '()'}],
+    [`${'('.repeat(10_000)}a`, a],
+    ['in:work', {inMailbox: 'w'}],
+    ['-in:"Old mail"', not(or({inMailbox: 'a'}, {inMailbox: 'b'}))],
+    ['in:missing', not({})],
+    ['in:anywhere', {}],
+    ['filename:plan.pdf', {attachmentName: 'plan.pdf'}],
+    ['constructor:x', {text: 'constructor:x'}],
+    ['after:2026-07-01', {after: '2026-06-30T22:00:00Z'}],
+  ]) {
+    assert.deepEqual(filter(text), expected, text.slice(0, 40));
+  }
+});
+
+test('pasted addresses become a list, and nothing is dropped', () => {
+  for (const [text, expected] of [
+    ['a@x.example\r\nb@x.example\r\n\r\n', 'a@x.example, b@x.example'],
+    ['a@x.example b@x.example\tc@x.example', 'a@x.example, b@x.example, c@x.example'],
+    ['Anna\tRossi\ta@x.example\nDoe, Jane\tj@x.example', 'Anna Rossi <a@x.example>, "Doe, Jane" <j@x.example>'],
+    ['Doe, Jane <j@x.example>; Roe, Rick <r@x.example>', '"Doe, Jane" <j@x.example>, "Roe, Rick" <r@x.example>'],
+    ['a@x.example, Bob <b@x.example>', 'a@x.example, Bob <b@x.example>'],
+    ['mailto:a@x.example\nBob (b@x.example)\n"c@x.example"', 'a@x.example, Bob <b@x.example>, c@x.example'],
+    ["o'neil@x.example\nb.x.example", "o'neil@x.example, b.x.example"],
+  ]) {
+    assert.equal(pastedAddresses(text), expected);
+  }
+});
+
+test('only the history at the end of a plain-text reply is folded', () => {
+  const folded = (text, subject = 'Re: x') => splitQuote(text, subject)[1];
+  const quote = 'On 2 Jan 2026, Anna wrote:\n> one\n> two';
+  const wrapped = 'On Fri, Jan 2, 2026 at 9:00 AM Anna Rossi <\nanna@x.example> wrote:\n\n> one\n> two';
+  const outlook = '________________________________\nFrom: Anna\nSent: Friday\nSubject: x\n\nOld';
+  assert.equal(folded(`Yes.\n\n${quote}\n`), quote);
+  assert.equal(folded(`Yes.\n\n${wrapped}`), wrapped);
+  assert.equal(folded(`Yes.\n${outlook}`), outlook);
+  assert.equal(folded('Ja.\n-----Ursprüngliche Nachricht-----\nVon: Anna\n\nAlt').split('\n').length, 4);
+  assert.deepEqual(splitQuote(`Yes.\n\n${quote}\n\n-- \nBob`, 'Re: x'), ['Yes.', quote, '-- \nBob']);
+  assert.equal(folded('Hello.\n\nRun this:\n> one\n> two\n> three'), '> one\n> two\n> three');
+  assert.equal(folded(`${quote}\nMy answer.`), '');
+  assert.equal(folded(quote), '');
+  assert.equal(folded(`Look.\n${outlook}`, 'WG: x'), '');
+  assert.equal(folded(`My comments are in red.\n${outlook}`), '');
+  assert.equal(folded('Look.\n\n---------- Forwarded message ---------\nFrom: Anna\nDate: Friday\n\nNews'), '');
+  assert.equal(folded('Look.\n\n> Begin forwarded message:\n>\n> News'), '');
+});
+
+test('a reply is sent from the address that the message was sent to', () => {
+  const identities = [['own', 'me@x.example'], ['alias', 'info@x.example'], ['any', '*@x.example']].map(([id, email]) => ({id, email, name: ''}));
+  const sender = (mail) => senderForReply(mail, identities);
+  const people = (...emails) => emails.map((email) => ({email}));
+  assert.deepEqual(sender({to: people('colleague@x.example'), cc: people('INFO@x.example')}), {identity: 'alias'});
+  assert.deepEqual(sender({to: people('me+shop@x.example')}), {identity: 'own', from: 'me+shop@x.example'});
+  assert.deepEqual(sender({from: people('info@x.example'), to: people('me@x.example')}), {identity: 'alias'});
+  assert.deepEqual(sender({to: people('list@y.example'), 'header:Delivered-To:asText:all': ['<info@x.example>']}), {identity: 'alias'});
+  assert.deepEqual(sender({to: people('colleague@x.example')}), {});
+});
+
+test('parts get a name, and HTML never opens in place', () => {
+  assert.equal(fileNameOf({type: 'image/jpg', partId: '2.1'}, 'attachment'), 'attachment-2-1.jpg');
+  assert.equal(fileNameOf({type: 'application/x-unknown'}, 'attachment'), 'attachment.bin');
+  assert.equal(fileNameOf({type: 'image/png', name: 'a\u202egnp.exe'}, 'attachment'), 'a gnp.exe');
+  assert.equal(previewOf({type: 'application/octet-stream', name: 'Scan.PDF'}), 'pdf');
+  assert.equal(previewOf({type: 'text/html', name: 'page.pdf'}), undefined);
+});
+
+const WINDOWS_ZONE = `BEGIN:VTIMEZONE
+TZID:Pacific Standard Time
+BEGIN:STANDARD
+DTSTART:16010101T020000
+TZOFFSETTO:-0800
+RRULE:FREQ=YEARLY;INTERVAL=1;BYDAY=1SU;BYMONTH=11
+END:STANDARD
+BEGIN:DAYLIGHT
+DTSTART:16010101T020000
+TZOFFSETTO:-0700
+RRULE:FREQ=YEARLY;INTERVAL=1;BYDAY=2SU;BYMONTH=3
+END:DAYLIGHT
+END:VTIMEZONE`;
+
+const event = (lines, zone = WINDOWS_ZONE) => readInvitation(`BEGIN:VCALENDAR\nMETHOD:REQUEST\n${zone}\nBEGIN:VEVENT\n${lines}\nEND:VEVENT\nEND:VCALENDAR\n`);
+
+test('the start of an event is found in any time zone', () => {
+  const start = (text, zone) => event(`DTSTART${text}`, zone).start.at.toISOString().slice(0, 16);
+  assert.equal(start(':20270105T090000Z'), '2027-01-05T09:00');
+  assert.equal(start(';TZID=Asia/Kolkata:20270105T090000'), '2027-01-05T03:30');
+  assert.equal(start(';TZID=America/New_York:20270314T040000'), '2027-03-14T08:00');
+  assert.equal(start(';TZID=Pacific Standard Time:20270313T090000'), '2027-03-13T17:00');
+  assert.equal(start(';TZID="Pacific Standard Time":20270314T090000'), '2027-03-14T16:00');
+  assert.equal(start(';TZID=Pacific Standard Time:20271107T090000'), '2027-11-07T17:00');
+  const lastSunday = WINDOWS_ZONE.replace('2SU', '-1SU');
+  assert.equal(start(';TZID=Pacific Standard Time:20270327T090000', lastSunday), '2027-03-27T17:00');
+  assert.equal(start(';TZID=Pacific Standard Time:20270328T090000', lastSunday), '2027-03-28T16:00');
+  assert.equal(event('DTSTART;TZID=Unknown:20270105T090000').start.isFloating, true);
+  assert.equal(event('DTSTART;VALUE=DATE:20270105').start.isDate, true);
+  assert.equal(event('DTSTART:20270105T090000Z\nDURATION:PT1H30M').end.at.toISOString(), '2027-01-05T10:30:00.000Z');
+});
+
+test('a broken calendar is no invitation', () => {
+  assert.equal(event('DTSTART:20271305T090000Z'), null);
+  assert.equal(readInvitation('END:VEVENT\n'.repeat(3) + 'BEGIN:VCALENDAR\n'.repeat(50_000)), null);
+  assert.equal(event(`DTSTART:20270105T090000Z\nDURATION:P${'9'.repeat(30)}W`).end, undefined);
+});
+
+test('a reply names the event, and only the attendee who answers', () => {
+  const invitation = event(`UID:one\nSEQUENCE:3\nRECURRENCE-ID;TZID=Pacific Standard Time:20270105T090000\nDTSTART:20270105T170000Z
+SUMMARY:Walls\\, gates ${'é'.repeat(60)}\nORGANIZER;CN="Rossi: Anna";EMAIL=anna@x.example:/principal/1
+ATTENDEE;CN=Bob:MAILTO:bob@\n x.example\nBEGIN:VALARM\nUID:alarm\nATTENDEE:mailto:alarm@x.example\nEND:VALARM`);
+  assert.deepEqual(invitation.organizer, {name: 'Rossi: Anna', email: 'anna@x.example', status: 'NEEDS-ACTION'});
+  assert.deepEqual(invitation.attendees.map((each) => each.email), ['bob@x.example']);
+  const text = replyTo(invitation, {name: 'Me "\r\nX:1', email: 'me@x.example', status: 'DECLINED'}, new Date(0));
+  assert.ok(text.split('\r\n').every((line) => new TextEncoder().encode(line).length <= 75));
+  for (const line of ['UID:one', 'SEQUENCE:3', 'TZID:Pacific Standard Time', 'RECURRENCE-ID;TZID=Pacific Standard Time:20270105T090000', 'DTSTAMP:19700101T000000Z']) {
+    assert.ok(text.includes(`\r\n${line}\r\n`), line);
+  }
+  const reply = readInvitation(text);
+  assert.deepEqual([reply.method, reply.summary], ['REPLY', `Walls, gates ${'é'.repeat(60)}`]);
+  assert.deepEqual(reply.attendees, [{name: 'Me X:1', email: 'me@x.example', status: 'DECLINED'}]);
+});
+
+test('a fold inside a character is removed', () => {
+  assert.equal(new TextDecoder().decode(unfoldBytes(Uint8Array.of(0xc3, 13, 10, 32, 0xa9, 13, 10, 65))), 'é\r\nA');
+});
