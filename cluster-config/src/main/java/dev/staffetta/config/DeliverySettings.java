@@ -1,7 +1,10 @@
 package dev.staffetta.config;
 
 import com.typesafe.config.Config;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Delivery settings: the section {@code staffetta.delivery}. {@code reference.conf} explains each
@@ -25,7 +28,8 @@ public record DeliverySettings(
     Duration finishing,
     String forwardingKey,
     int maxReturnedBytes,
-    Spool spool) {
+    Spool spool,
+    Sieve sieve) {
 
   private static final int MIN_KEY_LENGTH = 16;
 
@@ -61,6 +65,29 @@ public record DeliverySettings(
    */
   public record Spool(int memoryBytes, long budgetBytes) {}
 
+  /**
+   * Section {@code sieve}: the operator's scripts.
+   *
+   * @param before run before the account's script, in order
+   * @param after run after it
+   * @param globalDirectory holds the scripts for {@code include :global}
+   */
+  public record Sieve(List<Path> before, List<Path> after, Optional<Path> globalDirectory) {
+    public Sieve {
+      before = List.copyOf(before);
+      after = List.copyOf(after);
+    }
+
+    private static Sieve from(Config section) {
+      return new Sieve(
+          section.getStringList("before").stream().map(Path::of).toList(),
+          section.getStringList("after").stream().map(Path::of).toList(),
+          Optional.of(section.getString("global-directory"))
+              .filter(name -> !name.isBlank())
+              .map(Path::of));
+    }
+  }
+
   /** Reads the section. */
   public static DeliverySettings from(Config section) {
     Config spool = section.getConfig("spool");
@@ -73,6 +100,7 @@ public record DeliverySettings(
         section.getDuration("partial-delivery-timeout"),
         section.getString("forwarding-key"),
         Math.toIntExact(section.getBytes("max-returned-size")),
-        new Spool(Math.toIntExact(spool.getBytes("memory-bytes")), spool.getBytes("budget-bytes")));
+        new Spool(Math.toIntExact(spool.getBytes("memory-bytes")), spool.getBytes("budget-bytes")),
+        Sieve.from(section.getConfig("sieve")));
   }
 }

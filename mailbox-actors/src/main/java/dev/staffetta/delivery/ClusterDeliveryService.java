@@ -12,6 +12,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
@@ -22,6 +23,7 @@ import dev.staffetta.relay.DsnSender;
 import dev.staffetta.relay.RelayQueues;
 import dev.staffetta.rules.SieveFilterRunner;
 import dev.staffetta.rules.VacationReplySender;
+import dev.staffetta.smtp.message.AuthorVerifier;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Instant;
@@ -81,6 +83,7 @@ public final class ClusterDeliveryService implements DeliveryService {
    */
   public ClusterDeliveryService(
       RecipientResolver recipients,
+      Directory directory,
       Quotas quotas,
       Accounts accounts,
       Mailboxes mailboxes,
@@ -107,7 +110,16 @@ public final class ClusterDeliveryService implements DeliveryService {
     this.rewriting = new SrsRewriter(forwarding);
     this.reports = new DeliveringDsnSender(this, reports, materializer, clock);
     this.news = new SenderNotifier(this.reports, distribution);
-    this.ruled = new SieveDelivery(rules, answers.apply(this), placement, folders, distribution);
+    this.ruled =
+        new SieveDelivery(
+            rules,
+            answers.apply(this),
+            new AuthorVerifier(directory, this),
+            placement,
+            readers,
+            folders,
+            distribution,
+            materializer);
   }
 
   /** Sends mail for other domains through these queues from now on. */
@@ -332,28 +344,36 @@ public final class ClusterDeliveryService implements DeliveryService {
       AccountId account,
       MailAddress recipient,
       LazyMessageFeatures reading) {
+    if ((all.ruled().contains(account) || ruled.rules().appliesToAll())
+        && !mail.passed().contains(account)) {
+      return ruled.newTask(arrival(mail, all, account, recipient, reading))::execute;
+    }
     if (mail.envelope().isJunkFor(recipient)) {
       return () -> placement.deliver(account, mail.message(), true, mail.now());
     }
     Supplier<CompletionStage<Void>> good =
-        all.ruled().contains(account) && !mail.passed().contains(account)
-            ? ruled.newTask(arrival(mail, all, account, recipient))::execute
-            : () -> placement.deliver(account, mail.message(), false, mail.now());
+        () -> placement.deliver(account, mail.message(), false, mail.now());
     return SanitizedEnvelope.isInbound(mail.envelope().options())
         ? placement.spamFilteredDelivery(account, mail.message(), reading, good, mail.now())
         : good;
   }
 
   private SieveDelivery.Arrival arrival(
-      DeliveryProgress mail, ResolvedRecipients all, AccountId account, MailAddress recipient) {
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      AccountId account,
+      MailAddress recipient,
+      LazyMessageFeatures features) {
     return new SieveDelivery.Arrival(
         account,
+        all.ruled().contains(account),
         mail.envelope(),
         recipient,
         all.expanded().contains(recipient),
         mail.message(),
+        features,
         mail.now(),
-        targets -> sendOn(mail, all, account, recipient, targets));
+        (message, targets) -> sendOn(mail, all, account, recipient, message, targets));
   }
 
   /** As if the account forwarded its mail there: but what comes back to it stays in its INBOX. */
@@ -362,8 +382,8 @@ public final class ClusterDeliveryService implements DeliveryService {
       ResolvedRecipients all,
       AccountId account,
       MailAddress recipient,
+      SpooledMessage message,
       List<MailAddress> targets) {
-    SpooledMessage message = mail.message();
     Set<AccountId> passed = new HashSet<>(mail.passed());
     passed.add(account);
     DeliveryProgress further =

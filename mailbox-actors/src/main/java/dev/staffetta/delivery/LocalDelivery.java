@@ -78,11 +78,51 @@ final class LocalDelivery {
   CompletionStage<Void> deliver(
       AccountId account, SpooledMessage message, boolean isJunk, Instant now) {
     return isJunk
-        ? measured(
-            () ->
-                junk(account)
-                    .thenCompose(junk -> orLater(mailboxes.append(junk, message, Set.of(), now))))
+        ? deliverToJunk(account, message, Set.of(), now)
         : deliverTo(MailboxId.inboxOf(account), message, Set.of(), now);
+  }
+
+  CompletionStage<Void> deliverToJunk(
+      AccountId account, SpooledMessage message, Set<String> flags, Instant now) {
+    return measured(
+        () ->
+            junk(account)
+                .thenCompose(junk -> orLater(mailboxes.append(junk, message, flags, now))));
+  }
+
+  /**
+   * Creates a folder and subscribes to it, as many mail clients show no others. The subscription
+   * comes first, because a retry that finds the folder does not get here.
+   */
+  CompletionStage<MailboxId> createFolder(
+      AccountId account, String name, Optional<SpecialUse> use) {
+    return folders
+        .subscribe(account, name)
+        .thenCompose(subscribed -> folders.create(account, name, use))
+        .exceptionallyCompose(
+            failure -> {
+              Refusal refusal = Refusal.of(failure);
+              return switch (refusal.code()) {
+                case UNAVAILABLE -> CompletableFuture.failedStage(refusal);
+                // Another delivery was quicker.
+                case ALREADYEXISTS ->
+                    folders
+                        .tree(account)
+                        .thenApply(tree -> tree.mailbox(name).orElseThrow(() -> refusal));
+                default ->
+                    folders
+                        .unsubscribe(account, name)
+                        .handle(
+                            (done, ignored) -> {
+                              throw refusal;
+                            });
+              };
+            });
+  }
+
+  /** An inbound message was stored, which may be a DMARC report. */
+  void lookForReport(AccountId account, SpooledMessage message) {
+    reports.onDelivered(account, message.content(), message.summary());
   }
 
   /** Into a mailbox, which may be gone: then it is refused. */
@@ -121,7 +161,7 @@ final class LocalDelivery {
         hearing
             .get()
             .thenCompose(heard -> placed(account, message, reading, heard, good, now))
-            .thenRun(() -> reports.onDelivered(account, message.content(), message.summary()));
+            .thenRun(() -> lookForReport(account, message));
   }
 
   private CompletionStage<Void> placed(
@@ -137,7 +177,8 @@ final class LocalDelivery {
         .thenRun(() -> readers.onDelivered(account, kept.content(), heard, reading));
   }
 
-  private static SpooledMessage explained(SpooledMessage message, SpamVerdict verdict) {
+  /** The message with the reasons why the trained filter takes it for spam. */
+  static SpooledMessage explained(SpooledMessage message, SpamVerdict verdict) {
     String why =
         verdict.reasons().stream()
             .filter(SpamVerdict.Reason::indicatesSpam)
@@ -146,12 +187,16 @@ final class LocalDelivery {
             .filter(reason -> reason.chars().allMatch(c -> c >= ' ' && c <= '~'))
             .limit(MAX_REASONS)
             .collect(Collectors.joining(",\r\n "));
+    return withJunkReason(
+        message, "junk", "by what you taught" + (why.isEmpty() ? "" : ":\r\n " + why));
+  }
+
+  /** Adds the field that explains Junk; {@code kind} names this version of the content. */
+  static SpooledMessage withJunkReason(SpooledMessage message, String kind, String reason) {
     return new HeaderRewrittenMessage(
         message,
-        message.content().derived("junk"),
-        ByteString.fromString(
-            "X-Staffetta-Junk: by what you taught" + (why.isEmpty() ? "" : ":\r\n " + why) + "\r\n",
-            StandardCharsets.UTF_8),
+        message.content().derived(kind),
+        ByteString.fromString("X-Staffetta-Junk: " + reason + "\r\n", StandardCharsets.UTF_8),
         0);
   }
 
@@ -177,6 +222,6 @@ final class LocalDelivery {
                     .findFirst()
                     .or(() -> tree.mailbox(JUNK))
                     .map(CompletableFuture::completedStage)
-                    .orElseGet(() -> folders.create(account, JUNK, Optional.of(SpecialUse.JUNK))));
+                    .orElseGet(() -> createFolder(account, JUNK, Optional.of(SpecialUse.JUNK))));
   }
 }

@@ -1,5 +1,7 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.incoming.learning.LazyMessageFeatures;
+import dev.staffetta.incoming.learning.SpamFilterService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
@@ -7,41 +9,50 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.rules.SieveFilterRunner;
 import dev.staffetta.rules.VacationReplySender;
+import dev.staffetta.smtp.message.AuthorVerifier;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import org.apache.pekko.stream.Materializer;
 
 /**
- * Delivers messages according to their recipients' Sieve scripts.
+ * Delivers messages according to their recipients' sender lists and Sieve scripts.
  *
+ * @param answers sends auto-replies and notifications
  * @param placement of what stays here
- * @param distribution how all that a rule wants is done
+ * @param distribution carries out all actions
  */
 record SieveDelivery(
     SieveFilterRunner rules,
     VacationReplySender answers,
+    AuthorVerifier authors,
     LocalDelivery placement,
+    SpamFilterService spamFilter,
     Folders folders,
-    DeliveryFanOut distribution) {
+    DeliveryFanOut distribution,
+    Materializer materializer) {
   /**
-   * A mail that has come to an account with rules.
+   * A message that has arrived for an account whose mail is filtered.
    *
+   * @param hasFilters whether the account has filters of its own
    * @param recipient whom the sender named
    * @param isForOthers whether that address leads to others, too
-   * @param sendOn sends it to other addresses in the account's name; fails if nobody is there
+   * @param sendOn redirects a version of it in the account's name; fails if nobody is there
    */
   record Arrival(
       AccountId account,
+      boolean hasFilters,
       Envelope envelope,
       MailAddress recipient,
       boolean isForOthers,
       SpooledMessage message,
+      LazyMessageFeatures features,
       Instant now,
-      Function<List<MailAddress>, CompletionStage<Void>> sendOn) {}
+      BiFunction<SpooledMessage, List<MailAddress>, CompletionStage<Void>> sendOn) {}
 
-  /** The way of this mail: to be gone again until it is at its end. */
-  SieveDeliveryTask newTask(Arrival arrival) {
-    return new SieveDeliveryTask(this, arrival);
+  /** The delivery of a message, to be executed again until it has succeeded. */
+  FilteredDeliveryTask newTask(Arrival arrival) {
+    return new FilteredDeliveryTask(this, arrival);
   }
 }

@@ -5,13 +5,17 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.model.SpecialUse;
-import dev.staffetta.model.SystemFlags;
+import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.rules.SieveFilterResult;
+import dev.staffetta.rules.SieveFolderNames;
+import dev.staffetta.rules.SieveInput;
 import dev.staffetta.rules.VacationReply;
+import dev.staffetta.sieve.HeaderEdits;
 import dev.staffetta.sieve.SieveAction;
+import dev.staffetta.sieve.SieveMessage;
+import dev.staffetta.sieve.SieveResult;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,14 +23,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The delivery of one message to an account with a Sieve script. The script runs once and each
- * folder is looked up once, so every retry goes to the same destinations, which recognize the
- * message. If an action cannot be carried out, the message goes to INBOX.
+ * Carries out the actions that Sieve scripts have chosen for one message. Each folder is looked up
+ * once, so every retry goes to the same destinations, which recognize the message. If an action
+ * cannot be carried out, the message is kept: in INBOX, or in Junk if it is spam.
  *
  * <p>May be run by any thread, but only by one at a time.
  */
@@ -41,64 +47,66 @@ final class SieveDeliveryTask {
   private final SieveDelivery with;
   private final SieveDelivery.Arrival mail;
 
-  /** Set when the rules were run. */
-  private volatile Optional<SieveFilterResult> sorted = Optional.empty();
+  private final SieveInput input;
+  private final SieveFilterResult result;
 
-  /** The mailboxes of the rules' folders, once found. */
+  /** The mailboxes of the scripts' folders, once found. */
   private final Map<SieveAction.FileInto, MailboxId> found = new ConcurrentHashMap<>();
 
-  SieveDeliveryTask(SieveDelivery with, SieveDelivery.Arrival mail) {
+  private volatile Optional<SpooledMessage> stored = Optional.empty();
+  private volatile boolean isInJunk;
+
+  SieveDeliveryTask(
+      SieveDelivery with, SieveDelivery.Arrival mail, SieveInput input, SieveFilterResult result) {
     this.with = with;
     this.mail = mail;
+    this.input = input;
+    this.result = result;
   }
 
-  /** Done when all is done that the rules want; fails if they refuse the mail, or it must wait. */
+  /** Completes when all actions are done; fails if the message is rejected, or must wait. */
   CompletionStage<Void> execute() {
-    return sorted()
+    Optional<String> rejection = rejection();
+    if (rejection.isPresent()) {
+      return sendAutomaticMessages()
+          .thenRun(
+              () -> {
+                throw new Refusal(Refusal.Code.NOPERM, rejection.get());
+              });
+    }
+    List<DeliveryFanOut.Destination> places = places();
+    if (places.isEmpty()) {
+      log.info("{}: discarded by the Sieve script of {}", mail.message().content(), mail.account());
+    }
+    List<SieveResult.TrackedId> ids = result.script().trackedIds();
+    return with.distribution()
+        .deliverAll(places)
         .thenCompose(
-            rules -> {
-              rejection(rules)
-                  .ifPresent(
-                      reason -> {
-                        throw new Refusal(Refusal.Code.NOPERM, reason);
-                      });
-              if (rules.actions().isEmpty()) {
-                log.info(
-                    "{}: discarded by the Sieve script of {}",
-                    mail.message().content(),
-                    mail.account());
-              }
-              return with.distribution()
-                  .deliverAll(places(rules.actions()))
-                  .thenCompose(refused -> answer(rules.answer()));
-            });
+            refused ->
+                ids.isEmpty()
+                    ? DONE
+                    : followUp(
+                        "record of its duplicate IDs", () -> with.rules().recordIds(input, ids)))
+        .thenCompose(recorded -> sendAutomaticMessages());
   }
 
-  private CompletionStage<SieveFilterResult> sorted() {
-    return sorted.isPresent()
-        ? CompletableFuture.completedStage(sorted.get())
-        : with.rules()
-            .filter(
-                mail.account(),
-                mail.envelope(),
-                mail.recipient(),
-                mail.isForOthers(),
-                mail.message(),
-                mail.now())
-            .thenApply(
-                first -> {
-                  sorted = Optional.of(first);
-                  return first;
-                });
+  /** A version of the message that the account has got, after {@link #execute}. */
+  Optional<SpooledMessage> storedMessage() {
+    return stored;
+  }
+
+  /** Whether the message was kept as spam. */
+  boolean isInJunk() {
+    return isInJunk;
   }
 
   /**
    * Why the mail is refused; empty: it is not. The sender hears of it by the reply to his server,
    * or by a report if others have the mail; the null sender, by nobody (RFC 5429 2.1.2).
    */
-  private Optional<String> rejection(SieveFilterResult rules) {
+  private Optional<String> rejection() {
     Optional<String> reason =
-        rules.actions().stream()
+        result.script().actions().stream()
             .flatMap(a -> a instanceof SieveAction.Reject reject ? Stream.of(reject) : Stream.of())
             .map(reject -> oneLine(reject.reason()))
             .findFirst();
@@ -114,22 +122,36 @@ final class SieveDeliveryTask {
         : line.substring(0, Math.min(line.length(), MAX_REASON_LENGTH));
   }
 
-  private List<DeliveryFanOut.Destination> places(List<SieveAction> actions) {
+  private List<DeliveryFanOut.Destination> places() {
     List<DeliveryFanOut.Destination> places = new ArrayList<>();
-    List<MailAddress> onward = new ArrayList<>();
-    for (SieveAction action : actions) {
+    Map<HeaderEdits, List<MailAddress>> redirects = new LinkedHashMap<>();
+    for (SieveAction action : result.script().actions()) {
+      HeaderEdits edits = result.script().editsOf(action);
       if (action instanceof SieveAction.Keep keep) {
-        places.add(place(() -> into(MailboxId.inboxOf(mail.account()), keep.flags())));
+        places.add(place(edits, () -> keep(edits, keep)));
       } else if (action instanceof SieveAction.FileInto filing) {
-        places.add(place(() -> folder(filing).thenCompose(folder -> into(folder, filing.flags()))));
+        places.add(
+            place(
+                edits,
+                () ->
+                    folder(filing)
+                        .thenCompose(
+                            folder ->
+                                store(
+                                    edits,
+                                    message ->
+                                        with.placement()
+                                            .deliverTo(
+                                                folder,
+                                                message,
+                                                filing.flags().allNames(),
+                                                mail.now())))));
       } else if (action instanceof SieveAction.Redirect redirect) {
-        onward.add(redirect.address());
+        redirects.computeIfAbsent(edits, same -> new ArrayList<>()).add(redirect.address());
       }
     }
-    if (!onward.isEmpty()) {
-      // All at once: the queue of a domain takes a mail once.
-      places.add(place(() -> mail.sendOn().apply(onward)));
-    }
+    // All addresses at once: the queue of a domain takes a message once.
+    redirects.forEach((edits, targets) -> places.add(place(edits, () -> redirect(edits, targets))));
     return places;
   }
 
@@ -137,8 +159,8 @@ final class SieveDeliveryTask {
     CompletionStage<Void> run();
   }
 
-  /** What can never be done is done by INBOX. */
-  private DeliveryFanOut.Destination place(Attempt attempt) {
+  /** An action that fails permanently keeps the message instead. */
+  private DeliveryFanOut.Destination place(HeaderEdits edits, Attempt attempt) {
     return new DeliveryFanOut.Destination(
         List.of(mail.recipient()),
         () ->
@@ -154,18 +176,47 @@ final class SieveDeliveryTask {
                           mail.message().content(),
                           mail.account(),
                           refusal.getMessage());
-                      return into(MailboxId.inboxOf(mail.account()), FlagSet.NONE);
+                      return keep(edits, new SieveAction.Keep(FlagSet.NONE));
                     }));
   }
 
-  private CompletionStage<Void> into(MailboxId mailbox, FlagSet flags) {
-    Set<String> names = new HashSet<>(flags.keywords().names());
-    for (String name : SystemFlags.SYSTEM_NAMES) {
-      if ((flags.system() & SystemFlags.system(name).orElseThrow()) != 0) {
-        names.add(name);
-      }
+  private CompletionStage<Void> keep(HeaderEdits edits, SieveAction.Keep keep) {
+    Set<String> flags = keep.flags().allNames();
+    if (input.spamStatus() == SieveMessage.SpamStatus.SPAM && !keep.isFiled()) {
+      isInJunk = true;
+      return store(
+          edits,
+          message -> with.placement().deliverToJunk(mail.account(), message, flags, mail.now()));
     }
-    return with.placement().deliverTo(mailbox, mail.message(), names, mail.now());
+    return store(
+        edits,
+        message ->
+            with.placement()
+                .deliverTo(MailboxId.inboxOf(mail.account()), message, flags, mail.now()));
+  }
+
+  private CompletionStage<Void> store(
+      HeaderEdits edits, Function<SpooledMessage, CompletionStage<Void>> append) {
+    return EditedMessage.of(input.message(), edits, with.materializer())
+        .thenCompose(message -> append.apply(message).thenRun(() -> stored = Optional.of(message)));
+  }
+
+  /**
+   * A script may name the account as the author, and nobody else. The field that marks an edited
+   * message also keeps local recipients from seeing its sender as verified.
+   */
+  private CompletionStage<Void> redirect(HeaderEdits edits, List<MailAddress> targets) {
+    HeaderEdits marked =
+        edits.isEmpty()
+            ? edits
+            : edits.withSecondField(
+                "X-Staffetta-Edited-By: "
+                    + RelayHeaderInfo.ascii(mail.account().address())
+                    + "\r\n");
+    return with.authors()
+        .requireOwnAuthors(mail.account(), edits.addedFields())
+        .thenCompose(checked -> EditedMessage.of(input.message(), marked, with.materializer()))
+        .thenCompose(message -> mail.sendOn().apply(message, targets));
   }
 
   private CompletionStage<MailboxId> folder(SieveAction.FileInto filing) {
@@ -183,8 +234,7 @@ final class SieveDeliveryTask {
   }
 
   private CompletionStage<MailboxId> folder(SieveAction.FileInto filing, FolderTree tree) {
-    Optional<MailboxId> there =
-        filing.use().flatMap(use -> of(use, tree)).or(() -> tree.mailbox(filing.mailbox()));
+    Optional<MailboxId> there = SieveFolderNames.find(tree, filing).flatMap(tree::mailbox);
     if (there.isPresent()) {
       return CompletableFuture.completedStage(there.get());
     }
@@ -192,41 +242,32 @@ final class SieveDeliveryTask {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.NONEXISTENT, "there is no folder '" + filing.mailbox() + "'"));
     }
-    return with.folders()
-        .create(mail.account(), filing.mailbox(), filing.use())
-        .exceptionallyCompose(
+    return with.placement()
+        .createFolder(
+            mail.account(), SieveFolderNames.nameToCreate(tree, filing.mailbox()), filing.use());
+  }
+
+  private CompletionStage<Void> sendAutomaticMessages() {
+    CompletionStage<Void> all = DONE;
+    for (VacationReply message : result.automaticMessages()) {
+      all =
+          all.thenCompose(
+              before ->
+                  followUp(
+                      "automatic message to " + message.to(),
+                      () -> with.answers().submit(mail.account(), message)));
+    }
+    return all;
+  }
+
+  /** The message is stored: its sender must not send it again because this step fails. */
+  private CompletionStage<Void> followUp(String what, Supplier<CompletionStage<Void>> step) {
+    return with.distribution()
+        .runWithRetries(step)
+        .exceptionally(
             failure -> {
-              Refusal refusal = Refusal.of(failure);
-              // Another mail was quicker.
-              return refusal.code() == Refusal.Code.ALREADYEXISTS
-                  ? with.folders()
-                      .tree(mail.account())
-                      .thenApply(now -> now.mailbox(filing.mailbox()).orElseThrow(() -> refusal))
-                  : CompletableFuture.failedStage(refusal);
+              log.warn("{}: no {}: {}", mail.account(), what, failure.toString());
+              return null;
             });
-  }
-
-  private static Optional<MailboxId> of(SpecialUse use, FolderTree tree) {
-    return tree.folders().values().stream()
-        .filter(folder -> folder.use().equals(Optional.of(use)))
-        .flatMap(folder -> folder.mailbox().stream())
-        .findFirst();
-  }
-
-  /** The mail is placed: it must not come again for want of an answer. */
-  private CompletionStage<Void> answer(Optional<VacationReply> answer) {
-    return answer.isEmpty()
-        ? DONE
-        : with.distribution()
-            .runWithRetries(() -> with.answers().submit(mail.account(), answer.get()))
-            .exceptionally(
-                failure -> {
-                  log.warn(
-                      "{}: no vacation auto-reply to {}: {}",
-                      mail.account(),
-                      answer.get().to(),
-                      failure.toString());
-                  return null;
-                });
   }
 }

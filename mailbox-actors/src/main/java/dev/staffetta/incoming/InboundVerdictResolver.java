@@ -63,7 +63,11 @@ record InboundVerdictResolver(
         // Any domain may be among the authors that were not read.
         recipients().stream().map(MailAddress::domain).distinct().forEach(domains::add);
       }
-      return Optional.of(new DmarcFailure(domains, verdict == DmarcVerdict.TEMPERROR));
+      return Optional.of(
+          new DmarcFailure(
+              domains,
+              verdict == DmarcVerdict.TEMPERROR,
+              findings.author().policyAtStake() == DmarcPolicy.REJECT));
     }
   }
 

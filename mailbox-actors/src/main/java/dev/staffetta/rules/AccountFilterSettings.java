@@ -15,7 +15,7 @@ import org.apache.pekko.util.ByteString;
  *
  * @param time which time it is, or was, that anything of it holds
  */
-record AccountFilterSettings(
+public record AccountFilterSettings(
     SieveScripts scripts, VacationSettings absence, SenderLists senders, long time) {
   /** The name of the note. */
   static final String NOTE = "rules";

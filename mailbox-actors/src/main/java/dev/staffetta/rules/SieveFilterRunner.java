@@ -3,30 +3,39 @@ package dev.staffetta.rules;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.Envelope;
 import dev.staffetta.model.FolderTree;
-import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SieveScript;
+import dev.staffetta.model.SieveScripts;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.sieve.InvalidScriptException;
-import dev.staffetta.sieve.SieveAction;
+import dev.staffetta.sieve.ScriptReference;
+import dev.staffetta.sieve.SieveMessage;
+import dev.staffetta.sieve.SieveMessageReader;
+import dev.staffetta.sieve.SieveProgram;
 import dev.staffetta.sieve.SieveResult;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies an account's Sieve script and vacation settings to its inbound mail. */
+/**
+ * Applies the operator's Sieve scripts and an account's script and vacation settings to its inbound
+ * mail.
+ */
 public final class SieveFilterRunner {
   private static final Logger log = LoggerFactory.getLogger(SieveFilterRunner.class);
 
@@ -41,7 +50,11 @@ public final class SieveFilterRunner {
   private static final int MAX_REMEMBERED_ERRORS = 10_000;
 
   private final FilterSettingsStore kept;
+  private final OperatorScripts operatorScripts;
+  private final DuplicateTracker duplicates;
   private final Folders folders;
+  private final NotificationComposer notifications;
+  private final Executor blocking;
   private final VacationReplyComposer answers;
   private final Materializer materializer;
   private final ZoneId zone;
@@ -59,107 +72,147 @@ public final class SieveFilterRunner {
           .build();
 
   /**
+   * @param blocking runs the scripts that may take long
    * @param zone in which scripts tell the time
    */
   public SieveFilterRunner(
       FilterSettingsStore kept,
+      OperatorScripts operatorScripts,
+      DuplicateTracker duplicates,
       Folders folders,
       VacationReplyComposer answers,
       Materializer materializer,
+      Executor blocking,
       ZoneId zone) {
     this.kept = kept;
+    this.operatorScripts = operatorScripts;
+    this.duplicates = duplicates;
     this.folders = folders;
     this.answers = answers;
+    this.notifications = new NotificationComposer(answers);
     this.materializer = materializer;
+    this.blocking = blocking;
     this.zone = zone;
   }
 
-  /**
-   * What becomes of a mail. Fails only if the rules cannot be had now.
-   *
-   * @param recipient whom the sender named
-   * @param isForOthers whether that address leads to others, too
-   */
-  public CompletionStage<SieveFilterResult> filter(
-      AccountId account,
-      Envelope envelope,
-      MailAddress recipient,
-      boolean isForOthers,
-      SpooledMessage message,
-      Instant now) {
-    return kept.of(account)
-        .thenCompose(
-            rules -> {
-              if (!rules.isActive()) {
-                return CompletableFuture.completedStage(
-                    new SieveFilterResult(List.of(SieveFilterResult.INTO_INBOX), Optional.empty()));
-              }
-              Optional<CompiledSieveScript> script =
-                  rules.scripts().active().flatMap(active -> script(account, active));
-              return folders(account, script)
-                  .thenCompose(
-                      tree ->
-                          SieveInputMessage.read(
-                              envelope,
-                              recipient,
-                              message,
-                              script.filter(CompiledSieveScript::needsBody).isPresent(),
-                              tree,
-                              now.atZone(zone),
-                              materializer))
-                  .thenCompose(
-                      mail -> {
-                        List<SieveAction> actions =
-                            script
-                                .map(known -> run(account, known, mail))
-                                .orElse(List.of(SieveFilterResult.INTO_INBOX));
-                        return answers
-                            .composeReply(
-                                account,
-                                rules.absence(),
-                                actions,
-                                mail,
-                                isForOthers,
-                                message.content())
-                            .thenApply(
-                                answer ->
-                                    new SieveFilterResult(
-                                        actions.stream()
-                                            .filter(a -> !(a instanceof SieveAction.Vacation))
-                                            .toList(),
-                                        answer));
-                      });
-            });
+  /** Whether mail is filtered even for accounts without filters of their own. */
+  public boolean appliesToAll() {
+    return operatorScripts.applyToAll();
   }
 
-  /** Empty if it cannot be read any more: then it does nothing. */
-  private Optional<CompiledSieveScript> script(AccountId account, SieveScript active) {
-    Optional<CompiledSieveScript> known = Optional.ofNullable(read.getIfPresent(active.text()));
-    if (known.isPresent()) {
-      return known;
+  /** An account's filters, which are read only if its domain says that it has some. */
+  public CompletionStage<AccountFilterSettings> settings(AccountId account, boolean hasFilters) {
+    return hasFilters
+        ? kept.of(account)
+        : CompletableFuture.completedStage(AccountFilterSettings.NONE);
+  }
+
+  /** Decides what becomes of a message. Fails only if the account's data is unavailable. */
+  public CompletionStage<SieveFilterResult> filter(
+      AccountFilterSettings settings, SieveInput input) {
+    if (settings.scripts().active().isEmpty()
+        && !settings.absence().isEnabled()
+        && !appliesToAll()) {
+      return CompletableFuture.completedStage(SieveFilterResult.KEEP);
     }
+    AccountId account = input.account();
+    SieveProgram program = program(account, settings.scripts());
+    CompletionStage<FolderTree> tree =
+        program.needsMailboxes()
+            ? folders.tree(account)
+            : CompletableFuture.completedStage(NO_FOLDERS);
+    CompletionStage<Set<Long>> seenIds =
+        program.needsDuplicates()
+            ? duplicates.seenBefore(account, input.message().content(), input.now())
+            : CompletableFuture.completedStage(Set.of());
+    Executor executor = program.isExpensive() ? blocking : Runnable::run;
+    return read(input.message(), program)
+        .thenCompose(
+            reader ->
+                tree.thenCombineAsync(
+                    seenIds,
+                    (known, seen) ->
+                        run(
+                            program,
+                            settings,
+                            SieveInputMessage.of(input, zone, program, reader, known, seen)),
+                    executor))
+        .thenCompose(result -> result);
+  }
+
+  /** Records the IDs that a script has tested, once the message is stored. May be repeated. */
+  public CompletionStage<Void> recordIds(SieveInput input, List<SieveResult.TrackedId> ids) {
+    return duplicates.record(input.account(), input.message().content(), ids, input.now());
+  }
+
+  private SieveProgram program(AccountId account, SieveScripts scripts) {
+    SieveProgram.Library personal =
+        name -> {
+          Optional<SieveScript> script = scripts.find(name.name());
+          return script.isPresent() ? Optional.of(compile(script.get())) : Optional.empty();
+        };
+    return operatorScripts.around(
+        scripts.active().flatMap(active -> compileActive(account, active)), personal);
+  }
+
+  /** Empty if it no longer compiles: then it does nothing. */
+  private Optional<SieveProgram.NamedScript> compileActive(AccountId account, SieveScript active) {
     try {
-      CompiledSieveScript script = CompiledSieveScript.compile(active.text());
-      read.put(active.text(), script);
-      return Optional.of(script);
+      return Optional.of(
+          new SieveProgram.NamedScript(
+              new ScriptReference(ScriptReference.Location.PERSONAL, active.name()),
+              compile(active)));
     } catch (InvalidScriptException e) {
       logOnce(account, e.messageWithPosition());
       return Optional.empty();
     }
   }
 
-  private CompletionStage<FolderTree> folders(
-      AccountId account, Optional<CompiledSieveScript> script) {
-    return script.filter(CompiledSieveScript::needsMailboxes).isPresent()
-        ? folders.tree(account)
-        : CompletableFuture.completedStage(NO_FOLDERS);
+  private CompiledSieveScript compile(SieveScript script) throws InvalidScriptException {
+    CompiledSieveScript compiled = read.getIfPresent(script.text());
+    if (compiled == null) {
+      compiled = CompiledSieveScript.compile(script.text());
+      read.put(script.text(), compiled);
+    }
+    return compiled;
   }
 
-  private List<SieveAction> run(
-      AccountId account, CompiledSieveScript script, SieveInputMessage mail) {
-    SieveResult outcome = script.run(mail);
-    outcome.fault().ifPresent(fault -> logOnce(account, fault));
-    return outcome.actions();
+  private CompletionStage<SieveMessageReader> read(SpooledMessage message, SieveProgram program) {
+    SieveMessageReader reader = SieveInputMessage.reader(message.summary(), program);
+    Optional<ByteString> inMemory = message.inMemory();
+    if (inMemory.isPresent()) {
+      reader.offer(inMemory.get());
+      return CompletableFuture.completedStage(reader);
+    }
+    return message
+        .bytes()
+        .takeWhile(chunk -> reader.wantsMore())
+        .runWith(Sink.foreach(reader::offer), materializer)
+        .thenApply(done -> reader);
+  }
+
+  private CompletionStage<SieveFilterResult> run(
+      SieveProgram program, AccountFilterSettings settings, SieveInputMessage mail) {
+    SieveInput input = mail.input();
+    SieveResult result = program.run(mail);
+    result.fault().ifPresent(fault -> logOnce(input.account(), fault));
+    if (input.spamStatus() == SieveMessage.SpamStatus.SPAM) {
+      return CompletableFuture.completedStage(
+          new SieveFilterResult(SieveFilterResult.forSpam(result), List.of()));
+    }
+    return answers
+        .composeReply(
+            input.account(),
+            settings.absence(),
+            result.actions(),
+            mail,
+            input.isForOthers(),
+            input.message().content())
+        .thenCombine(
+            notifications.compose(result.actions(), mail),
+            (reply, notices) ->
+                new SieveFilterResult(
+                    result, Stream.concat(reply.stream(), notices.stream()).toList()));
   }
 
   private void logOnce(AccountId account, String fault) {

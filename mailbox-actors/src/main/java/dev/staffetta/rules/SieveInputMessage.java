@@ -1,76 +1,109 @@
 package dev.staffetta.rules;
 
-import dev.staffetta.model.Envelope;
+import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sieve.SieveMessage;
 import dev.staffetta.sieve.SieveMessageBody;
 import dev.staffetta.sieve.SieveMessageReader;
+import dev.staffetta.sieve.SievePart;
+import dev.staffetta.sieve.SieveProgram;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Sink;
+import java.util.Set;
 
 /**
  * An inbound message as an account's Sieve script sees it.
  *
  * @param header names of its fields are in lower case
- * @param recipient whom the sender named
- * @param body nothing, if no rule asks for it
- * @param folders of the account, if the rules ask for them
+ * @param body nothing, if no script asks for it; likewise the rest
+ * @param seenIds of earlier messages, for the test {@code duplicate}
  */
 record SieveInputMessage(
-    List<Field> header,
-    Optional<MailAddress> sender,
-    MailAddress recipient,
-    long sizeInBytes,
+    SieveInput input,
     ZonedDateTime arrival,
+    List<Field> header,
     SieveMessageBody body,
-    FolderTree folders)
+    SievePart structure,
+    FolderTree folders,
+    Set<Long> seenIds)
     implements SieveMessage {
   SieveInputMessage {
     header = List.copyOf(header);
+    seenIds = Set.copyOf(seenIds);
   }
 
-  /** Reads as much of a message as rules look at. */
-  static CompletionStage<SieveInputMessage> read(
-      Envelope envelope,
-      MailAddress recipient,
-      SpooledMessage message,
-      boolean withBody,
+  /** A reader for as much of a message as the scripts look at. */
+  static SieveMessageReader reader(MessageSummary message, SieveProgram program) {
+    return new SieveMessageReader(message, program.needsBody(), program.needsParts());
+  }
+
+  /** Of a message that the reader has been offered. */
+  static SieveInputMessage of(
+      SieveInput input,
+      ZoneId zone,
+      SieveProgram program,
+      SieveMessageReader reader,
       FolderTree folders,
-      ZonedDateTime arrival,
-      Materializer materializer) {
-    return read(message, withBody, materializer)
-        .thenApply(
-            reader ->
-                new SieveInputMessage(
-                    reader.header(),
-                    envelope.reversePath(),
-                    recipient,
-                    message.size(),
-                    arrival,
-                    withBody ? reader.body() : SieveMessageBody.NONE,
-                    folders));
+      Set<Long> seenIds) {
+    return new SieveInputMessage(
+        input,
+        input.now().atZone(zone),
+        reader.header(),
+        program.needsBody() ? reader.body() : SieveMessageBody.NONE,
+        program.needsParts() ? reader.structure() : SievePart.NONE,
+        folders,
+        seenIds);
   }
 
-  private static CompletionStage<SieveMessageReader> read(
-      SpooledMessage message, boolean withBody, Materializer materializer) {
-    SieveMessageReader reader = new SieveMessageReader(message.summary(), withBody);
-    if (message.inMemory().isPresent()) {
-      reader.offer(message.inMemory().get());
-      return CompletableFuture.completedStage(reader);
-    }
-    return message
-        .bytes()
-        .takeWhile(chunk -> reader.wantsMore())
-        .runWith(Sink.foreach(reader::offer), materializer)
-        .thenApply(done -> reader);
+  @Override
+  public Optional<MailAddress> sender() {
+    return input.sender();
+  }
+
+  @Override
+  public MailAddress recipient() {
+    return input.recipient();
+  }
+
+  @Override
+  public long sizeInBytes() {
+    return input.message().size();
+  }
+
+  @Override
+  public SpamStatus spamStatus() {
+    return input.spamStatus();
+  }
+
+  /** As Postfix adds them. They are not stored, since all recipients get the same content. */
+  @Override
+  public List<Field> deliveryFields() {
+    return List.of(
+        addressField("x-original-to", recipient()),
+        addressField("delivered-to", input.finalRecipient()));
+  }
+
+  private static Field addressField(String name, MailAddress address) {
+    return new Field(
+        name,
+        new String(
+            address.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+  }
+
+  @Override
+  public boolean isDuplicate(long id) {
+    return seenIds.contains(id);
+  }
+
+  @Override
+  public boolean hasMailboxId(String id) {
+    return SieveFolderNames.findById(folders, id).isPresent();
   }
 
   /** The first field of a name, given in lower case. */
@@ -80,14 +113,15 @@ record SieveInputMessage(
 
   @Override
   public boolean hasMailbox(String name) {
-    return folders.mailbox(name).isPresent();
+    return SieveFolderNames.find(folders, name).isPresent();
   }
 
   @Override
   public boolean hasMailbox(Optional<String> name, SpecialUse use) {
+    Optional<String> wanted = name.flatMap(written -> SieveFolderNames.find(folders, written));
     return folders.folders().entrySet().stream()
         .filter(folder -> folder.getValue().use().equals(Optional.of(use)))
-        .anyMatch(folder -> name.isEmpty() || folder.getKey().equals(folders.nameOf(name.get())));
+        .anyMatch(folder -> name.isEmpty() || wanted.equals(Optional.of(folder.getKey())));
   }
 
   /** RFC 5183 4.1. */
@@ -97,7 +131,7 @@ record SieveInputMessage(
       case "name" -> Optional.of("Staffetta");
       case "location" -> Optional.of("MDA");
       case "phase" -> Optional.of("during");
-      case "domain" -> Optional.of(recipient.domain());
+      case "domain" -> Optional.of(recipient().domain());
       default -> Optional.empty();
     };
   }

@@ -146,7 +146,12 @@ public final class VacationReplyComposer {
         actions.stream()
             .flatMap(a -> a instanceof Vacation v ? Stream.of(v) : Stream.of())
             .findFirst();
-    boolean isKept = actions.stream().anyMatch(action -> !(action instanceof SieveAction.Reject));
+    boolean isKept =
+        actions.stream()
+            .anyMatch(
+                action ->
+                    !(action instanceof SieveAction.Reject
+                        || action instanceof SieveAction.Notify));
     return said.map(ReplyTemplate::of)
         .or(
             () ->
@@ -156,8 +161,7 @@ public final class VacationReplyComposer {
   }
 
   /** RFC 5230 4.3: from nobody as whom the account may not write. */
-  private CompletionStage<Vacation.Author> author(
-      AccountId account, Optional<Vacation.Author> from) {
+  CompletionStage<Vacation.Author> author(AccountId account, Optional<Vacation.Author> from) {
     MailAddress own = address(account);
     return from.isEmpty()
         ? CompletableFuture.completedStage(new Vacation.Author("", own))

@@ -1,7 +1,5 @@
 package dev.staffetta.rules;
 
-import dev.staffetta.mime.MessageParser;
-import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
@@ -13,7 +11,6 @@ import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.DkimSigningService;
-import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.rules.proto.RulesProto;
 import java.time.Clock;
 import java.time.Instant;
@@ -23,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.NotUsed;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -47,6 +44,9 @@ public final class VacationReplySender {
   private final DkimSigningService signatures;
   private final Clock clock;
 
+  /** The last round of sending of each account for which one is under way. */
+  private final Map<AccountId, CompletionStage<Void>> rounds = new ConcurrentHashMap<>();
+
   private VacationReplySender(
       AccountNoteStore notes,
       DeliveryService deliveries,
@@ -69,7 +69,7 @@ public final class VacationReplySender {
       Clock clock) {
     VacationReplySender desk =
         new VacationReplySender(notes, deliveries, accounts, signatures, clock);
-    notes.onDue(VacationReplyLog.NOTE, desk::sendWaiting);
+    notes.onDue(VacationReplyLog.NOTE, desk::sendInTurn);
     return desk;
   }
 
@@ -131,6 +131,19 @@ public final class VacationReplySender {
             });
   }
 
+  /** Each message makes the note due, and concurrent rounds would each send all that wait. */
+  private CompletionStage<Void> sendInTurn(AccountId account) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    return Optional.ofNullable(rounds.put(account, ended))
+        .orElse(DONE)
+        .thenCompose(before -> sendWaiting(account))
+        .whenComplete(
+            (done, failure) -> {
+              rounds.remove(account, ended);
+              ended.complete(null);
+            });
+  }
+
   private CompletionStage<Void> sendWaiting(AccountId account) {
     return notes
         .read(account, VacationReplyLog.NOTE)
@@ -171,7 +184,7 @@ public final class VacationReplySender {
                             signature ->
                                 deliveries.deliver(
                                     envelope(to, text),
-                                    new ReplyMessage(
+                                    new InMemoryMessage(
                                         content,
                                         RETURN_PATH
                                             .concat(signature.orElse(ByteString.emptyByteString()))
@@ -209,31 +222,5 @@ public final class VacationReplySender {
             Optional.empty(),
             Optional.empty(),
             Map.of(to, new ForRecipient(Optional.of(Set.of()), Optional.empty()))));
-  }
-
-  /** An answer as a message, whole in memory: it is small. */
-  private record ReplyMessage(ContentId content, MessageSummary summary, ByteString all)
-      implements SpooledMessage {
-    ReplyMessage(ContentId content, ByteString all) {
-      this(content, MessageParser.parse(all), all);
-    }
-
-    @Override
-    public long size() {
-      return all.size();
-    }
-
-    @Override
-    public Source<ByteString, NotUsed> bytes() {
-      return Source.single(all);
-    }
-
-    @Override
-    public Optional<ByteString> inMemory() {
-      return Optional.of(all);
-    }
-
-    @Override
-    public void release() {}
   }
 }

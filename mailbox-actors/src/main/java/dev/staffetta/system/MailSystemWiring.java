@@ -47,7 +47,9 @@ import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.rules.DuplicateTracker;
 import dev.staffetta.rules.FilterSettingsStore;
+import dev.staffetta.rules.OperatorScripts;
 import dev.staffetta.rules.SieveFilterRunner;
 import dev.staffetta.rules.VacationReplyComposer;
 import dev.staffetta.rules.VacationReplySender;
@@ -121,6 +123,7 @@ final class MailSystemWiring implements AutoCloseable {
       MailSystem.ExternalServices outside,
       ShardedRelayQueues.Metering metering)
       throws IOException {
+    OperatorScripts operatorScripts = OperatorScripts.load(settings.delivery().sieve());
     Clock clock = Clock.systemUTC();
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     EntitySharding.Timeouts patience =
@@ -203,6 +206,7 @@ final class MailSystemWiring implements AutoCloseable {
     this.deliveries =
         new ClusterDeliveryService(
             recipients,
+            directory,
             quotas,
             logins.accounts(MailProtocol.SMTP),
             mailboxes,
@@ -225,9 +229,12 @@ final class MailSystemWiring implements AutoCloseable {
                 settings.delivery().finishing()),
             new SieveFilterRunner(
                 rules,
+                operatorScripts,
+                new DuplicateTracker(notes),
                 folders,
                 new VacationReplyComposer(directory::resolvesTo, this::mayShow),
                 Materializer.matFromSystem(system),
+                blocking,
                 ZoneId.systemDefault()),
             sending ->
                 VacationReplySender.start(

@@ -1,21 +1,21 @@
 package dev.staffetta.rules;
 
-import dev.staffetta.mime.MessageParser;
-import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.Envelope;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sieve.SieveMessage;
+import dev.staffetta.sieve.SieveMessageReader;
+import dev.staffetta.sieve.SieveProgram;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Mails for alice@example.com, as texts with LF line ends, and without a stream. */
@@ -25,56 +25,33 @@ final class InboundMessageSamples {
   private InboundMessageSamples() {}
 
   static SieveInputMessage from(String sender, String text) {
-    return SieveInputMessage.read(
-            new Envelope(
-                sender.isEmpty() ? Optional.empty() : Optional.of(address(sender)),
-                List.of(address("alice@example.com"))),
+    SpooledMessage message =
+        new InMemoryMessage(
+            new ContentId(1, 2),
+            ByteString.fromString(text.replace("\n", "\r\n"), StandardCharsets.UTF_8));
+    SieveProgram none = new SieveProgram(List.of(), name -> Optional.empty());
+    SieveMessageReader reader = SieveInputMessage.reader(message.summary(), none);
+    reader.offer(message.inMemory().orElseThrow());
+    SieveInput input =
+        new SieveInput(
+            new AccountId("alice@example.com"),
+            sender.isEmpty() ? Optional.empty() : Optional.of(address(sender)),
             address("alice@example.com"),
-            new InMemory(text),
-            true,
-            new FolderTree(new TreeMap<>(), new TreeSet<>()),
-            ARRIVAL.atZone(ZoneOffset.UTC),
-            null)
-        .toCompletableFuture()
-        .join();
+            false,
+            message,
+            SieveMessage.SpamStatus.CLEAN,
+            ARRIVAL);
+    return SieveInputMessage.of(
+        input,
+        ZoneOffset.UTC,
+        none,
+        reader,
+        new FolderTree(new TreeMap<>(), new TreeSet<>()),
+        Set.of());
   }
 
   static MailAddress address(String text) {
     int at = text.lastIndexOf('@');
     return new MailAddress(text.substring(0, at), text.substring(at + 1));
-  }
-
-  private record InMemory(ByteString all) implements SpooledMessage {
-    InMemory(String text) {
-      this(ByteString.fromString(text.replace("\n", "\r\n"), StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public ContentId content() {
-      return new ContentId(1, 2);
-    }
-
-    @Override
-    public long size() {
-      return all.size();
-    }
-
-    @Override
-    public MessageSummary summary() {
-      return MessageParser.parse(all);
-    }
-
-    @Override
-    public Source<ByteString, NotUsed> bytes() {
-      return Source.single(all);
-    }
-
-    @Override
-    public Optional<ByteString> inMemory() {
-      return Optional.of(all);
-    }
-
-    @Override
-    public void release() {}
   }
 }

@@ -144,7 +144,7 @@ class OutboundChecksTest {
   }
 
   private static Optional<DmarcFailure> failed(String domain, boolean isTemporary) {
-    return Optional.of(new DmarcFailure(List.of(domain), isTemporary));
+    return Optional.of(new DmarcFailure(List.of(domain), isTemporary, false));
   }
 
   private void deliver(String from, String to, Optional<DmarcFailure> failure) {

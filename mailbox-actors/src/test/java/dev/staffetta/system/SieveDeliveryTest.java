@@ -6,18 +6,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.delivery.ClusterDeliveryService;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DmarcFailure;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SenderLists;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.model.SystemFlags;
+import dev.staffetta.ports.SpooledMessage;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +64,39 @@ class SieveDeliveryTest {
           new Ruled("one", "redirect \"other@example.com\";"),
           new Ruled("other", "redirect \"one@example.com\";"),
           new Ruled("stray", "redirect \"nobody@example.com\";"),
+          new Ruled(
+              "rescuer",
+              """
+              require ["fileinto", "mailbox"];
+              if header :is "subject" "inbox" { fileinto "INBOX"; }
+              elsif header :is "subject" "missing" { fileinto "Nowhere"; }
+              elsif header :is "subject" "dotted" { fileinto :create "Archive.Old"; }
+              elsif allof (address "delivered-to" "rescuer+shop@example.com",
+                           address "x-original-to" "rescuer+shop@example.com") { fileinto "Archive"; }
+              """),
+          new Ruled("listing", "require \"include\"; include :global \"shared\";"),
+          new Ruled(
+              "rewriter",
+              """
+              require ["editheader", "variables"];
+              if header :matches "subject" "*" { addheader :last "From" "${1}"; }
+              redirect "x@net.example";
+              """),
+          new Ruled("once", "require \"duplicate\"; if duplicate { discard; }"),
+          new Ruled(
+              "notifier",
+              """
+              require "enotify";
+              notify :from "boss@example.com" "mailto:phone@net.example,notifier@example.com";
+              """),
+          new Ruled(
+              "editor",
+              """
+              require ["editheader", "copy"];
+              deleteheader "subject";
+              addheader "Subject" "edited";
+              redirect :copy "x@net.example";
+              """),
           new Ruled("closed", "require \"reject\"; reject \"No\nmail\";"));
 
   private RunningMailSystem running;
@@ -62,8 +104,19 @@ class SieveDeliveryTest {
   private ClusterDeliveryService deliveries;
 
   @BeforeAll
-  void start(@TempDir Path directory) {
-    running = new RunningMailSystem(directory, "delivery.forwarding-key = \"0123456789abcdef\"");
+  void start(@TempDir Path directory) throws IOException {
+    Path scripts = Files.createDirectory(directory.resolve("sieve"));
+    String filing =
+        "require [\"fileinto\", \"mailbox\"]; if header :contains \"subject\" \"%s\" { fileinto :create \"%<s\"; }";
+    for (String name : List.of("before", "after", "shared")) {
+      Files.writeString(scripts.resolve(name + ".sieve"), filing.formatted(name));
+    }
+    running =
+        new RunningMailSystem(
+            directory,
+            "delivery.forwarding-key = \"0123456789abcdef\"",
+            "delivery.sieve { before = [\"DIR/before.sieve\"], after = [\"DIR/after.sieve\"], global-directory = \"DIR\" }"
+                .replace("DIR", scripts.toString()));
     deliveries = (ClusterDeliveryService) running.mail().deliveries();
     deliveries.relayThrough(queues);
     running.account("plain@example.com");
@@ -114,7 +167,7 @@ class SieveDeliveryTest {
   }
 
   @Test
-  void junkIsNotSorted() {
+  void spamIsNotRedirected() {
     Envelope envelope = new Envelope(Optional.of(CAROL), List.of(address("sender@example.com")));
     await(deliveries.deliver(envelope.asJunk(), running.message(text("win"))));
     assertThat(messages("sender", "Junk").size()).isEqualTo(1);
@@ -185,6 +238,166 @@ class SieveDeliveryTest {
     deliver("here", "brief");
     assertThat(messages("brief", "INBOX").size()).isEqualTo(1);
     assertThat(await(running.mail().scripts().all(first))).isEqualTo(SieveScripts.NONE);
+  }
+
+  @Test
+  void anExplicitFileintoHoldsForSpamUnlessDmarcSaysReject() {
+    for (String subject : List.of("inbox", "missing", "other")) {
+      deliver(failing(false, "rescuer"), text(subject));
+    }
+    deliver(failing(true, "rescuer"), text("inbox"));
+
+    assertThat(messages("rescuer", "INBOX").size()).isEqualTo(1);
+    assertThat(messages("rescuer", "Junk").size()).isEqualTo(3);
+  }
+
+  @Test
+  void scriptsFromDovecotFindTheirFoldersAndDeliveryFields() {
+    deliver("blind copy", "rescuer+shop");
+    deliver("dotted", "rescuer");
+
+    assertThat(messages("rescuer", "Archive").size()).isEqualTo(1);
+    assertThat(messages("rescuer", "Archive/Old").size()).isEqualTo(1);
+    assertThat(await(running.mail().folders().tree(id("rescuer"))).subscriptions())
+        .contains("Archive/Old");
+  }
+
+  @Test
+  void senderListsDecideAboutJunkButNotAgainstDmarcReject() {
+    await(
+        running
+            .mail()
+            .senderLists()
+            .change(
+                id("listing"),
+                none -> new SenderLists(List.of("coach@club.example"), List.of("club.example"))));
+    String coach = "From: coach@club.example\r\n";
+
+    deliver(failing(false, "listing"), coach + text("quarantined"));
+    assertThat(messages("listing", "INBOX").size()).isEqualTo(1);
+
+    deliver(failing(true, "listing"), coach + text("forged"));
+    deliver(
+        failing(false, "listing", "bank.example"),
+        coach + "From: boss@bank.example\r\n" + text("two authors"));
+    deliver(envelope("listing"), "From: troll@club.example\r\n" + text("blocked"));
+    assertThat(messages("listing", "INBOX").size()).isEqualTo(1);
+    assertThat(messages("listing", "Junk").size()).isEqualTo(3);
+    assertThat(lastText("listing", "Junk"))
+        .startsWith("X-Staffetta-Junk: the sender is on your block list");
+  }
+
+  @Test
+  void theOperatorsScriptsRunAroundTheAccountsAndForAccountsWithout() {
+    for (String subject : List.of("before shared after", "shared after", "after")) {
+      deliver(subject, "listing", "plain");
+    }
+
+    for (String folder : List.of("before", "shared", "after")) {
+      assertThat(messages("listing", folder).size()).as(folder).isEqualTo(1);
+    }
+    assertThat(messages("plain", "before").size()).isEqualTo(1);
+    assertThat(messages("plain", "after").size()).isEqualTo(2);
+  }
+
+  @Test
+  void aDuplicateIsDiscardedButARetryIsNotADuplicate() {
+    String text = "Message-ID: <1@far.example>\r\n" + text("twice");
+    deliver(envelope("once").asJunk(), text);
+    SpooledMessage first = running.message(text);
+    await(deliveries.deliver(envelope("once"), first));
+    deliver(envelope("once"), text);
+    assertThat(messages("once", "INBOX").size()).isEqualTo(1);
+
+    // A retry shows in the script that runs next, which only kept messages reach.
+    SpooledMessage retried = running.message("Message-ID: <2@far.example>\r\n" + text("after"));
+    await(deliveries.deliver(envelope("once"), retried));
+    await(running.mail().folders().delete(id("once"), "after"));
+    await(deliveries.deliver(envelope("once"), retried));
+    assertThat(messages("once", "after").size()).isEqualTo(1);
+  }
+
+  @Test
+  void aNotificationIsSentOnceAndCausesNoOther() {
+    String text = "Message-ID: <3@far.example>\r\n" + text("news");
+    deliver(envelope("notifier").asJunk(), text("spam"));
+    deliver(envelope("notifier"), "Auto-Submitted: auto-generated\r\n" + text("automatic"));
+    deliver(envelope("notifier"), text);
+    deliver(envelope("notifier"), text);
+    deliver("last", "notifier");
+
+    // Four messages and two notifications, which are sent in order.
+    Awaitility.await()
+        .atMost(RunningMailSystem.patience())
+        .until(() -> messages("notifier", "INBOX").size() >= 6);
+    assertThat(queues.accepted)
+        .hasSize(2)
+        .allMatch(sent -> sent.outbound().reversePath().isEmpty());
+    assertThat(queues.accepted.get(0).text())
+        .contains(
+            "From: notifier@example.com\r\n",
+            "Subject: news\r\n",
+            "Auto-Submitted: auto-notified;");
+    assertThat(queues.accepted.get(1).text()).contains("Subject: last\r\n");
+  }
+
+  @Test
+  void headerEditsReachTheMailboxAndTheRedirectBelowTheServersFields() {
+    String own =
+        "Authentication-Results: mx.example.com; dmarc=pass\r\nReceived: by mx.example.com\r\n";
+    for (String body :
+        List.of("small\r\n", "too large for the spool's memory\r\n".repeat(70_000))) {
+      queues.accepted.clear();
+      deliver(
+          envelope("editor"),
+          "Return-Path: <>\r\n" + own + "To: a@b\r\nSubject: old\r\n\r\n" + body);
+
+      String edited = own + "Subject: edited\r\nTo: a@b\r\n\r\n" + body;
+      assertThat(lastText("editor", "INBOX")).isEqualTo("Return-Path: <>\r\n" + edited);
+      assertThat(queues.to("net.example").text())
+          .endsWith("X-Staffetta-Edited-By: editor@example.com\r\n" + edited);
+    }
+  }
+
+  @Test
+  void aRedirectMayNameItsAccountAsAuthorAndNobodyElse() {
+    for (String author :
+        List.of(
+            "plain@example.com",
+            "\"plain@example.com\" <rewriter@example.com>",
+            "rewriter@example.com <plain@example.com",
+            "Carol via me <rewriter@example.com>")) {
+      deliver(author, "rewriter");
+    }
+
+    assertThat(queues.accepted).hasSize(1);
+    assertThat(queues.to("net.example").text()).contains("From: Carol via me <");
+    assertThat(messages("rewriter", "INBOX").size()).isEqualTo(3);
+  }
+
+  /** Of a message that fails DMARC and is meant for Junk. */
+  private static Envelope failing(boolean isRejectPolicy, String to, String... otherDomains) {
+    List<String> domains =
+        Stream.concat(Stream.of("club.example"), Stream.of(otherDomains)).toList();
+    return envelope(to)
+        .asJunk()
+        .with(Optional.of(new DmarcFailure(domains, false, isRejectPolicy)));
+  }
+
+  private String lastText(String name, String folder) {
+    Message last = messages(name, folder).get(messages(name, folder).size());
+    return await(
+            running
+                .mail()
+                .contents()
+                .read(id(name), last.content(), 0, last.size())
+                .runWith(
+                    Sink.fold(ByteString.emptyByteString(), ByteString::concat), running.system()))
+        .utf8String();
+  }
+
+  private void deliver(Envelope envelope, String text) {
+    await(deliveries.deliver(envelope, running.message(text)));
   }
 
   private void deliver(String subject, String... to) {

@@ -4,10 +4,9 @@ import dev.staffetta.admin.AdminJson;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.client.SieveScriptsClient;
 import dev.staffetta.node.ControlCharacterEscaper;
+import dev.staffetta.rules.SieveScriptFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -21,6 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "sieve",
     aliases = "rules",
+    subcommands = SieveTestCommand.class,
     description = {
       "Manage the Sieve scripts that filter an account's incoming mail.",
       "An account can have several scripts; only one is active at a time."
@@ -85,11 +85,9 @@ final class SieveScriptCommand implements Runnable {
 
   private static String text(Path file) throws CommandFailedException {
     try {
-      return Files.readString(file);
-    } catch (CharacterCodingException e) {
-      throw new CommandFailedException(file + " is not valid UTF-8; save it as UTF-8", e);
+      return SieveScriptFiles.read(file);
     } catch (IOException e) {
-      throw new CommandFailedException(file + " cannot be read: " + e.getMessage(), e);
+      throw new CommandFailedException(e.getMessage(), e);
     }
   }
 

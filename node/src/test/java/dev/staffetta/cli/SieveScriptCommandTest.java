@@ -61,6 +61,56 @@ class SieveScriptCommandTest {
   }
 
   @Test
+  void aScriptIsTestedOnAMessageFile() throws IOException {
+    done(
+        "account",
+        "rules",
+        "put",
+        "alice@example.com",
+        "stored",
+        file("redirect \"a@example.org\";"));
+    Files.writeString(
+        node.data().resolve("beside.sieve"), "require \"fileinto\"; fileinto \"Lists.Dev\";");
+    String message =
+        Files.writeString(
+                node.data().resolve("m.eml"), "From: b@example.net\nSubject: hi\n\nbody\n")
+            .toString();
+    String script =
+        file(
+            "require \"include\"; if header :is \"subject\" \"hi\" { include \"beside\"; include \"stored\"; }");
+
+    assertThat(
+            printed(
+                    "account",
+                    "rules",
+                    "test",
+                    script,
+                    message,
+                    "--account",
+                    "alice@example.com",
+                    "--folder",
+                    "Lists/Dev")
+                .lines())
+        .containsExactly("fileinto \"Lists/Dev\"", "redirect a@example.org");
+    node.forgetOutput();
+    assertThat(node.run("account", "rules", "test", script, message)).isEqualTo(1);
+    assertThat(node.out().lines()).containsExactly("keep (INBOX)");
+    assertThat(node.err()).contains("'stored' does not exist");
+    assertThat(
+            printed(
+                    "account",
+                    "rules",
+                    "test",
+                    file("redirect \"a@example.org\";"),
+                    message,
+                    "--spam")
+                .lines())
+        .containsExactly("keep (Junk)");
+    assertThat(node.run("account", "rules", "test", file("keep;\nstay;"), message)).isEqualTo(1);
+    assertThat(node.err()).contains("line 2");
+  }
+
+  @Test
   void sendersAreAllowedBlockedAndRemoved() {
     done("account", "senders", "allow", "alice@example.com", "Coach@Club.example");
     done("account", "senders", "allow", "alice@example.com", "spam.example");

@@ -70,7 +70,7 @@ final class MimeTarget implements FuzzTarget {
   }
 
   private static void filter(MessageSummary summary, List<ByteString> segments) {
-    SieveMessageReader sieve = new SieveMessageReader(summary, true);
+    SieveMessageReader sieve = new SieveMessageReader(summary, true, true);
     segments.forEach(sieve::offer);
     sieve.header();
     sieve.body();

@@ -19,6 +19,8 @@ final class SieveTarget implements FuzzTarget {
           "body",
           "clients",
           "dates",
+          "extensions",
+          "pigeonhole",
           "flags",
           "language",
           "regex",

@@ -31,6 +31,7 @@ final class ManageSieveCapabilities {
     capabilities.put("SASL", ManageSieveReplies.string(state.maySendPassword() ? "PLAIN" : ""));
     capabilities.put(
         "SIEVE", ManageSieveReplies.string(String.join(" ", CompiledSieveScript.EXTENSIONS)));
+    capabilities.put("NOTIFY", ManageSieveReplies.string("mailto"));
     if (state.canStartTls()) {
       capabilities.put("STARTTLS", "");
     }

@@ -5,7 +5,10 @@ import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.sieve.InvalidScriptException;
+import dev.staffetta.sieve.ScriptReference;
+import dev.staffetta.sieve.SieveProgram;
 import dev.staffetta.wire.SessionOutput;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
@@ -92,23 +95,54 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
     return turn.state().login().orElseThrow().maySend();
   }
 
-  /** A login that may not send mail may not store or activate a script that does. */
+  /**
+   * A login that may not send mail may not store or activate a script that does, or one that is
+   * included by an active script that does.
+   */
   private static SieveScripts permitted(SieveScripts scripts, String name, boolean maySend) {
-    if (!maySend && scripts.find(name).filter(ManageSieveCommandHandler::sendsMail).isPresent()) {
+    if (maySend) {
+      return scripts;
+    }
+    boolean isPartOfSender =
+        scripts
+            .active()
+            .map(active -> program(scripts, active.name()))
+            .filter(program -> program.sendsMail() && program.contains(personal(name)))
+            .isPresent();
+    if (isPartOfSender || program(scripts, name).sendsMail()) {
       throw new Refusal(
           Refusal.Code.NOPERM,
-          "redirect and vacation require an app password that also allows SMTP");
+          "redirect, vacation and notify require an app password that also allows SMTP");
     }
     return scripts;
   }
 
-  private static boolean sendsMail(SieveScript script) {
+  /** A script with the personal scripts that it includes. */
+  private static SieveProgram program(SieveScripts scripts, String name) {
+    SieveProgram.Library library =
+        wanted -> {
+          Optional<SieveScript> script =
+              scripts.find(wanted.name()).filter(found -> wanted.equals(personal(found.name())));
+          return script.isPresent()
+              ? Optional.of(CompiledSieveScript.compile(script.get().text()))
+              : Optional.empty();
+        };
     try {
-      return CompiledSieveScript.compile(script.text()).sendsMail();
+      return new SieveProgram(
+          library
+              .find(personal(name))
+              .map(script -> new SieveProgram.NamedScript(personal(name), script))
+              .stream()
+              .toList(),
+          library);
     } catch (InvalidScriptException e) {
       // It is never run.
-      return false;
+      return new SieveProgram(List.of(), library);
     }
+  }
+
+  private static ScriptReference personal(String name) {
+    return new ScriptReference(ScriptReference.Location.PERSONAL, name);
   }
 
   @Override
@@ -166,7 +200,23 @@ final class ManageSieveCommandHandler implements ManageSieveCommand.Visitor {
 
   @Override
   public void renameScript(ManageSieveCommand.RenameScript command) {
-    change(scripts -> scripts.rename(command.name(), command.newName()), "script renamed");
+    boolean maySend = maySend();
+    // Under its new name, the active script may include it.
+    change(
+        scripts -> {
+          SieveScripts renamed = scripts.rename(command.name(), command.newName());
+          boolean isIncluded =
+              !maySend
+                  && renamed
+                      .active()
+                      .filter(active -> !active.name().equals(command.newName()))
+                      .filter(
+                          active ->
+                              program(renamed, active.name()).contains(personal(command.newName())))
+                      .isPresent();
+          return isIncluded ? permitted(renamed, command.newName(), maySend) : renamed;
+        },
+        "script renamed");
   }
 
   @Override

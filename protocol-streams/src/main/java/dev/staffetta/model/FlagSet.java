@@ -1,6 +1,8 @@
 package dev.staffetta.model;
 
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * All flags of a message.
@@ -28,5 +30,16 @@ public record FlagSet(long system, Keywords keywords) {
       case ADD -> new FlagSet(system | named.system, keywords.plus(named.keywords));
       case REMOVE -> new FlagSet(system & ~named.system, keywords.minus(named.keywords));
     };
+  }
+
+  /** The names of the system flags and the keywords. */
+  public Set<String> allNames() {
+    Set<String> names = new HashSet<>(keywords().names());
+    for (String name : SystemFlags.SYSTEM_NAMES) {
+      if ((system() & SystemFlags.system(name).orElseThrow()) != 0) {
+        names.add(name);
+      }
+    }
+    return names;
   }
 }

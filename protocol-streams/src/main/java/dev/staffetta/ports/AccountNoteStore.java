@@ -19,7 +19,15 @@ public interface AccountNoteStore {
 
   /** The names of all notes there are: they go with their account. */
   List<String> NAMES =
-      List.of("answers", "identities", "metadata", PUSH, "rules", "search", "submissions");
+      List.of(
+          "answers",
+          "duplicates",
+          "identities",
+          "metadata",
+          PUSH,
+          "rules",
+          "search",
+          "submissions");
 
   /** The largest note, in bytes. */
   int MAX_BYTES = 512 * 1024;

@@ -61,6 +61,23 @@ public record AutomaticReply(
 
   /** With CRLF line ends, and without a Return-Path. */
   public ByteString compose() {
+    return compose("Auto-Submitted: auto-replied\r\n");
+  }
+
+  /**
+   * The same as a Sieve notification (RFC 5436 2.7.1).
+   *
+   * @param owner of the script
+   * @param importance 1 (high) to 3 (low)
+   */
+  public ByteString composeNotification(MailAddress owner, int importance) {
+    String quoted = owner.toString().replace("\\", "\\\\").replace("\"", "\\\"");
+    return compose(
+        field("Auto-Submitted", "auto-notified; owner-email=\"" + quoted + "\"")
+            + field("Importance", List.of("high", "normal", "low").get(importance - 1)));
+  }
+
+  private ByteString compose(String fields) {
     StringBuilder message = new StringBuilder();
     message.append(field("From", author()));
     message.append(field("To", to.toString()));
@@ -80,7 +97,7 @@ public record AutomaticReply(
                   " ",
                   before.subList(Math.max(0, before.size() - MAX_REFERENCES), before.size()))));
     }
-    message.append("Auto-Submitted: auto-replied\r\n").append("MIME-Version: 1.0\r\n");
+    message.append(fields).append("MIME-Version: 1.0\r\n");
     message.append(words instanceof MimeBody part ? part(part.text()) : plain((TextBody) words));
     return ByteString.fromString(message.toString(), StandardCharsets.UTF_8);
   }

@@ -35,6 +35,13 @@ final class AddressConditions {
           "mail-reply-to",
           "return-receipt-to",
           "disposition-notification-to",
+          "for-approval",
+          "for-handling",
+          "for-comment",
+          "read-receipt-to",
+          "return-receipt-requested",
+          "registered-mail-reply-requested-by",
+          "abuse-reports-to",
           "original-recipient",
           "final-recipient");
 
@@ -42,12 +49,14 @@ final class AddressConditions {
 
   static SieveCondition address(SieveArguments arguments) throws SieveSyntaxException {
     HeaderFieldSelector choice = HeaderFieldSelector.of(arguments);
+    // RFC 5703 4.2: any field of a part may hold addresses.
+    boolean isMime = choice.scope() != HeaderFieldSelector.Scope.MESSAGE;
     AddressPart part = AddressPart.of(arguments);
     SieveMatcher matching = SieveMatcher.of(arguments);
     List<SieveString> names = arguments.nextTexts("header names");
     List<SieveString> keys = matching.keys(arguments);
     for (SieveString name : names) {
-      Optional<String> wrong = name.constant().filter(n -> !hasAddresses(n));
+      Optional<String> wrong = name.constant().filter(n -> !isMime && !hasAddresses(n));
       if (wrong.isPresent()) {
         throw arguments.syntaxError(
             "applies only to address headers, not to '" + OctetStrings.text(wrong.get()) + "'");
@@ -56,7 +65,7 @@ final class AddressConditions {
     return run -> {
       List<String> values = new ArrayList<>();
       List<String> fields =
-          SieveString.expand(run, names).stream().filter(AddressConditions::hasAddresses).toList();
+          SieveString.expand(run, names).stream().filter(n -> isMime || hasAddresses(n)).toList();
       for (String field : choice.values(fields, run)) {
         run.chargeOctets(field.length());
         if (field.isBlank()) {
@@ -74,7 +83,7 @@ final class AddressConditions {
     };
   }
 
-  private static boolean hasAddresses(String field) {
+  static boolean hasAddresses(String field) {
     String name = field.toLowerCase(Locale.ROOT);
     return FIELDS.contains(name) || name.startsWith("resent-") || name.startsWith("x-");
   }

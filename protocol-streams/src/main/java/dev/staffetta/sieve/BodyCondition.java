@@ -3,8 +3,9 @@ package dev.staffetta.sieve;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
-/** Tests of a mail's body (RFC 5173). */
+/** The test of a message's body (RFC 5173), and the command that extracts its text. */
 final class BodyCondition {
   private BodyCondition() {}
 
@@ -37,6 +38,31 @@ final class BodyCondition {
     };
   }
 
+  /** RFC 5703 7. */
+  static SieveInstruction extractText(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.EXTRACTTEXT, "extracttext");
+    arguments.requireExtension(SieveExtension.VARIABLES, "extracttext");
+    if (arguments.context().loops().isEmpty()) {
+      throw arguments.syntaxError("must be inside a 'foreverypart'");
+    }
+    UnaryOperator<String> modifiers = SieveVariableCommands.modifiers(arguments);
+    long first =
+        Math.min(
+            arguments.number(":first").orElse(Long.MAX_VALUE), SieveLimits.MAX_VARIABLE_OCTETS);
+    String name = SieveVariableCommands.name(arguments);
+    return run -> {
+      String text =
+          run.part()
+              .text()
+              .codePoints()
+              .limit(first)
+              .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+              .toString();
+      run.chargeOctets(text.length());
+      run.variable(name, OctetStrings.of(modifiers.apply(text)));
+    };
+  }
+
   private static List<String> parts(SieveMessageBody body, List<String> types) {
     return body.parts().stream()
         .filter(part -> types.stream().anyMatch(type -> isOfType(part.type(), type)))
@@ -48,8 +74,7 @@ final class BodyCondition {
       throws SieveRuntimeException {
     List<String> octets = new ArrayList<>();
     for (String text : texts) {
-      run.chargeOctets(text.length());
-      octets.add(OctetStrings.of(text));
+      octets.add(run.matchCache().octets(text, run));
     }
     return octets;
   }

@@ -1,5 +1,6 @@
 package dev.staffetta.sieve;
 
+import com.google.common.math.IntMath;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -40,7 +41,7 @@ record CaseFolding(int rangeWidth, boolean isEndless) {
               && i + 1 < characters.size();
       int low = codePoint(isRange ? characters.get(i - 1) : character);
       int high = codePoint(isRange ? characters.get(i + 1) : character);
-      width += Math.max(0, Math.min(high, LAST_FOLDED) - low);
+      width = IntMath.saturatedAdd(width, Math.max(0, Math.min(high, LAST_FOLDED) - low));
       isEndless |= low <= LAST_ENDLESS && high >= FIRST_ENDLESS;
     }
     return new CaseFolding(width, isEndless);

@@ -1,21 +1,28 @@
 package dev.staffetta.sieve;
 
-import dev.staffetta.model.FlagSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A compiled Sieve script (RFC 5228). Immutable and thread-safe. */
 public final class CompiledSieveScript {
   /** What {@code require} knows, by the names that are advertised. */
   public static final List<String> EXTENSIONS = SieveExtension.capabilities();
 
-  private final List<SieveCommand> commands;
+  private final Set<String> words;
+  private final Set<ScriptReference> includes;
   private final SieveBlock block;
   private final List<String> warnings;
 
   private CompiledSieveScript(
-      List<SieveCommand> commands, SieveBlock block, List<String> warnings) {
-    this.commands = commands;
+      List<SieveCommand> commands,
+      Set<ScriptReference> includes,
+      SieveBlock block,
+      List<String> warnings) {
+    this.words =
+        commands.stream().flatMap(SieveCommand::words).collect(Collectors.toUnmodifiableSet());
+    this.includes = includes;
     this.block = block;
     this.warnings = List.copyOf(warnings);
   }
@@ -62,6 +69,7 @@ public final class CompiledSieveScript {
     SieveBlock block = SieveBlock.of(commands.subList(first, commands.size()), dialect);
     return new CompiledSieveScript(
         commands,
+        dialect.includes(),
         block,
         dialect.warnings().stream()
             .map(odd -> inPlace(odd, octets).messageWithPosition())
@@ -73,35 +81,24 @@ public final class CompiledSieveScript {
     return warnings;
   }
 
-  /** Whether {@link #run} asks for the mail's body. */
-  public boolean needsBody() {
-    return names("body");
-  }
-
-  /** Whether {@link #run} asks which mailboxes there are. */
-  public boolean needsMailboxes() {
-    return names("mailboxexists") || names("specialuse_exists");
-  }
-
-  /** Whether it may send mail in the account's name. */
-  public boolean sendsMail() {
-    return names("redirect") || names("vacation");
-  }
-
-  private boolean names(String command) {
-    return commands.stream().anyMatch(c -> c.containsName(command));
-  }
-
-  /** What is to be done with a mail. Whatever the mail, this ends soon and throws nothing. */
+  /** Runs the script by itself, with nothing to include. See {@link SieveProgram#run}. */
   public SieveResult run(SieveMessage mail) {
-    SieveExecution run = new SieveExecution(mail);
-    try {
-      block.run(run);
-      return new SieveResult(
-          run.decisions().all(SieveFlagLists.ofMail(Optional.empty(), run)), Optional.empty());
-    } catch (SieveRuntimeException e) {
-      return new SieveResult(
-          List.of(new SieveAction.Keep(FlagSet.NONE)), Optional.of(e.getMessage()));
-    }
+    ScriptReference name = new ScriptReference(ScriptReference.Location.PERSONAL, "");
+    return new SieveProgram(
+            List.of(new SieveProgram.NamedScript(name, this)), any -> Optional.empty())
+        .run(mail);
+  }
+
+  /** Whether the script has a command, test or tag of this name. */
+  boolean uses(String word) {
+    return words.contains(word);
+  }
+
+  Set<ScriptReference> includes() {
+    return includes;
+  }
+
+  SieveBlock block() {
+    return block;
   }
 }

@@ -6,12 +6,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Tests of the server environment and of the user's mailboxes. */
 final class EnvironmentConditions {
   private static final String VERSION =
       Objects.requireNonNullElse(
           EnvironmentConditions.class.getPackage().getImplementationVersion(), "development");
+
+  /** A lookup may go through all folders. */
+  private static final int EFFORT_PER_MAILBOX_LOOKUP = 10_000;
 
   private EnvironmentConditions() {}
 
@@ -42,10 +46,21 @@ final class EnvironmentConditions {
   static SieveCondition mailboxExists(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.MAILBOX, "mailboxexists");
     List<SieveString> names = arguments.nextTexts("mailbox names");
-    return run ->
-        SieveString.expand(run, names).stream()
-            .map(OctetStrings::text)
-            .allMatch(run.mail()::hasMailbox);
+    return run -> allExist(names, run.mail()::hasMailbox, run);
+  }
+
+  /** RFC 9042 6: all of them must exist. */
+  static SieveCondition mailboxIdExists(SieveArguments arguments) throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.MAILBOXID, "mailboxidexists");
+    List<SieveString> ids = arguments.nextTexts("mailbox ids");
+    return run -> allExist(ids, run.mail()::hasMailboxId, run);
+  }
+
+  private static boolean allExist(
+      List<SieveString> names, Predicate<String> exists, SieveExecution run)
+      throws SieveRuntimeException {
+    run.chargeOctets(EFFORT_PER_MAILBOX_LOOKUP * names.size());
+    return SieveString.expand(run, names).stream().map(OctetStrings::text).allMatch(exists);
   }
 
   /** RFC 8579 3: for each use there must be one, or the one named must be for all. */
@@ -60,6 +75,7 @@ final class EnvironmentConditions {
               ? Optional.of(OctetStrings.text(mailbox.get().expand(run)))
               : Optional.empty();
       for (String attribute : SieveString.expand(run, uses)) {
+        run.chargeOctets(EFFORT_PER_MAILBOX_LOOKUP);
         Optional<SpecialUse> use = use(attribute);
         if (use.isEmpty() || !run.mail().hasMailbox(name, use.get())) {
           return false;

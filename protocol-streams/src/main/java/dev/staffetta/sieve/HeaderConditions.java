@@ -3,22 +3,41 @@ package dev.staffetta.sieve;
 import dev.staffetta.mime.EncodedWords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Tests of a header's fields as texts (RFC 5228 5.5 and 5.7). */
 final class HeaderConditions {
   private HeaderConditions() {}
 
   static SieveCondition exists(SieveArguments arguments) throws SieveSyntaxException {
+    HeaderFieldSelector.Scope scope = HeaderFieldSelector.Scope.of(arguments);
     List<SieveString> names = names(arguments);
     return run -> {
+      List<List<SieveMessage.Field>> headers = scope.headers(run);
       for (String name : SieveString.expand(run, names)) {
-        run.lookAtFieldNames();
-        if (run.mail().header().stream().noneMatch(f -> f.name().equalsIgnoreCase(name))) {
+        if (!hasField(headers, name, run)) {
           return false;
         }
       }
       return true;
     };
+  }
+
+  private static boolean hasField(
+      List<List<SieveMessage.Field>> headers, String name, SieveExecution run)
+      throws SieveRuntimeException {
+    for (List<SieveMessage.Field> header : headers) {
+      run.chargeFieldSearch(header);
+      if (header.stream().anyMatch(field -> field.name().equalsIgnoreCase(name))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A field's value as tests compare it (RFC 5228 2.7.2). */
+  static String decode(String value) {
+    return OctetStrings.of(EncodedWords.decode(value).strip());
   }
 
   /** What cannot be a field's name is no error, and matches none (RFC 5228 2.4.2.2). */
@@ -34,14 +53,16 @@ final class HeaderConditions {
 
   static SieveCondition header(SieveArguments arguments) throws SieveSyntaxException {
     HeaderFieldSelector choice = HeaderFieldSelector.of(arguments);
+    Optional<MimeOption> option = MimeOption.of(arguments, choice.scope());
     SieveMatcher matching = SieveMatcher.of(arguments);
     List<SieveString> names = names(arguments);
     List<SieveString> keys = matching.keys(arguments);
     return run -> {
       List<String> values = new ArrayList<>();
-      for (String value : choice.values(SieveString.expand(run, names), run)) {
-        run.chargeOctets(value.length());
-        values.add(OctetStrings.of(EncodedWords.decode(value.strip())));
+      for (SieveMessage.Field field : choice.fields(SieveString.expand(run, names), run)) {
+        run.chargeOctets(field.value().length());
+        values.addAll(
+            option.isPresent() ? option.get().values(field, run) : List.of(decode(field.value())));
       }
       return matching.matchesAny(values, SieveString.expand(run, keys), run);
     };

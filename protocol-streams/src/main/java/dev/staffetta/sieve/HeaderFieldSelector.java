@@ -2,21 +2,57 @@ package dev.staffetta.sieve;
 
 import dev.staffetta.sieve.SieveMessage.Field;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Which fields of a header a test looks at: all of some names, or one of them (RFC 5260 6).
+ * Which header fields a test looks at: all of some names or one of them (RFC 5260 6), in the
+ * message's header or in those of MIME parts (RFC 5703 4).
  *
  * @param index from 1; empty: all
- * @param isLast whether it counts from the last
+ * @param isLast whether the index counts from the last
  */
-record HeaderFieldSelector(Optional<Long> index, boolean isLast) {
-  /** Takes {@code :index} and {@code :last}. */
+record HeaderFieldSelector(Optional<Long> index, boolean isLast, Scope scope) {
+  static final HeaderFieldSelector ALL =
+      new HeaderFieldSelector(Optional.empty(), false, Scope.MESSAGE);
+
+  /** Which headers are searched. */
+  enum Scope {
+    MESSAGE,
+    PART,
+    PART_AND_DESCENDANTS;
+
+    /** Takes {@code :mime} and {@code :anychild}. */
+    static Scope of(SieveArguments arguments) throws SieveSyntaxException {
+      boolean isMime = arguments.flag(":mime", SieveExtension.MIME);
+      boolean isAnyChild = arguments.flag(":anychild", SieveExtension.MIME);
+      if (isAnyChild && !isMime) {
+        throw arguments.syntaxError("requires ':mime' with ':anychild'");
+      }
+      return isAnyChild ? PART_AND_DESCENDANTS : isMime ? PART : MESSAGE;
+    }
+
+    List<List<Field>> headers(SieveExecution run) throws SieveRuntimeException {
+      List<List<Field>> headers = new ArrayList<>();
+      headers.add(this == MESSAGE || run.isAtTopLevelPart() ? run.header() : run.part().header());
+      if (this == PART_AND_DESCENDANTS) {
+        run.part().withDescendants().stream().skip(1).map(SievePart::header).forEach(headers::add);
+      }
+      run.chargeOctets(headers.size());
+      return headers;
+    }
+  }
+
+  /** Takes the tags of a test. */
   static HeaderFieldSelector of(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(":index", SieveExtension.INDEX);
     arguments.requireExtension(":last", SieveExtension.INDEX);
+    HeaderFieldSelector indexed = ofIndex(arguments);
+    return new HeaderFieldSelector(indexed.index, indexed.isLast, Scope.of(arguments));
+  }
+
+  /** Takes {@code :index} and {@code :last}. */
+  static HeaderFieldSelector ofIndex(SieveArguments arguments) throws SieveSyntaxException {
     Optional<Long> index = arguments.number(":index");
     boolean isLast = arguments.flag(":last");
     if (isLast && index.isEmpty()) {
@@ -25,36 +61,45 @@ record HeaderFieldSelector(Optional<Long> index, boolean isLast) {
     if (index.filter(i -> i == 0).isPresent()) {
       throw arguments.syntaxError("requires an index of 1 or more");
     }
-    return new HeaderFieldSelector(index, isLast);
+    return new HeaderFieldSelector(index, isLast, Scope.MESSAGE);
   }
 
-  /** The values of those that a mail has, as {@link Field} keeps them, in order. */
+  /** The values of the selected fields, as {@link Field} keeps them. */
   List<String> values(List<String> names, SieveExecution run) throws SieveRuntimeException {
-    List<String> values = new ArrayList<>();
-    List<Field> header = run.mail().header();
+    return fields(names, run).stream().map(Field::value).toList();
+  }
+
+  /** The selected fields, in order. */
+  List<Field> fields(List<String> names, SieveExecution run) throws SieveRuntimeException {
+    List<Field> found = new ArrayList<>();
     int length = 0;
-    for (String name : names) {
-      run.lookAtFieldNames();
-      for (Field field : header) {
-        if (field.name().equalsIgnoreCase(name)) {
-          length += field.value().length() + 1;
-          if (length > SieveLimits.LIST) {
-            throw new SieveRuntimeException(
-                "a test selects more than " + SieveLimits.LIST + " octets of header fields");
+    for (List<Field> header : scope.headers(run)) {
+      for (String name : names) {
+        run.chargeFieldSearch(header);
+        for (Field field : header) {
+          if (field.name().equalsIgnoreCase(name)) {
+            length += field.value().length() + 1;
+            if (length > SieveLimits.LIST) {
+              throw new SieveRuntimeException(
+                  "a test selects more than " + SieveLimits.LIST + " octets of header fields");
+            }
+            found.add(field);
           }
-          values.add(field.value());
         }
       }
     }
+    return select(found);
+  }
+
+  /** Applies the index. */
+  <T> List<T> select(List<T> all) {
     if (index.isEmpty()) {
-      return values;
+      return all;
     }
-    if (index.get() > values.size()) {
+    if (index.get() > all.size()) {
       return List.of();
     }
-    if (isLast) {
-      Collections.reverse(values);
-    }
-    return List.of(values.get((int) (index.get() - 1)));
+    int number = index.get().intValue();
+    return List.of(all.get(isLast ? all.size() - number : number - 1));
   }
 }

@@ -9,21 +9,50 @@ import java.util.Optional;
 
 /** An action to take on a message. No two actions of one result have the same destination. */
 public sealed interface SieveAction {
-  /** Into the INBOX (RFC 5228 4.3). */
-  record Keep(FlagSet flags) implements SieveAction {}
+  /**
+   * Into the INBOX (RFC 5228 4.3).
+   *
+   * @param isFiled whether the script named INBOX with {@code fileinto}, which also holds for spam
+   */
+  record Keep(FlagSet flags, boolean isFiled) implements SieveAction {
+    public Keep(FlagSet flags) {
+      this(flags, false);
+    }
+  }
 
   /**
    * Into a mailbox (RFC 5228 4.1).
    *
    * @param mailbox as the script has it
+   * @param mailboxId the mailbox with this id is meant, if there is one (RFC 9042 4)
    * @param use the mailbox for that is meant, if there is one (RFC 8579 4)
    * @param create whether the mailbox is to be made if it does not exist (RFC 5490 3.2)
    */
-  record FileInto(String mailbox, Optional<SpecialUse> use, boolean create, FlagSet flags)
+  record FileInto(
+      String mailbox,
+      Optional<String> mailboxId,
+      Optional<SpecialUse> use,
+      boolean create,
+      FlagSet flags)
       implements SieveAction {}
 
   /** On to somebody else (RFC 5228 4.2). */
   record Redirect(MailAddress address) implements SieveAction {}
+
+  /**
+   * A notification by mail (RFC 5435, RFC 5436). Its sender decides whether the message gets one.
+   *
+   * @param from empty: the account
+   * @param importance 1 (high) to 3 (low)
+   * @param subject empty: that of the message
+   */
+  record Notify(
+      MailAddress recipient,
+      Optional<Vacation.Author> from,
+      int importance,
+      Optional<String> subject,
+      Optional<String> body)
+      implements SieveAction {}
 
   /** Back, with a reason for its sender (RFC 5429 2); the only action then. */
   record Reject(String reason) implements SieveAction {}

@@ -2,11 +2,14 @@ package dev.staffetta.sieve;
 
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.sieve.SieveAction.FileInto;
 import dev.staffetta.sieve.SieveAction.Keep;
+import dev.staffetta.sieve.SieveAction.Notify;
 import dev.staffetta.sieve.SieveAction.Redirect;
 import dev.staffetta.sieve.SieveAction.Reject;
 import dev.staffetta.sieve.SieveAction.Vacation;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +22,21 @@ final class SieveActionCollector {
   /** By what must not be there twice. */
   private final Map<Object, SieveAction> actions = new LinkedHashMap<>();
 
+  private final Map<SieveAction, HeaderEdits> edits = new HashMap<>();
+  private final Map<MailAddress, Notify> notifications = new LinkedHashMap<>();
+  private final EditableHeader header;
   private boolean isKeepCancelled;
   private int redirects;
 
+  SieveActionCollector(EditableHeader header) {
+    this.header = header;
+  }
+
   void keep(Keep keep) throws SieveRuntimeException {
     isKeepCancelled = true;
-    add(Keep.class, keep);
+    add(
+        Keep.class,
+        new Keep(keep.flags(), actions.get(Keep.class) instanceof Keep before && before.isFiled()));
   }
 
   /**
@@ -33,10 +45,10 @@ final class SieveActionCollector {
   void fileInto(FileInto place, boolean isCopy) throws SieveRuntimeException {
     isKeepCancelled |= !isCopy;
     String mailbox = FolderTree.canonical(place.mailbox());
-    if (mailbox.equals("INBOX") && place.use().isEmpty()) {
-      add(Keep.class, new Keep(place.flags()));
+    if (mailbox.equals("INBOX") && place.use().isEmpty() && place.mailboxId().isEmpty()) {
+      add(Keep.class, new Keep(place.flags(), true));
     } else {
-      add(mailbox, place);
+      add(List.of(mailbox, place.mailboxId(), place.use()), place);
     }
   }
 
@@ -74,7 +86,22 @@ final class SieveActionCollector {
     add(Vacation.class, vacation);
   }
 
+  /** Each address is notified once, whatever else happens to the message (RFC 5435 7). */
+  void addNotification(Notify notification) throws SieveRuntimeException {
+    notifications.putIfAbsent(notification.recipient(), notification);
+    if (notifications.size() > SieveLimits.MAX_NOTIFICATIONS) {
+      throw new SieveRuntimeException(
+          "the script notifies more than " + SieveLimits.MAX_NOTIFICATIONS + " addresses");
+    }
+  }
+
+  void cancelNotifications() {
+    notifications.clear();
+  }
+
   private void add(Object destination, SieveAction action) throws SieveRuntimeException {
+    edits.remove(actions.get(destination));
+    edits.put(action, header.edits());
     actions.put(destination, action);
     if (actions.size() > SieveLimits.MAX_ACTIONS) {
       throw new SieveRuntimeException(
@@ -87,14 +114,17 @@ final class SieveActionCollector {
   }
 
   /**
-   * All of it, at the end of the run.
+   * All actions at the end of the script, in order, each with its header changes.
    *
    * @param flags of the implicit keep, if there is one
    */
-  List<SieveAction> all(FlagSet flags) {
-    if (!isKeepCancelled) {
-      actions.putIfAbsent(Keep.class, new Keep(flags));
+  Map<SieveAction, HeaderEdits> all(FlagSet flags) {
+    Map<SieveAction, HeaderEdits> all = new LinkedHashMap<>();
+    actions.values().forEach(action -> all.put(action, edits.get(action)));
+    notifications.values().forEach(action -> all.put(action, HeaderEdits.NONE));
+    if (!isKeepCancelled && !actions.containsKey(Keep.class)) {
+      all.put(new Keep(flags), header.edits());
     }
-    return List.copyOf(actions.values());
+    return all;
   }
 }

@@ -31,6 +31,13 @@ final class SieveActionCommands {
       case "setflag" -> Optional.of(SieveFlagCommands.set(arguments));
       case "addflag" -> Optional.of(SieveFlagCommands.add(arguments));
       case "removeflag" -> Optional.of(SieveFlagCommands.remove(arguments));
+      case "mark", "unmark" -> Optional.of(SieveFlagCommands.mark(arguments, name.equals("mark")));
+      case "notify" -> Optional.of(NotifyCommands.notification(arguments));
+      case "denotify" -> Optional.of(NotifyCommands.denotify(arguments));
+      case "addheader" -> Optional.of(EditHeaderCommands.add(arguments));
+      case "deleteheader" -> Optional.of(EditHeaderCommands.delete(arguments));
+      case "extracttext" -> Optional.of(BodyCondition.extractText(arguments));
+      case "debug_log" -> Optional.of(ControlCommands.debugLog(arguments));
       default -> Optional.empty();
     };
   }
@@ -46,6 +53,8 @@ final class SieveActionCommands {
     boolean create = arguments.flag(":create", SieveExtension.MAILBOX);
     arguments.requireExtension(":specialuse", SieveExtension.SPECIAL_USE);
     Optional<SieveString> use = arguments.text(":specialuse");
+    arguments.requireExtension(":mailboxid", SieveExtension.MAILBOXID);
+    Optional<SieveString> id = arguments.text(":mailboxid");
     Optional<List<SieveString>> flags = SieveFlagCommands.ofAction(arguments);
     SieveString mailbox = arguments.nextText("a mailbox name");
     if (mailbox.constant().filter(String::isBlank).isPresent()) {
@@ -58,7 +67,14 @@ final class SieveActionCommands {
       // A variable may be empty, and the mail must lie somewhere.
       String name = written.isBlank() ? "INBOX" : written;
       run.decisions()
-          .fileInto(new FileInto(name, wanted, create, SieveFlagLists.ofMail(flags, run)), isCopy);
+          .fileInto(
+              new FileInto(
+                  name,
+                  SieveString.text(run, id),
+                  wanted,
+                  create,
+                  SieveFlagLists.ofMail(flags, run)),
+              isCopy);
     };
   }
 

@@ -35,7 +35,7 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
         }
         instructions.add(choice(branches));
       } else {
-        instructions.add(instruction(command, dialect));
+        instructions.add(instructionOrError(command, dialect));
         if (command.name().equals("stop") && next < commands.size()) {
           dialect.warn(commands.get(next).at(), "unreachable command after 'stop'");
         }
@@ -83,6 +83,35 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
     };
   }
 
+  private static SieveInstruction instructionOrError(
+      SieveCommand command, SieveCompileContext dialect) throws SieveSyntaxException {
+    try {
+      return command.name().equals("foreverypart")
+          ? loop(command, dialect)
+          : instruction(command, dialect);
+    } catch (SieveSyntaxException e) {
+      String error = dialect.defer(e);
+      return run -> {
+        throw new SieveRuntimeException(error);
+      };
+    }
+  }
+
+  /** RFC 5703 3.1. */
+  private static SieveInstruction loop(SieveCommand command, SieveCompileContext dialect)
+      throws SieveSyntaxException {
+    SieveArguments arguments = new SieveArguments(command, dialect);
+    arguments.requireExtension(SieveExtension.FOREVERYPART, "foreverypart");
+    Optional<String> name = arguments.constant(":name");
+    arguments.end();
+    arguments.endTests();
+    List<SieveCommand> commands = block(command);
+    dialect.loops().add(name);
+    SieveBlock body = of(commands, dialect);
+    dialect.loops().remove(dialect.loops().size() - 1);
+    return run -> run.forEveryPart(body);
+  }
+
   private static SieveInstruction instruction(SieveCommand command, SieveCompileContext dialect)
       throws SieveSyntaxException {
     SieveArguments arguments = new SieveArguments(command, dialect);
@@ -91,6 +120,11 @@ record SieveBlock(List<SieveInstruction> instructions) implements SieveInstructi
           case "elsif", "else" -> throw arguments.syntaxError("must follow the block of an 'if'");
           case "require" -> throw arguments.syntaxError("must come before all other commands");
           case "stop" -> Optional.of(SieveExecution::stop);
+          case "include" -> Optional.of(ControlCommands.include(arguments));
+          case "return" -> Optional.of(ControlCommands.leaveScript(arguments));
+          case "global" -> Optional.of(ControlCommands.global(arguments));
+          case "break" -> Optional.of(ControlCommands.leaveLoop(arguments));
+          case "error" -> Optional.of(ControlCommands.error(arguments));
           default -> SieveActionCommands.of(command.name(), arguments);
         };
     if (meaning.isEmpty()) {

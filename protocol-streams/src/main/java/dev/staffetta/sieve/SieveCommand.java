@@ -2,6 +2,7 @@ package dev.staffetta.sieve;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The syntax of a command or test (RFC 5228 8.2), not yet interpreted.
@@ -23,11 +24,15 @@ record SieveCommand(
     block = block.map(List::copyOf);
   }
 
-  /** Whether it, or one that it holds, has this name. */
-  boolean containsName(String wanted) {
-    return name.equals(wanted)
-        || tests.stream().anyMatch(test -> test.containsName(wanted))
-        || block.stream().flatMap(List::stream).anyMatch(inner -> inner.containsName(wanted));
+  /** The names of the commands, tests and tags in it, including its own. */
+  Stream<String> words() {
+    Stream<String> tags =
+        arguments.stream()
+            .flatMap(
+                argument -> argument instanceof Tag tag ? Stream.of(tag.name()) : Stream.empty());
+    Stream<SieveCommand> inner =
+        Stream.concat(tests.stream(), block.stream().flatMap(List::stream));
+    return Stream.concat(Stream.concat(Stream.of(name), tags), inner.flatMap(SieveCommand::words));
   }
 
   /** An argument. */

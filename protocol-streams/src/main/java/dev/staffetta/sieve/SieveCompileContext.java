@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -14,6 +16,11 @@ final class SieveCompileContext {
   private final Set<SieveExtension> required = EnumSet.noneOf(SieveExtension.class);
   private final Set<String> variables = new HashSet<>();
   private final List<SieveSyntaxException> warnings = new ArrayList<>();
+
+  private final Set<String> globals = new HashSet<>();
+  private final Set<ScriptReference> includes = new HashSet<>();
+  private final List<Optional<String>> loops = new ArrayList<>();
+  private boolean hasMissingExtension;
 
   /** The size of all regular expressions. */
   private int expressions;
@@ -39,11 +46,65 @@ final class SieveCompileContext {
                 () ->
                     new SieveSyntaxException(
                         at, "unsupported extension '" + OctetStrings.text(capability) + "'"));
+    enable(extension);
+  }
+
+  void enable(SieveExtension extension) {
     required.add(extension);
-    if (extension == SieveExtension.VACATION_SECONDS) {
-      // RFC 6131 2: who requires it need not require the other.
-      required.add(SieveExtension.VACATION);
+    required.add(extension.base());
+  }
+
+  /** Notes that the script tests for an extension that this server lacks. */
+  void recordMissingExtension() {
+    hasMissingExtension = true;
+  }
+
+  /**
+   * Turns a syntax error into a runtime error if the command may belong to an extension that the
+   * script has tested for and this server lacks (RFC 5463 4). Otherwise throws it.
+   *
+   * @return the message of the runtime error
+   */
+  String defer(SieveSyntaxException error) throws SieveSyntaxException {
+    if (!hasMissingExtension) {
+      throw error;
     }
+    return error.getMessage();
+  }
+
+  /** Makes a variable global for the rest of the script; false if it is local already. */
+  boolean declareGlobal(String name) {
+    globals.add(name);
+    return !variables.contains(name);
+  }
+
+  /** The name under which an execution holds a variable; empty if the name is not valid. */
+  Optional<String> variableKey(String written) {
+    String name = written.toLowerCase(Locale.ROOT);
+    if (SieveVariableNames.isIdentifier(name)) {
+      return Optional.of(globals.contains(name) ? SieveVariableNames.GLOBAL + name : name);
+    }
+    // RFC 6609 3.4.2.
+    return Optional.of(name)
+        .filter(
+            key ->
+                has(SieveExtension.INCLUDE)
+                    && key.startsWith(SieveVariableNames.GLOBAL)
+                    && SieveVariableNames.isIdentifier(
+                        key.substring(SieveVariableNames.GLOBAL.length())));
+  }
+
+  void recordInclude(ScriptReference script) {
+    includes.add(script);
+  }
+
+  Set<ScriptReference> includes() {
+    return Set.copyOf(includes);
+  }
+
+  /** The names of the loops around the current command, outermost first; to be changed by loops. */
+  List<Optional<String>> loops() {
+    return loops;
   }
 
   boolean has(SieveExtension extension) {

@@ -20,6 +20,22 @@ final class SieveConditionCompiler {
 
   private static SieveCondition of(SieveCommand test, SieveCompileContext dialect)
       throws SieveSyntaxException {
+    try {
+      SieveCondition condition = compile(test, dialect);
+      return run -> {
+        run.chargeOctets(1);
+        return condition.evaluate(run);
+      };
+    } catch (SieveSyntaxException e) {
+      String error = dialect.defer(e);
+      return run -> {
+        throw new SieveRuntimeException(error);
+      };
+    }
+  }
+
+  private static SieveCondition compile(SieveCommand test, SieveCompileContext dialect)
+      throws SieveSyntaxException {
     SieveArguments arguments = new SieveArguments(test, dialect);
     SieveCondition meaning =
         switch (test.name()) {
@@ -54,6 +70,13 @@ final class SieveConditionCompiler {
       case "environment" -> Optional.of(EnvironmentConditions.environment(arguments));
       case "mailboxexists" -> Optional.of(EnvironmentConditions.mailboxExists(arguments));
       case "specialuse_exists" -> Optional.of(EnvironmentConditions.specialUseExists(arguments));
+      case "mailboxidexists" -> Optional.of(EnvironmentConditions.mailboxIdExists(arguments));
+      case "spamtest" -> Optional.of(SpamConditions.spamTest(arguments));
+      case "virustest" -> Optional.of(SpamConditions.virusTest(arguments));
+      case "duplicate" -> Optional.of(DuplicateCondition.of(arguments));
+      case "ihave" -> Optional.of(ControlCommands.ihave(arguments));
+      case "valid_notify_method" -> Optional.of(NotifyCommands.isValidMethod(arguments));
+      case "notify_method_capability" -> Optional.of(NotifyCommands.capability(arguments));
       default -> Optional.empty();
     };
   }

@@ -1,8 +1,10 @@
 package dev.staffetta.sieve;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An extension that a script must require before using it (RFC 5228 2.10.5), named as in the RFCs.
@@ -28,7 +30,29 @@ enum SieveExtension {
   INDEX("index"),
   MAILBOX("mailbox"),
   SPECIAL_USE("special-use"),
-  ENVIRONMENT("environment");
+  ENVIRONMENT("environment"),
+  INCLUDE("include"),
+  DUPLICATE("duplicate"),
+  ENOTIFY("enotify"),
+  EDITHEADER("editheader"),
+  SPAMTEST("spamtest"),
+  SPAMTESTPLUS("spamtestplus"),
+  MIME("mime"),
+  FOREVERYPART("foreverypart"),
+  EXTRACTTEXT("extracttext"),
+  MAILBOXID("mailboxid"),
+  IHAVE("ihave"),
+  VIRUSTEST("virustest"),
+  IMAPFLAGS("imapflags"),
+  NOTIFY("notify"),
+  DEBUG("vnd.dovecot.debug");
+
+  /**
+   * Accepted for scripts from other servers, but not offered to clients: obsolete drafts, and
+   * extensions that have no effect here.
+   */
+  private static final Set<SieveExtension> UNADVERTISED =
+      EnumSet.of(VIRUSTEST, IMAPFLAGS, NOTIFY, DEBUG);
 
   /** What every script may use, and may require all the same (RFC 5228 6.1). */
   private static final List<String> ALWAYS =
@@ -45,9 +69,22 @@ enum SieveExtension {
     return capability;
   }
 
-  /** All names, but for those that need not be required. */
+  /** The extension that is included in this one (RFC 6131 2, RFC 5235 3.2), or else this one. */
+  SieveExtension base() {
+    return switch (this) {
+      case VACATION_SECONDS -> VACATION;
+      case SPAMTESTPLUS -> SPAMTEST;
+      case IMAPFLAGS -> IMAP4FLAGS;
+      default -> this;
+    };
+  }
+
+  /** The names to advertise. */
   static List<String> capabilities() {
-    return Arrays.stream(values()).map(SieveExtension::capability).toList();
+    return Arrays.stream(values())
+        .filter(extension -> !UNADVERTISED.contains(extension))
+        .map(SieveExtension::capability)
+        .toList();
   }
 
   /** The extension of that name, which is case-sensitive (RFC 5228 6); empty: there is none. */

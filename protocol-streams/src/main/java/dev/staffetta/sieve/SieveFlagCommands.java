@@ -2,7 +2,6 @@ package dev.staffetta.sieve;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -39,6 +38,21 @@ final class SieveFlagCommands {
         });
   }
 
+  /** {@code mark} and {@code unmark} of the obsolete draft "imapflags". */
+  static SieveInstruction mark(SieveArguments arguments, boolean isMarked)
+      throws SieveSyntaxException {
+    arguments.requireExtension(SieveExtension.IMAPFLAGS, isMarked ? "mark" : "unmark");
+    return run -> {
+      List<String> flags =
+          new ArrayList<>(SieveFlagLists.of(List.of(run.variable(SieveFlagLists.INTERNAL)), run));
+      flags.removeIf("\\Flagged"::equalsIgnoreCase);
+      if (isMarked) {
+        flags.add("\\Flagged");
+      }
+      run.variable(SieveFlagLists.INTERNAL, String.join(" ", flags));
+    };
+  }
+
   private static SieveInstruction change(SieveArguments arguments, Change change)
       throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.IMAP4FLAGS, "imap4flags");
@@ -65,7 +79,8 @@ final class SieveFlagCommands {
     if (arguments.size() > 1) {
       arguments.requireExtension(SieveExtension.VARIABLES, "flags in a variable");
       for (SieveString name : arguments.nextTexts("variable names")) {
-        variables.add(arguments.constant(name, "variables").toLowerCase(Locale.ROOT));
+        String written = arguments.constant(name, "variables");
+        variables.add(arguments.context().variableKey(written).orElse(written));
       }
     } else {
       variables.add(SieveFlagLists.INTERNAL);

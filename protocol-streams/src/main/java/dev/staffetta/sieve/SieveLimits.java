@@ -1,5 +1,7 @@
 package dev.staffetta.sieve;
 
+import java.time.Duration;
+
 /**
  * Limits on the size of a script and on the cost of running it. A script that exceeds the former
  * does not compile; exceeding the latter is a runtime error, and the message is kept.
@@ -35,8 +37,29 @@ public final class SieveLimits {
   /** Addresses to which a run sends a mail on. */
   public static final int MAX_REDIRECTS = 10;
 
+  /** Addresses that a run notifies. */
+  public static final int MAX_NOTIFICATIONS = 10;
+
+  /** Levels of included scripts; RFC 6609 3.1 asks for 3. */
+  static final int MAX_INCLUDE_DEPTH = 10;
+
+  /** How often a run includes a script. */
+  static final int MAX_INCLUDES = 255;
+
+  /** Octets of all header fields that a run adds. */
+  static final int MAX_ADDED_HEADER_OCTETS = 64 * 1024;
+
+  /** IDs that a run tests with {@code duplicate}. */
+  static final int MAX_TRACKED_IDS = 32;
+
+  /** CPU time of a run's regular expressions, whose cost no estimate predicts well enough. */
+  static final Duration MAX_REGEX_CPU_TIME = Duration.ofSeconds(2);
+
   /** Octets of a mail's fields that are looked at; those behind are not there for a script. */
   public static final int MAX_HEADER_SIZE = 512 * 1024;
+
+  /** Octets of the headers of all MIME parts, shared equally among them. */
+  static final int MAX_PART_HEADERS_SIZE = 2 * 1024 * 1024;
 
   /** Octets of a mail's body that are looked at. */
   public static final int MAX_BODY_SIZE = 1024 * 1024;

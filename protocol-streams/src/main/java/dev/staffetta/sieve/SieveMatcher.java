@@ -134,9 +134,8 @@ final class SieveMatcher {
   }
 
   private void check(String expression, SieveArguments arguments) throws SieveSyntaxException {
-    arguments.recordRegex(SieveRegex.size(expression));
     try {
-      SieveRegex.of(expression, collation);
+      arguments.recordRegex(SieveRegex.of(expression, collation).size());
     } catch (PatternSyntaxException e) {
       throw arguments.syntaxError(
           "cannot use '" + OctetStrings.text(expression) + "': " + e.getDescription());
@@ -159,8 +158,7 @@ final class SieveMatcher {
     List<String> compared = type == Type.COUNT ? List.of(Integer.toString(values.size())) : values;
     List<CaseFoldedText> folded = new ArrayList<>(compared.size());
     for (String value : compared) {
-      run.chargeOctets(value.length() + 1);
-      folded.add(collation.fold(value));
+      folded.add(run.matchCache().fold(value, collation, run));
     }
     for (String key : keys) {
       run.chargeOctets(key.length() + 1);
@@ -183,7 +181,7 @@ final class SieveMatcher {
       case REGEX -> {
         SieveRegex expression = SieveRegex.of(key, collation, run);
         for (String value : values) {
-          if (remembered(expression.match(value, run), run)) {
+          if (remembered(expression.match(value, isRemembered, run), run)) {
             yield true;
           }
         }

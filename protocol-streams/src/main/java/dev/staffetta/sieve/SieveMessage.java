@@ -14,6 +14,25 @@ public interface SieveMessage {
   /** The header, in order. */
   List<Field> header();
 
+  /** Fields that other servers add at delivery. Scripts see them above the header. */
+  List<Field> deliveryFields();
+
+  /** Asked only if {@link SieveProgram#needsParts()}. */
+  SievePart structure();
+
+  SpamStatus spamStatus();
+
+  /**
+   * Whether an earlier message had this {@link SieveResult.TrackedId#id()}. Asked only if {@link
+   * SieveProgram#needsDuplicates()}.
+   */
+  boolean isDuplicate(long id);
+
+  /**
+   * Whether a mailbox has this id (RFC 8474). Asked only if {@link SieveProgram#needsMailboxes()}.
+   */
+  boolean hasMailboxId(String id);
+
   /** Who sent it by the envelope; empty: the null reverse-path. */
   Optional<MailAddress> sender();
 
@@ -25,17 +44,14 @@ public interface SieveMessage {
   /** When it came, in the time zone of the server. */
   ZonedDateTime arrival();
 
-  /** Asked only if {@link CompiledSieveScript#needsBody()}. */
+  /** Asked only if {@link SieveProgram#needsBody()}. */
   SieveMessageBody body();
 
-  /**
-   * Whether the account has this mailbox. Asked only if {@link
-   * CompiledSieveScript#needsMailboxes()}.
-   */
+  /** Whether the account has this mailbox. Asked only if {@link SieveProgram#needsMailboxes()}. */
   boolean hasMailbox(String name);
 
   /**
-   * Whether a mailbox is for that. Asked only if {@link CompiledSieveScript#needsMailboxes()}.
+   * Whether a mailbox is for that. Asked only if {@link SieveProgram#needsMailboxes()}.
    *
    * @param name empty: any mailbox
    */
@@ -53,4 +69,11 @@ public interface SieveMessage {
    * @param value unfolded, a char an octet; encoded words as they are
    */
   record Field(String name, String value) {}
+
+  /** What the spam checks found. */
+  enum SpamStatus {
+    UNTESTED,
+    CLEAN,
+    SPAM
+  }
 }

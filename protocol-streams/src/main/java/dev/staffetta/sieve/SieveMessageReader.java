@@ -2,15 +2,17 @@ package dev.staffetta.sieve;
 
 import dev.staffetta.junk.HtmlTextExtractor;
 import dev.staffetta.mime.BodyPart;
-import dev.staffetta.mime.HeaderFieldReader;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.mime.TextDecoder;
 import dev.staffetta.sieve.SieveMessage.Field;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
@@ -25,56 +27,119 @@ public final class SieveMessageReader {
 
   private final MessageSummary message;
   private final long bodyWanted;
-  private final List<Field> header = new ArrayList<>();
-  private final HeaderFieldReader fields = new HeaderFieldReader(this::field);
+  private final SieveHeaderCollector header = new SieveHeaderCollector(SieveLimits.MAX_HEADER_SIZE);
   private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+  /** The headers of the parts, by their offsets. */
+  private final Map<Long, SieveHeaderCollector> partHeaders = new HashMap<>();
+
+  /** The parts whose headers have not been read to their end, in order. */
+  private final Deque<BodyPart> unread = new ArrayDeque<>();
 
   /** Of the next byte. */
   private long position;
 
-  private int headerTaken;
-
   /**
-   * @param withBody whether the body is wanted: {@link CompiledSieveScript#needsBody()}
+   * @param withBody see {@link SieveProgram#needsBody()}
+   * @param withParts see {@link SieveProgram#needsParts()}
    */
-  public SieveMessageReader(MessageSummary message, boolean withBody) {
+  public SieveMessageReader(MessageSummary message, boolean withBody, boolean withParts) {
     this.message = message;
     this.bodyWanted = withBody ? SieveLimits.MAX_BODY_SIZE : 0;
+    if (withParts) {
+      addDescendants(message.body());
+    }
+    // Each part gets a share, so that large headers cannot hide the parts behind them.
+    int share = SieveLimits.MAX_PART_HEADERS_SIZE / Math.max(1, unread.size());
+    unread.forEach(
+        part ->
+            partHeaders.put(
+                part.headerOffset(),
+                new SieveHeaderCollector(Math.min(share, SieveLimits.MAX_HEADER_SIZE))));
   }
 
-  private void field(String name, String value) {
-    headerTaken += name.length() + value.length();
-    if (!name.isEmpty() && headerTaken <= SieveLimits.MAX_HEADER_SIZE) {
-      header.add(new Field(name, value));
+  private void addDescendants(BodyPart part) {
+    for (BodyPart child : children(part)) {
+      unread.add(child);
+      addDescendants(child);
     }
+  }
+
+  private static List<BodyPart> children(BodyPart part) {
+    return part.message().isPresent() && !part.hasEncodedMessage()
+        ? List.of(part.message().get().body())
+        : part.parts();
   }
 
   /** Whether what follows is of any interest. */
   public boolean wantsMore() {
-    return position < message.headerSize() + bodyWanted && position < message.size();
+    return (position < message.headerSize() + bodyWanted || !unread.isEmpty())
+        && position < message.size();
   }
 
   /** Takes the next chunk of the message. */
   public void offer(ByteString chunk) {
     byte[] bytes = chunk.toArrayUnsafe();
-    int ofHeader = (int) Math.max(0, Math.min(bytes.length, message.headerSize() - position));
-    if (ofHeader > 0) {
-      fields.offer(Arrays.copyOf(bytes, ofHeader));
-    }
+    int ofHeader = indexOf(message.headerSize(), bytes);
+    header.offer(bytes, 0, ofHeader);
     int ofBody = (int) Math.min(bytes.length - ofHeader, bodyWanted - body.size());
     body.write(bytes, ofHeader, ofBody);
+    while (!unread.isEmpty()) {
+      BodyPart part = unread.element();
+      partHeaders
+          .get(part.headerOffset())
+          .offer(bytes, indexOf(part.headerOffset(), bytes), indexOf(part.bodyOffset(), bytes));
+      if (part.bodyOffset() > position + bytes.length) {
+        break;
+      }
+      unread.remove();
+    }
     position += bytes.length;
   }
 
-  /** The header; the message has ended, or nothing more is wanted. To be called once. */
+  /** Where an offset of the message lies in the current chunk, or the nearest end of the chunk. */
+  private int indexOf(long offset, byte[] chunk) {
+    return (int) Math.max(0, Math.min(chunk.length, offset - position));
+  }
+
+  /** The header; the message has ended, or nothing more is wanted. */
   public List<Field> header() {
-    fields.finish();
-    return List.copyOf(header);
+    return header.finish();
+  }
+
+  /** The tree of MIME parts. */
+  public SievePart structure() {
+    return structure(message.body(), true, body.toByteArray());
+  }
+
+  private SievePart structure(BodyPart part, boolean isWholeMessage, byte[] taken) {
+    List<SievePart> children =
+        children(part).stream().map(child -> structure(child, false, taken)).toList();
+    String type = part.type().type() + "/" + part.type().subtype();
+    return new SievePart(
+        isWholeMessage,
+        Optional.ofNullable(partHeaders.get(part.headerOffset()))
+            .map(SieveHeaderCollector::finish)
+            .orElse(List.of()),
+        isText(type) ? shown(new SieveMessageBody.Part(type, decode(part, taken))) : "",
+        children);
+  }
+
+  private static boolean isText(String type) {
+    return type.startsWith("text/") || WITH_MARKUP.contains(type);
+  }
+
+  private String decode(BodyPart part, byte[] taken) {
+    TextDecoder decoder = TextDecoder.of(part);
+    int from = within(taken, part.bodyOffset());
+    return decoder.decode(
+            taken, from, Math.max(from, within(taken, part.bodyOffset() + part.bodySize())))
+        + decoder.finish();
   }
 
   /** The body, as far as it was taken. */
   public SieveMessageBody body() {
-    if (!fields.isFinished() && message.headerSize() == message.size()) {
+    if (!header.isComplete() && message.headerSize() == message.size()) {
       return SieveMessageBody.NONE;
     }
     byte[] taken = body.toByteArray();
@@ -83,10 +148,7 @@ public final class SieveMessageReader {
     return new SieveMessageBody(
         Optional.of(new String(taken, StandardCharsets.ISO_8859_1)),
         parts,
-        parts.stream()
-            .filter(part -> part.type().startsWith("text/") || WITH_MARKUP.contains(part.type()))
-            .map(this::shown)
-            .toList());
+        parts.stream().filter(part -> isText(part.type())).map(this::shown).toList());
   }
 
   private String shown(SieveMessageBody.Part part) {
@@ -108,14 +170,11 @@ public final class SieveMessageReader {
     } else if (part.message().isPresent() && !part.hasEncodedMessage()) {
       BodyPart inner = part.message().get().body();
       // The empty line behind a header does not belong to it.
-      String header = octets(taken, part.bodyOffset(), inner.bodyOffset());
-      found.add(new SieveMessageBody.Part(type, header.replaceFirst("(?<=\n)\r?\n$", "")));
+      String innerHeader = octets(taken, part.bodyOffset(), inner.bodyOffset());
+      found.add(new SieveMessageBody.Part(type, innerHeader.replaceFirst("(?<=\n)\r?\n$", "")));
       collect(inner, taken, found);
     } else {
-      TextDecoder decoder = TextDecoder.of(part);
-      int from = within(taken, part.bodyOffset());
-      String text = decoder.decode(taken, from, Math.max(from, within(taken, end)));
-      found.add(new SieveMessageBody.Part(type, text + decoder.finish()));
+      found.add(new SieveMessageBody.Part(type, decode(part, taken)));
     }
   }
 

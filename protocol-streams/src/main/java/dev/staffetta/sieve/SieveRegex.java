@@ -11,93 +11,100 @@ import java.util.Optional;
 /**
  * A {@code :regex} pattern: a POSIX extended regular expression without backreferences. Immutable.
  *
- * <p>Matching never backtracks (RE2), so the work is bounded by the length of the text times the
- * length of the expression with all repetitions expanded. That amount is charged to the execution
- * as scanned octets.
+ * <p>Matching never backtracks (RE2), and {@link RegexTimer} bounds its time.
+ *
+ * @param size see {@link RegexTranslator.Translation}
  */
-final class SieveRegex {
-  /** Characters of an expression. */
-  private static final int MAX_LENGTH = 500;
-
-  /** How large one may be: its length, as often as numbers say that its parts are repeated. */
-  private static final int MAX_EXPANDED_SIZE = 20_000;
-
-  /** What it costs to read an expression of the size 1, in octets that are looked at. */
+record SieveRegex(Pattern pattern, int size) {
+  /** What it costs to compile an expression of size 1, in compared octets. */
   private static final int COMPILE_COST = 50;
 
-  /** This many characters of ranges cost as much to read as an expression of the size 1. */
+  /** This many characters of ranges cost as much to compile as an expression of size 1. */
   private static final int FOLDED_PER_SIZE = 100;
 
-  private static final java.util.regex.Pattern REPETITION =
-      java.util.regex.Pattern.compile("\\{(\\d*+),?+(\\d*+)\\}");
-
-  private final Pattern pattern;
-
-  private SieveRegex(Pattern pattern) {
-    this.pattern = pattern;
-  }
-
-  /** How large an expression is at most, once it is read. */
-  static int size(String written) {
-    java.util.regex.Matcher repetitions = REPETITION.matcher(written);
-    long size = Math.max(1, written.length());
-    while (repetitions.find() && size <= MAX_EXPANDED_SIZE) {
-      size *= Math.max(1, Math.max(number(repetitions.group(1)), number(repetitions.group(2))));
+  /**
+   * Compiles an expression. A backslash in brackets escapes, as most authors intend; if the
+   * expression is invalid that way, it is a literal backslash, as POSIX has it.
+   */
+  static SieveRegex of(String written, SieveComparator comparator) throws PatternSyntaxException {
+    String expression = OctetStrings.text(written);
+    RegexTranslator.Translation usual = RegexTranslator.translate(expression, true);
+    int size = checkedSize(usual, comparator);
+    try {
+      return new SieveRegex(compile(usual, comparator), size);
+    } catch (PatternSyntaxException e) {
+      try {
+        RegexTranslator.Translation posix = RegexTranslator.translate(expression, false);
+        int posixSize = checkedSize(posix, comparator);
+        return new SieveRegex(compile(posix, comparator), posixSize);
+      } catch (PatternSyntaxException alsoInvalid) {
+        throw e;
+      }
     }
-    if (written.length() <= MAX_LENGTH) {
-      size += CaseFolding.of(OctetStrings.text(written)).rangeWidth() / FOLDED_PER_SIZE;
-    }
-    return (int) Math.min(size, MAX_EXPANDED_SIZE + 1);
-  }
-
-  private static int number(String digits) {
-    return digits.length() > 5 ? MAX_EXPANDED_SIZE : Integer.parseInt("0" + digits);
-  }
-
-  /** The expression that a script has there; throws what says why it is none. */
-  static SieveRegex of(String written, SieveComparator collation) throws PatternSyntaxException {
-    if (written.length() > MAX_LENGTH || size(written) > MAX_EXPANDED_SIZE) {
-      throw new PatternSyntaxException("the expression is too long or has too many repetitions");
-    }
-    boolean mayIgnoreCase = collation != SieveComparator.OCTET || written.contains("(?");
-    if (mayIgnoreCase && CaseFolding.of(OctetStrings.text(written)).isEndless()) {
-      throw new PatternSyntaxException(
-          "U+1C80 to U+1C88, also within a range, need the comparator i;octet");
-    }
-    int letters = collation == SieveComparator.OCTET ? 0 : Pattern.CASE_INSENSITIVE;
-    return new SieveRegex(Pattern.compile(OctetStrings.text(written), letters | Pattern.DOTALL));
   }
 
   /** The same while a script runs. */
-  static SieveRegex of(String written, SieveComparator collation, SieveExecution run)
+  static SieveRegex of(String written, SieveComparator comparator, SieveExecution run)
       throws SieveRuntimeException {
-    run.chargeOctets(COMPILE_COST * size(written));
     try {
-      return of(written, collation);
+      SieveRegex regex = of(written, comparator);
+      run.chargeOctets(COMPILE_COST * regex.size());
+      return regex;
     } catch (PatternSyntaxException e) {
       throw new SieveRuntimeException(
           "'" + OctetStrings.text(written) + "' is not a valid regular expression");
     }
   }
 
+  /** Throws if compiling would take too long. */
+  private static int checkedSize(
+      RegexTranslator.Translation translation, SieveComparator comparator) {
+    String text = translation.text();
+    CaseFolding folding = CaseFolding.of(text);
+    if (folding.isEndless() && (comparator != SieveComparator.OCTET || text.contains("(?"))) {
+      throw new PatternSyntaxException(
+          "U+1C80 to U+1C88, also within a range, need the comparator i;octet");
+    }
+    int size = translation.size() + folding.rangeWidth() / FOLDED_PER_SIZE;
+    if (size > RegexTranslator.MAX_SIZE) {
+      throw RegexTranslator.tooLarge();
+    }
+    return size;
+  }
+
+  private static Pattern compile(
+      RegexTranslator.Translation translation, SieveComparator comparator) {
+    int flags =
+        Pattern.DOTALL
+            | (comparator == SieveComparator.OCTET ? 0 : Pattern.CASE_INSENSITIVE)
+            | Pattern.LONGEST_MATCH;
+    return Pattern.compile(translation.text(), flags);
+  }
+
   /**
-   * Looks for it anywhere in a text.
+   * Searches a text.
    *
-   * @return what was found, then what each of its groups is; empty: it is not there
+   * @return the match and its groups, or no strings unless {@code withGroups}; empty if not found
    */
-  Optional<List<String>> match(String octets, SieveExecution run) throws SieveRuntimeException {
-    String text = OctetStrings.text(octets);
-    run.chargeOctets(
-        (int)
-            Math.min(SieveLimits.MAX_SCANNED_OCTETS, (long) text.length() * pattern.programSize()));
-    Matcher matcher = pattern.matcher(text);
-    if (!matcher.find()) {
-      return Optional.empty();
-    }
-    List<String> found = new ArrayList<>();
-    for (int group = 0; group <= matcher.groupCount(); group++) {
-      found.add(OctetStrings.of(Objects.requireNonNullElse(matcher.group(group), "")));
-    }
-    return Optional.of(found);
+  Optional<List<String>> match(String octets, boolean withGroups, SieveExecution run)
+      throws SieveRuntimeException {
+    run.chargeOctets(1 + octets.length() / WildcardPattern.OCTETS_PER_SEARCH_STEP);
+    return run.regexTimer()
+        .measure(
+            OctetStrings.text(octets),
+            text -> {
+              Matcher matcher = pattern.matcher(text);
+              if (!matcher.find()) {
+                return Optional.empty();
+              }
+              List<String> found = new ArrayList<>();
+              for (int group = 0; withGroups && group <= matcher.groupCount(); group++) {
+                found.add(
+                    OctetStrings.truncate(
+                        OctetStrings.of(Objects.requireNonNullElse(matcher.group(group), "")),
+                        SieveLimits.MAX_VARIABLE_OCTETS));
+              }
+              return Optional.of(found);
+            });
   }
 }

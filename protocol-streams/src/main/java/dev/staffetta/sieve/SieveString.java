@@ -2,7 +2,6 @@ package dev.staffetta.sieve;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -38,12 +37,13 @@ final class SieveString {
             ? EncodedCharacterDecoder.decode(written, at)
             : written;
     return dialect.has(SieveExtension.VARIABLES)
-        ? new SieveString(withVariables(text, at))
+        ? new SieveString(withVariables(text, at, dialect))
         : new SieveString(List.of(new Constant(text)));
   }
 
   /** What has the form of a reference and is none stays as it is. */
-  private static List<Segment> withVariables(String text, int at) throws SieveSyntaxException {
+  private static List<Segment> withVariables(String text, int at, SieveCompileContext dialect)
+      throws SieveSyntaxException {
     List<Segment> pieces = new ArrayList<>();
     int rest = 0;
     int start = text.indexOf("${");
@@ -53,7 +53,7 @@ final class SieveString {
         if (start > rest) {
           pieces.add(new Constant(text.substring(rest, start)));
         }
-        pieces.add(reference(text.substring(start + 2, end), at));
+        pieces.add(reference(text.substring(start + 2, end), at, dialect));
         rest = end + 1;
       }
       start = text.indexOf("${", Math.max(end, start + 2));
@@ -76,14 +76,16 @@ final class SieveString {
     return SieveVariableNames.isWord(c) || c == '.';
   }
 
-  private static Segment reference(String name, int at) throws SieveSyntaxException {
+  private static Segment reference(String name, int at, SieveCompileContext dialect)
+      throws SieveSyntaxException {
     if (SieveVariableNames.isNumber(name)) {
       String digits = name.replaceFirst("^0+(?=.)", "");
       // No pattern has more wildcards than a script has octets.
       return new MatchVariable(digits.length() > 8 ? Integer.MAX_VALUE : Integer.parseInt(digits));
     }
-    if (SieveVariableNames.isIdentifier(name)) {
-      return new Variable(name.toLowerCase(Locale.ROOT));
+    Optional<String> key = dialect.variableKey(name);
+    if (key.isPresent()) {
+      return new Variable(key.get());
     }
     if (SieveVariableNames.hasNamespace(name)) {
       // RFC 5229 3: namespaces belong to extensions, which must have been required.
@@ -129,6 +131,14 @@ final class SieveString {
       }
     }
     return text.toString();
+  }
+
+  /** The value of an optional argument, decoded from UTF-8. */
+  static Optional<String> text(SieveExecution run, Optional<SieveString> argument)
+      throws SieveRuntimeException {
+    return argument.isPresent()
+        ? Optional.of(OctetStrings.text(argument.get().expand(run)))
+        : Optional.empty();
   }
 
   /** What several are now. */

@@ -1,8 +1,8 @@
 package dev.staffetta.sieve;
 
 import dev.staffetta.config.Unicode;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -12,22 +12,38 @@ final class SieveVariableCommands {
 
   static SieveInstruction set(SieveArguments arguments) throws SieveSyntaxException {
     arguments.requireExtension(SieveExtension.VARIABLES, "set");
-    // RFC 5229 4.1: those with a higher precedence are carried out first.
-    Optional<String> letters = arguments.oneOf(":lower", ":upper");
-    Optional<String> first = arguments.oneOf(":lowerfirst", ":upperfirst");
-    arguments.requireExtension(":quoteregex", SieveExtension.REGEX);
-    Optional<String> quoted = arguments.oneOf(":quotewildcard", ":quoteregex");
-    boolean isLength = arguments.flag(":length");
+    UnaryOperator<String> modifiers = modifiers(arguments);
     String name = name(arguments);
     SieveString value = arguments.nextText("a value");
-    return run -> {
-      String text = OctetStrings.text(value.expand(run));
-      text =
-          letters.map(SieveVariableCommands::letters).orElse(UnaryOperator.identity()).apply(text);
-      text = first.map(SieveVariableCommands::first).orElse(UnaryOperator.identity()).apply(text);
-      text = quoted.map(SieveVariableCommands::quoted).orElse(UnaryOperator.identity()).apply(text);
-      text = isLength ? Integer.toString(text.codePointCount(0, text.length())) : text;
-      run.variable(name, OctetStrings.of(text));
+    return run ->
+        run.variable(name, OctetStrings.of(modifiers.apply(OctetStrings.text(value.expand(run)))));
+  }
+
+  /** Takes the modifiers of an assignment, which apply in order of precedence (RFC 5229 4.1). */
+  static UnaryOperator<String> modifiers(SieveArguments arguments) throws SieveSyntaxException {
+    List<UnaryOperator<String>> steps = new ArrayList<>();
+    arguments.oneOf(":lower", ":upper").map(SieveVariableCommands::letters).ifPresent(steps::add);
+    arguments
+        .oneOf(":lowerfirst", ":upperfirst")
+        .map(SieveVariableCommands::first)
+        .ifPresent(steps::add);
+    arguments.requireExtension(":quoteregex", SieveExtension.REGEX);
+    arguments
+        .oneOf(":quotewildcard", ":quoteregex")
+        .map(SieveVariableCommands::quoted)
+        .ifPresent(steps::add);
+    if (arguments.flag(":encodeurl", SieveExtension.ENOTIFY)) {
+      steps.add(MailtoUri::encode);
+    }
+    if (arguments.flag(":length")) {
+      steps.add(text -> Integer.toString(text.codePointCount(0, text.length())));
+    }
+    return value -> {
+      String text = value;
+      for (UnaryOperator<String> step : steps) {
+        text = step.apply(text);
+      }
+      return text;
     };
   }
 
@@ -52,15 +68,15 @@ final class SieveVariableCommands {
   /** Takes the name of a variable that is set; gives it in lower case. */
   static String name(SieveArguments arguments) throws SieveSyntaxException {
     String name = arguments.constant(arguments.nextText("a variable name"), "names");
-    if (!SieveVariableNames.isIdentifier(name)) {
+    Optional<String> key = arguments.context().variableKey(name);
+    if (key.isEmpty()) {
       throw arguments.syntaxError(
           "cannot set '"
               + OctetStrings.text(name)
               + "': a name may contain only letters, digits and '_'");
     }
-    String known = name.toLowerCase(Locale.ROOT);
-    arguments.recordVariable(known);
-    return known;
+    arguments.recordVariable(key.get());
+    return key.get();
   }
 
   static SieveCondition string(SieveArguments arguments) throws SieveSyntaxException {

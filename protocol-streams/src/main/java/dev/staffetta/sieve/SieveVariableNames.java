@@ -4,6 +4,9 @@ import java.util.Arrays;
 
 /** The syntax of variable names (RFC 5229 3). */
 final class SieveVariableNames {
+  /** The namespace of variables that included scripts share (RFC 6609 3.4.2). */
+  static final String GLOBAL = "global.";
+
   private SieveVariableNames() {}
 
   static boolean isWord(char c) {

@@ -65,8 +65,7 @@ final class VacationCommand {
         : Optional.empty();
   }
 
-  private static Author author(SieveString written, SieveExecution run)
-      throws SieveRuntimeException {
+  static Author author(SieveString written, SieveExecution run) throws SieveRuntimeException {
     String text = written.expand(run);
     MailAddress address =
         SieveActionCommands.address(text)

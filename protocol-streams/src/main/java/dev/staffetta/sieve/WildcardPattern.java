@@ -18,6 +18,12 @@ final class WildcardPattern {
 
   private static final int ONE = -2;
 
+  /** Searching this many octets for a short literal costs about as much as one step of matching. */
+  static final int OCTETS_PER_SEARCH_STEP = 16;
+
+  /** Searched for at once; a longer literal would make the search slow on repetitive text. */
+  private static final int SEARCH_PREFIX_LENGTH = 4;
+
   private final int[] pattern;
 
   private WildcardPattern(List<Integer> pattern) {
@@ -70,6 +76,7 @@ final class WildcardPattern {
     int element = 0;
     int at = 0;
     int lastAny = -1;
+    String afterAny = "";
     while (element < pattern.length || at < length) {
       run.chargeOctets(1);
       if (element < pattern.length && pattern[element] == ANY) {
@@ -79,6 +86,7 @@ final class WildcardPattern {
         }
         to[element] = at;
         lastAny = element++;
+        afterAny = literalPrefix(element);
       } else if (element < pattern.length && at < length && pattern[element] == ONE) {
         from[element] = at;
         at = text.afterCharacter(at);
@@ -89,7 +97,14 @@ final class WildcardPattern {
         element++;
         at++;
       } else if (lastAny >= 0 && to[lastAny] < length) {
-        at = text.afterCharacter(to[lastAny]);
+        int start = text.afterCharacter(to[lastAny]);
+        int next = text.text().indexOf(afterAny, start);
+        run.chargeOctets(((next < 0 ? length : next) - start) / OCTETS_PER_SEARCH_STEP);
+        if (next < 0) {
+          return Optional.empty();
+        }
+        // The literal may have been found inside a decomposed character.
+        at = next == start ? start : text.afterCharacter(next - 1);
         to[lastAny] = at;
         element = lastAny + 1;
       } else {
@@ -104,5 +119,16 @@ final class WildcardPattern {
       }
     }
     return Optional.of(found);
+  }
+
+  /** The first octets from an element on, up to a wildcard. */
+  private String literalPrefix(int from) {
+    StringBuilder prefix = new StringBuilder();
+    for (int i = from;
+        i < pattern.length && pattern[i] >= 0 && prefix.length() < SEARCH_PREFIX_LENGTH;
+        i++) {
+      prefix.append((char) pattern[i]);
+    }
+    return prefix.toString();
   }
 }

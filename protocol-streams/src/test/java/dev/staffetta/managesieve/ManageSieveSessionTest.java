@@ -65,16 +65,33 @@ class ManageSieveSessionTest {
               .encodeToString(
                   ("\0alice@example.com\0" + password).getBytes(StandardCharsets.UTF_8));
       connection.send(ByteString.fromString("AUTHENTICATE \"PLAIN\" \"" + plain + "\"\r\n"));
-      for (String script : List.of("keep;", redirect, "require \"vacation\"; vacation \"Away\";")) {
+      for (String script :
+          List.of(
+              "keep;",
+              redirect,
+              "require \"vacation\"; vacation \"Away\";",
+              "require \"enotify\"; notify \"mailto:a@far.example\";",
+              "require \"include\"; include \"old\";")) {
         connection.send(
             ByteString.fromString(
                 "PUTSCRIPT \"new\" {" + script.length() + "+}\r\n" + script + "\r\n"));
       }
       connection.send(ByteString.fromString("SETACTIVE \"old\"\r\n"));
+      fixture
+          .scripts
+          .change(
+              fixture.alice,
+              all ->
+                  all.put("main", "require \"include\"; include :optional \"later\";")
+                      .activate("main"))
+          .toCompletableFuture()
+          .join();
+      connection.send(ByteString.fromString("RENAMESCRIPT \"old\" \"later\"\r\n"));
       List<String> replies =
           connection.unread().utf8String().lines().map(line -> line.substring(0, 2)).toList();
       String sending = opens.contains(MailProtocol.SMTP) ? "OK" : "NO";
-      assertThat(replies).endsWith("OK", "OK", sending, sending, sending);
+      assertThat(replies)
+          .endsWith("OK", "OK", sending, sending, sending, sending, sending, sending);
     }
   }
 

@@ -72,7 +72,7 @@ final class ExampleScripts {
     return examples;
   }
 
-  private static String text(String file) {
+  static String text(String file) {
     try (InputStream in = ExampleScripts.class.getResourceAsStream("/sieve/" + file)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
@@ -86,7 +86,7 @@ final class ExampleScripts {
         outcome.actions().isEmpty()
             ? "discard"
             : outcome.actions().stream()
-                .map(ExampleScripts::shown)
+                .map(action -> shown(action) + shown(outcome.editsOf(action)))
                 .collect(Collectors.joining("; "));
     return outcome.fault().map(fault -> "fault: " + fault).orElse(actions);
   }
@@ -98,12 +98,20 @@ final class ExampleScripts {
       return "fileinto "
           + place.mailbox()
           + place.use().map(use -> " or " + use.attribute()).orElse("")
+          + place.mailboxId().map(id -> " or " + id).orElse("")
           + (place.create() ? " created" : "")
           + flags(place.flags());
     } else if (action instanceof Redirect redirect) {
       return "redirect " + redirect.address();
     } else if (action instanceof Reject reject) {
       return "reject " + line(reject.reason());
+    } else if (action instanceof SieveAction.Notify notify) {
+      return "notify "
+          + notify.recipient()
+          + " "
+          + notify.importance()
+          + notify.subject().map(subject -> " subject " + subject).orElse("")
+          + notify.body().map(body -> " body " + line(body)).orElse("");
     }
     Vacation vacation = (Vacation) action;
     return "vacation "
@@ -114,6 +122,13 @@ final class ExampleScripts {
         + (vacation.isMime() ? " mime" : "")
         + " "
         + line(vacation.reason());
+  }
+
+  private static String shown(HeaderEdits edits) {
+    return edits.inserted().values().stream()
+            .map(fields -> " +" + line(fields))
+            .collect(Collectors.joining())
+        + (edits.deleted().isEmpty() ? "" : " -" + edits.deleted());
   }
 
   private static String line(String text) {

@@ -4,6 +4,7 @@ import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SpecialUse;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class FakeSieveMessage implements SieveMessage {
   private final long size;
   private final List<Field> header;
   private final SieveMessageBody body;
+  private final SievePart structure;
 
   /**
    * @param text lines end with LF
@@ -31,13 +33,14 @@ public final class FakeSieveMessage implements SieveMessage {
   FakeSieveMessage(Optional<MailAddress> sender, MailAddress recipient, String text) {
     ByteString bytes = ByteString.fromString(text.replace("\n", "\r\n"), StandardCharsets.UTF_8);
     MessageSummary summary = MessageParser.parse(bytes);
-    SieveMessageReader reader = new SieveMessageReader(summary, true);
+    SieveMessageReader reader = new SieveMessageReader(summary, true, true);
     reader.offer(bytes);
     this.sender = sender;
     this.recipient = recipient;
     this.size = bytes.size();
     this.header = reader.header();
     this.body = reader.body();
+    this.structure = reader.structure();
   }
 
   /** From one address to another. */
@@ -95,5 +98,30 @@ public final class FakeSieveMessage implements SieveMessage {
   @Override
   public Optional<String> environment(String item) {
     return item.equals("remote-ip") ? Optional.of("192.0.2.7") : Optional.empty();
+  }
+
+  @Override
+  public List<Field> deliveryFields() {
+    return List.of();
+  }
+
+  @Override
+  public SievePart structure() {
+    return structure;
+  }
+
+  @Override
+  public SpamStatus spamStatus() {
+    return header.contains(new Field("x-test", "spam")) ? SpamStatus.SPAM : SpamStatus.CLEAN;
+  }
+
+  @Override
+  public boolean isDuplicate(long id) {
+    return header.contains(new Field("x-test", "duplicate"));
+  }
+
+  @Override
+  public boolean hasMailboxId(String id) {
+    return id.equals("F2");
   }
 }

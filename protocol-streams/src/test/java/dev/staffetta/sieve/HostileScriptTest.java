@@ -162,14 +162,18 @@ class HostileScriptTest {
         .isEmpty();
     CompiledSieveScript large =
         CompiledSieveScript.compile(
-            "require \"regex\"; if header :regex \"subject\" [\"(a?){900}b\", \"(a?){900}c\"] {"
-                + " discard; }");
-    assertThat(large.run(MAIL).fault()).isPresent();
+            "require \"regex\";"
+                + "if header :regex \"subject\" \"(a?){900}b\" { discard; }".repeat(40));
+    assertThat(
+            large
+                .run(FakeSieveMessage.of(("Subject: " + "a".repeat(60_000) + "\n").repeat(8)))
+                .fault())
+        .hasValueSatisfying(fault -> assertThat(fault).contains("time limit"));
     assertThatThrownBy(
             () ->
                 CompiledSieveScript.compile(
                     "require \"regex\";"
-                        + "if header :regex \"subject\" \"a{900}\" { discard; }".repeat(100)))
+                        + "if header :regex \"subject\" \"a{900}\" { discard; }".repeat(300)))
         .isInstanceOf(InvalidScriptException.class)
         .hasMessageContaining("too many regular expressions");
   }

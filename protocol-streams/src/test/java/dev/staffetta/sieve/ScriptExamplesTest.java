@@ -22,6 +22,7 @@ class ScriptExamplesTest {
             "surroundings.txt",
             "regex.txt",
             "clients.txt",
+            "extensions.txt",
             "errors.txt")
         .flatMap(file -> ExampleScripts.of(file).stream())
         .toList();

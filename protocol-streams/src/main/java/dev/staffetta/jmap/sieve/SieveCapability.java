@@ -7,6 +7,7 @@ import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.model.SieveScripts;
 import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.sieve.SieveLimits;
+import java.util.List;
 
 /** The Sieve capability (RFC 9661 1.2.1). */
 public enum SieveCapability implements JmapCapability {
@@ -33,8 +34,8 @@ public enum SieveCapability implements JmapCapability {
             .put("maxSizeScript", SieveScripts.MAX_OCTETS)
             .put("maxNumberScripts", SieveScripts.MAX_SCRIPTS)
             .put("maxNumberRedirects", SieveLimits.MAX_REDIRECTS)
-            .putNull("notificationMethods")
             .putNull("externalLists");
+    json.set("notificationMethods", JmapJson.strings(List.of("mailto")));
     json.set("sieveExtensions", JmapJson.strings(CompiledSieveScript.EXTENSIONS));
     return json;
   }

@@ -5,11 +5,14 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.apache.pekko.util.ByteString;
 
 /** Verifies that a user does not send under another's identity (RFC 6409 6.1). */
 public final class AuthorVerifier {
@@ -31,6 +34,31 @@ public final class AuthorVerifier {
       all = all.thenCombine(isNobodyElse(address, account), Boolean::logicalAnd);
     }
     return all;
+  }
+
+  /**
+   * Checks the header fields that an account adds to somebody else's message. Refused with {@link
+   * Refusal.Code#NOPERM} if an author field among them could not be submitted as it is.
+   *
+   * @param fields unfolded, without line ends
+   */
+  public CompletionStage<Void> requireOwnAuthors(AccountId account, List<String> fields) {
+    List<AuthorField> authors = new ArrayList<>();
+    for (String field : fields) {
+      String name = field.substring(0, Math.max(0, field.indexOf(':'))).toLowerCase(Locale.ROOT);
+      if (SubmissionHeaderFilter.AUTHORS.contains(name)) {
+        ByteString octets = ByteString.fromString(field);
+        Optional<AuthorField> author =
+            AuthorField.read(name, octets, new MailAddress(account.localPart(), account.domain()))
+                .filter(read -> read.octets().equals(octets));
+        if (author.isEmpty()) {
+          return CompletableFuture.failedStage(
+              new Refusal(Refusal.Code.NOPERM, "the added field " + name + " is malformed"));
+        }
+        authors.add(author.get());
+      }
+    }
+    return require(Optional.of(account), authors);
   }
 
   /**

@@ -19,8 +19,7 @@ final class SubmissionHeaderFilter extends IncomingHeaderFilter {
   /** RFC 5322 3.6.3, 3.6.6. */
   private static final Set<String> BLIND = Set.of("bcc", "resent-bcc");
 
-  private static final Set<String> AUTHORS =
-      Set.of("from", "sender", "resent-from", "resent-sender");
+  static final Set<String> AUTHORS = Set.of("from", "sender", "resent-from", "resent-sender");
 
   /** Far above what programs write; a longer field names nobody who can be checked. */
   private static final int MAX_AUTHORS_IN_OCTETS = 32 * 1024;

@@ -1,0 +1,129 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.incoming.learning.SpamClassification;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.SenderLists;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.rules.AccountFilterSettings;
+import dev.staffetta.rules.SieveInput;
+import dev.staffetta.sieve.SieveMessage.SpamStatus;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * The delivery of one message to an account with filters: the sender lists, then the spam filter,
+ * then the scripts. The decision is made once, so that every retry carries out the same actions.
+ *
+ * <p>May be run by any thread, but only by one at a time.
+ */
+final class FilteredDeliveryTask {
+  private final SieveDelivery with;
+  private final SieveDelivery.Arrival mail;
+
+  /** Set once it is decided what to do. */
+  private volatile Optional<Supplier<CompletionStage<Void>>> decided = Optional.empty();
+
+  FilteredDeliveryTask(SieveDelivery with, SieveDelivery.Arrival mail) {
+    this.with = with;
+    this.mail = mail;
+  }
+
+  /** Completes when all actions are done; fails if the message is rejected, or must wait. */
+  CompletionStage<Void> execute() {
+    if (decided.isPresent()) {
+      return decided.get().get();
+    }
+    return with.rules()
+        .settings(mail.account(), mail.hasFilters())
+        .thenCompose(this::decide)
+        .thenCompose(
+            delivery -> {
+              decided = Optional.of(delivery);
+              return delivery.get();
+            });
+  }
+
+  private CompletionStage<Supplier<CompletionStage<Void>>> decide(AccountFilterSettings settings) {
+    Envelope envelope = mail.envelope();
+    boolean isJunk = envelope.isJunkFor(mail.recipient());
+    if (isJunk && SenderListCheck.failsRejectPolicy(envelope)) {
+      return toJunk(mail.message());
+    }
+    SenderLists.Listing listing =
+        SenderListCheck.of(settings.senders(), envelope, mail.message().summary());
+    if (listing == SenderLists.Listing.BLOCKED) {
+      return toJunk(
+          LocalDelivery.withJunkReason(
+              mail.message(), "blocked", "the sender is on your block list"));
+    } else if (listing == SenderLists.Listing.ALLOWED) {
+      return runScripts(settings, mail.message(), SpamStatus.CLEAN, Optional.empty());
+    } else if (isJunk || !isInbound()) {
+      return runScripts(
+          settings,
+          mail.message(),
+          isJunk ? SpamStatus.SPAM : SpamStatus.UNTESTED,
+          Optional.empty());
+    }
+    return with.spamFilter()
+        .classify(mail.account(), mail.features())
+        .thenCompose(
+            found ->
+                found.verdict().isJunk()
+                    ? runScripts(
+                        settings,
+                        LocalDelivery.explained(mail.message(), found.verdict()),
+                        SpamStatus.SPAM,
+                        Optional.of(found))
+                    : runScripts(settings, mail.message(), SpamStatus.CLEAN, Optional.of(found)));
+  }
+
+  private CompletionStage<Supplier<CompletionStage<Void>>> toJunk(SpooledMessage message) {
+    return CompletableFuture.completedStage(
+        () -> with.placement().deliver(mail.account(), message, true, mail.now()));
+  }
+
+  private CompletionStage<Supplier<CompletionStage<Void>>> runScripts(
+      AccountFilterSettings settings,
+      SpooledMessage message,
+      SpamStatus status,
+      Optional<SpamClassification> classification) {
+    SieveInput input =
+        new SieveInput(
+            mail.account(),
+            mail.envelope().reversePath(),
+            mail.recipient(),
+            mail.isForOthers(),
+            message,
+            status,
+            mail.now());
+    return with.rules()
+        .filter(settings, input)
+        .thenApply(
+            result -> {
+              SieveDeliveryTask actions = new SieveDeliveryTask(with, mail, input, result);
+              return () ->
+                  actions.execute().thenRun(() -> onDelivered(actions, status, classification));
+            });
+  }
+
+  private void onDelivered(
+      SieveDeliveryTask actions, SpamStatus status, Optional<SpamClassification> classification) {
+    SpooledMessage stored = actions.storedMessage().orElse(mail.message());
+    // Spam that the user's script has filed elsewhere is no example of spam.
+    classification
+        .filter(found -> status != SpamStatus.SPAM || actions.isInJunk())
+        .ifPresent(
+            found ->
+                with.spamFilter()
+                    .onDelivered(mail.account(), stored.content(), found, mail.features()));
+    if (isInbound() && status != SpamStatus.SPAM) {
+      with.placement().lookForReport(mail.account(), stored);
+    }
+  }
+
+  private boolean isInbound() {
+    return SanitizedEnvelope.isInbound(mail.envelope().options());
+  }
+}

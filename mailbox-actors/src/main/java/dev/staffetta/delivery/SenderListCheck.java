@@ -1,0 +1,58 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.dmarc.AuthorDomains;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.DmarcFailure;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.SenderLists;
+import dev.staffetta.model.SenderLists.Listing;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/** Looks up a message's sender in its recipient's allow and block lists. */
+final class SenderListCheck {
+  private SenderListCheck() {}
+
+  /**
+   * An entry for the author decides, and else a block entry for the envelope sender. Anybody can
+   * write any From address, so an allow entry does not hold for a message with several authors, nor
+   * against the author domain's {@code p=reject}.
+   */
+  static Listing of(SenderLists lists, Envelope envelope, MessageSummary message) {
+    if (lists.isEmpty()) {
+      return Listing.UNLISTED;
+    }
+    List<Listing> authors =
+        message.envelope().from().stream()
+            .filter(author -> !author.isGroupMark())
+            .map(author -> lists.listingOf(address(author)))
+            .toList();
+    // The summary has the first From field only; DMARC has seen the domains of all.
+    boolean hasOtherDomains =
+        envelope.dmarcFailure().filter(failure -> failure.domains().size() > 1).isPresent();
+    if (authors.equals(List.of(Listing.ALLOWED))
+        && !hasOtherDomains
+        && !failsRejectPolicy(envelope)) {
+      return Listing.ALLOWED;
+    }
+    boolean isBlocked =
+        authors.contains(Listing.BLOCKED)
+            || envelope.reversePath().map(lists::listingOf).equals(Optional.of(Listing.BLOCKED));
+    return isBlocked ? Listing.BLOCKED : Listing.UNLISTED;
+  }
+
+  /** Such a message gets here if another recipient trusts its forwarder, or by the settings. */
+  static boolean failsRejectPolicy(Envelope envelope) {
+    return envelope.dmarcFailure().filter(DmarcFailure::isRejectPolicy).isPresent();
+  }
+
+  /** With the domain that DMARC was checked for. */
+  private static MailAddress address(HeaderAddress author) {
+    byte[] localPart = author.mailbox().orElse("").getBytes(StandardCharsets.ISO_8859_1);
+    return new MailAddress(
+        new String(localPart, StandardCharsets.UTF_8), AuthorDomains.domainOf(author));
+  }
+}

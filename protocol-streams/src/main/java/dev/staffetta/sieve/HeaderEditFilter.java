@@ -1,0 +1,86 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.mime.HeaderReader;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.pekko.util.ByteString;
+
+/** Applies {@link HeaderEdits} to a streamed message. Not thread-safe; one instance per message. */
+public final class HeaderEditFilter {
+  private final HeaderEdits edits;
+  private final NavigableMap<Integer, String> pending;
+  private final HeaderReader reader = new HeaderReader(new Listener());
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private int fields;
+  private boolean isDeleting;
+  private boolean isAtLineStart = true;
+
+  public HeaderEditFilter(HeaderEdits edits) {
+    this.edits = edits;
+    this.pending = new TreeMap<>(edits.inserted());
+  }
+
+  /** The output for the next chunk. */
+  public ByteString filter(ByteString chunk) {
+    if (reader.isInBody()) {
+      return chunk;
+    }
+    reader.offer(chunk.toArrayUnsafe(), 0, chunk.size());
+    return take();
+  }
+
+  /** The rest of the output, at the end of the message. */
+  public ByteString finish() {
+    reader.finish();
+    insertUpTo(Integer.MAX_VALUE);
+    return take();
+  }
+
+  private ByteString take() {
+    ByteString taken = ByteString.fromArrayUnsafe(out.toByteArray());
+    out.reset();
+    return taken;
+  }
+
+  private void insertUpTo(int field) {
+    while (!pending.isEmpty() && pending.firstKey() <= field) {
+      String text = (isAtLineStart ? "" : "\r\n") + pending.pollFirstEntry().getValue();
+      out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+      isAtLineStart = true;
+    }
+  }
+
+  private final class Listener implements HeaderReader.Listener {
+    @Override
+    public void field(String name, byte[] bytes, int from, int to) {
+      isDeleting = false;
+      if (!name.isEmpty()) {
+        insertUpTo(fields);
+        isDeleting = edits.deleted().contains(fields);
+        fields++;
+      }
+      more(bytes, from, to);
+    }
+
+    @Override
+    public void more(byte[] bytes, int from, int to) {
+      if (!isDeleting && to > from) {
+        out.write(bytes, from, to - from);
+        isAtLineStart = bytes[to - 1] == '\n';
+      }
+    }
+
+    @Override
+    public void end(byte[] bytes, int from, int to) {
+      insertUpTo(Integer.MAX_VALUE);
+      body(bytes, from, to);
+    }
+
+    @Override
+    public void body(byte[] bytes, int from, int to) {
+      out.write(bytes, from, to - from);
+    }
+  }
+}

@@ -1,0 +1,238 @@
+package dev.staffetta.sieve;
+
+import com.google.re2j.PatternSyntaxException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Translates a POSIX extended regular expression, with the GNU extensions that Dovecot's scripts
+ * use, into RE2's syntax. Measures it on the way, so that one that would exhaust memory or stack is
+ * refused before it is compiled. One instance per expression.
+ */
+final class RegexTranslator {
+  static final int MAX_SIZE = 100_000;
+
+  /** RE2/J recurses once for each alternative, optional part and group. */
+  private static final int MAX_BRANCHES = 4_000;
+
+  private static final int MAX_DEPTH = 50;
+
+  /** Each state of a match may hold the positions of all groups. */
+  private static final long MAX_SIZE_TIMES_GROUPS = 2_000_000;
+
+  /** RE2/J parses a literal in quadratic time: a character counts once more for each such run. */
+  private static final int LITERAL_RUN = 500;
+
+  private static final Pattern COUNTS =
+      Pattern.compile("\\{(?=,?\\d)(\\d{0,9}+)(,?+)(\\d{0,9}+)\\}");
+
+  /** Escapes that RE2 reads as their authors mean them. */
+  private static final Pattern KNOWN_ESCAPE =
+      Pattern.compile("\\\\(?:[dDsSwWbBnrtAz]|x\\p{XDigit}{2}|[xpP]\\{\\^?\\w{1,40}\\})");
+
+  private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]{1,9}:\\]");
+  private static final Pattern BSD_WORD_BOUNDARY = Pattern.compile("\\[\\[:[<>]:\\]\\]");
+
+  /**
+   * An expression for RE2.
+   *
+   * @param size about the number of its instructions, with counted repetitions written out
+   */
+  record Translation(String text, int size) {}
+
+  /** A position in the output, with the totals up to there. */
+  private record Mark(int offset, long size, long branches) {}
+
+  private final String input;
+  private final boolean hasEscapesInBrackets;
+  private final StringBuilder out = new StringBuilder();
+  private final Deque<Mark> openGroups = new ArrayDeque<>();
+  private int position;
+  private long size = 1;
+  private long branches;
+  private int groups;
+  private int literalRun;
+
+  /** The start of what a repetition would apply to, and how many it has already. */
+  private Mark atom = new Mark(0, 1, 0);
+
+  private int repetitions;
+
+  private RegexTranslator(String input, boolean hasEscapesInBrackets) {
+    this.input = input;
+    this.hasEscapesInBrackets = hasEscapesInBrackets;
+  }
+
+  /** Throws if the expression is too large. Most syntax errors are left to RE2. */
+  static Translation translate(String expression, boolean hasEscapesInBrackets) {
+    return new RegexTranslator(expression, hasEscapesInBrackets).translate();
+  }
+
+  static PatternSyntaxException tooLarge() {
+    return new PatternSyntaxException("the expression is too long or has too many repetitions");
+  }
+
+  private Translation translate() {
+    while (position < input.length()) {
+      next();
+      if (size > MAX_SIZE
+          || branches > MAX_BRANCHES
+          || size * groups > MAX_SIZE_TIMES_GROUPS
+          || openGroups.size() + repetitions > MAX_DEPTH) {
+        throw tooLarge();
+      }
+    }
+    return new Translation(out.toString(), (int) size);
+  }
+
+  private void next() {
+    char c = input.charAt(position);
+    Optional<MatchResult> counts = c == '{' ? take(COUNTS) : Optional.empty();
+    if (counts.isPresent()) {
+      repeat(counts.get());
+    } else if (c == '*' || c == '+' || c == '?') {
+      position++;
+      repeat(String.valueOf(c), 1, 1);
+    } else if (c == ')' && !openGroups.isEmpty()) {
+      position++;
+      out.append(c);
+      atom = openGroups.pop();
+      repetitions = 0;
+    } else {
+      atom = new Mark(out.length(), size, branches);
+      repetitions = 0;
+      size += 1 + literalRun++ / LITERAL_RUN;
+      atom(c);
+    }
+  }
+
+  private void atom(char c) {
+    switch (c) {
+      case '\\' -> escape();
+      case '[' -> brackets();
+      case '(' -> openGroup();
+      case '|', '^', '$' -> {
+        branches++;
+        literalRun = 0;
+        copyCharacter();
+      }
+      // Literals here. The hyphen is escaped so that CaseFolding does not take it for a range.
+      case ')', '{', '-' -> {
+        out.append('\\');
+        copyCharacter();
+      }
+      default -> copyCharacter();
+    }
+  }
+
+  private void openGroup() {
+    openGroups.push(atom);
+    groups++;
+    size += 2;
+    branches += 2;
+    copyCharacter();
+    if (input.startsWith("?", position)) {
+      copyCharacter();
+    }
+  }
+
+  private void escape() {
+    Optional<MatchResult> known = take(KNOWN_ESCAPE);
+    if (known.isPresent()) {
+      String escape = known.get().group();
+      out.append(escape);
+      branches += "bBAz".indexOf(escape.charAt(1)) < 0 ? 0 : 1;
+      return;
+    }
+    if (++position == input.length()) {
+      throw new PatternSyntaxException("trailing backslash at end of expression");
+    }
+    int c = input.codePointAt(position);
+    position += Character.charCount(c);
+    if (c >= '1' && c <= '9') {
+      throw new PatternSyntaxException("backreferences are not supported");
+    }
+    switch (c) {
+      case '<', '>' -> assertion("\\b");
+      case '`' -> assertion("\\A");
+      case '\'' -> assertion("\\z");
+      default ->
+          out.append(c < 0x80 && !Character.isLetterOrDigit(c) ? "\\" : "").appendCodePoint(c);
+    }
+  }
+
+  private void assertion(String text) {
+    out.append(text);
+    branches++;
+  }
+
+  private void brackets() {
+    literalRun = 0;
+    if (take(BSD_WORD_BOUNDARY).isPresent()) {
+      assertion("\\b");
+      return;
+    }
+    copyCharacter();
+    if (input.startsWith("^", position)) {
+      copyCharacter();
+    }
+    // A bracket in first place is a member.
+    for (boolean isFirst = true; position < input.length(); isFirst = false) {
+      char c = input.charAt(position);
+      Optional<MatchResult> named = c == '[' ? take(NAMED_CLASS) : Optional.empty();
+      size++;
+      if (named.isPresent()) {
+        out.append(named.get().group());
+        continue;
+      }
+      if (c == '[' || (c == '\\' && !hasEscapesInBrackets)) {
+        out.append('\\');
+      } else if (c == '\\' && position + 1 < input.length()) {
+        copyCharacter();
+      }
+      copyCharacter();
+      if (c == ']' && !isFirst) {
+        return;
+      }
+    }
+  }
+
+  private void repeat(MatchResult counts) {
+    int min = Integer.parseInt("0" + counts.group(1));
+    boolean isOpen = !counts.group(2).isEmpty() && counts.group(3).isEmpty();
+    int max = isOpen ? min + 1 : Math.max(min, Integer.parseInt("0" + counts.group(3)));
+    String upper =
+        counts.group(3).isEmpty() ? "" : Integer.toString(Integer.parseInt(counts.group(3)));
+    repeat("{" + min + counts.group(2) + upper + "}", Math.max(1, max), max - min);
+  }
+
+  private void repeat(String operator, int copies, int optionalCopies) {
+    if (repetitions > 0) {
+      // POSIX repeats a repetition, and has no lazy one; RE2 needs a group for that.
+      out.insert(atom.offset(), "(?:").append(')');
+    }
+    out.append(operator);
+    repetitions++;
+    size = atom.size() + (size - atom.size()) * copies + optionalCopies;
+    branches = atom.branches() + (branches - atom.branches()) * copies + optionalCopies;
+  }
+
+  private void copyCharacter() {
+    int c = input.codePointAt(position);
+    position += Character.charCount(c);
+    out.appendCodePoint(c);
+  }
+
+  private Optional<MatchResult> take(Pattern pattern) {
+    Matcher matcher = pattern.matcher(input).region(position, input.length());
+    if (!matcher.lookingAt()) {
+      return Optional.empty();
+    }
+    position = matcher.end();
+    return Optional.of(matcher);
+  }
+}

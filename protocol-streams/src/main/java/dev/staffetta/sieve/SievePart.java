@@ -1,0 +1,35 @@
+package dev.staffetta.sieve;
+
+import dev.staffetta.sieve.SieveMessage.Field;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A MIME part as scripts see it (RFC 5703).
+ *
+ * @param header unused for the whole message, whose header scripts can edit
+ * @param text decoded, and without markup; empty if the part is not text, or no script asks
+ * @param children the parts of a multipart, or the message within a message/rfc822
+ */
+public record SievePart(
+    boolean isWholeMessage, List<Field> header, String text, List<SievePart> children) {
+  /** Stands for a message whose parts no script asks for. */
+  public static final SievePart NONE = new SievePart(true, List.of(), "", List.of());
+
+  public SievePart {
+    header = List.copyOf(header);
+    children = List.copyOf(children);
+  }
+
+  /** This part and all below it, depth first. */
+  List<SievePart> withDescendants() {
+    List<SievePart> all = new ArrayList<>();
+    addTo(all);
+    return all;
+  }
+
+  private void addTo(List<SievePart> all) {
+    all.add(this);
+    children.forEach(child -> child.addTo(all));
+  }
+}
