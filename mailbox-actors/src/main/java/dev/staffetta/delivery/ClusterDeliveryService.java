@@ -21,8 +21,8 @@ import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.DsnRequest.ReportedRecipient;
 import dev.staffetta.relay.DsnSender;
 import dev.staffetta.relay.RelayQueues;
+import dev.staffetta.rules.AutomaticMessageSender;
 import dev.staffetta.rules.SieveFilterRunner;
-import dev.staffetta.rules.VacationReplySender;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
@@ -94,7 +94,7 @@ public final class ClusterDeliveryService implements DeliveryService {
       Clock clock,
       DeliveryFanOut distribution,
       SieveFilterRunner rules,
-      Function<DeliveryService, VacationReplySender> answers,
+      Function<DeliveryService, AutomaticMessageSender> answers,
       String forwarding,
       DeliveringDsnSender.Settings reports,
       MeterRegistry meters) {

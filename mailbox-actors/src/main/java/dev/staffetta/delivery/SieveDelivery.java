@@ -7,8 +7,8 @@ import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.rules.AutomaticMessageSender;
 import dev.staffetta.rules.SieveFilterRunner;
-import dev.staffetta.rules.VacationReplySender;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.apache.pekko.stream.Materializer;
  */
 record SieveDelivery(
     SieveFilterRunner rules,
-    VacationReplySender answers,
+    AutomaticMessageSender answers,
     AuthorVerifier authors,
     LocalDelivery placement,
     SpamFilterService spamFilter,

@@ -6,10 +6,10 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.rules.AutomaticMessage;
 import dev.staffetta.rules.SieveFilterResult;
 import dev.staffetta.rules.SieveFolderNames;
 import dev.staffetta.rules.SieveInput;
-import dev.staffetta.rules.VacationReply;
 import dev.staffetta.sieve.HeaderEdits;
 import dev.staffetta.sieve.SieveAction;
 import dev.staffetta.sieve.SieveMessage;
@@ -249,7 +249,7 @@ final class SieveDeliveryTask {
 
   private CompletionStage<Void> sendAutomaticMessages() {
     CompletionStage<Void> all = DONE;
-    for (VacationReply message : result.automaticMessages()) {
+    for (AutomaticMessage message : result.automaticMessages()) {
       all =
           all.thenCompose(
               before ->

@@ -31,8 +31,9 @@ record NotificationComposer(VacationReplyComposer authors) {
     return mail.header().stream().noneMatch(AutoReplyPolicy::isAutoSubmitted);
   }
 
-  CompletionStage<List<VacationReply>> compose(List<SieveAction> actions, SieveInputMessage mail) {
-    CompletionStage<List<VacationReply>> all = CompletableFuture.completedStage(List.of());
+  CompletionStage<List<AutomaticMessage>> compose(
+      List<SieveAction> actions, SieveInputMessage mail) {
+    CompletionStage<List<AutomaticMessage>> all = CompletableFuture.completedStage(List.of());
     for (SieveAction action : actions) {
       if (action instanceof Notify notify && isEligible(mail)) {
         all =
@@ -46,7 +47,7 @@ record NotificationComposer(VacationReplyComposer authors) {
     return all;
   }
 
-  private static VacationReply compose(
+  private static AutomaticMessage compose(
       Notify notify, SieveAction.Vacation.Author author, SieveInputMessage mail) {
     AccountId account = mail.input().account();
     ContentId content =
@@ -88,7 +89,7 @@ record NotificationComposer(VacationReplyComposer authors) {
             .filter(id -> !id.isEmpty())
             .map(id -> id + "\n" + mail.field("subject").orElse(""))
             .orElse(content.toString());
-    return new VacationReply(
+    return new AutomaticMessage(
         "notify " + trigger,
         REPEAT_INTERVAL,
         author.address(),

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param script what the scripts want done
  * @param automaticMessages the vacation auto-reply and notifications that are due
  */
-public record SieveFilterResult(SieveResult script, List<VacationReply> automaticMessages) {
+public record SieveFilterResult(SieveResult script, List<AutomaticMessage> automaticMessages) {
   static final SieveFilterResult KEEP =
       new SieveFilterResult(
           new SieveResult(List.of(new SieveAction.Keep(FlagSet.NONE)), Optional.empty()),

@@ -26,7 +26,7 @@ public final class VacationReplyComposer {
   /** Of a notice; RFC 5230 4.1 has it so for scripts that do not say. */
   private static final Duration DEFAULT_INTERVAL = Duration.ofDays(7);
 
-  private static final CompletionStage<Optional<VacationReply>> NOTHING =
+  private static final CompletionStage<Optional<AutomaticMessage>> NOTHING =
       CompletableFuture.completedStage(Optional.empty());
 
   private final BiFunction<MailAddress, AccountId, CompletionStage<Boolean>> mayWriteAs;
@@ -35,7 +35,7 @@ public final class VacationReplyComposer {
   /**
    * An answer that is wanted, whoever the mail is from.
    *
-   * @param kind see {@link VacationReply}
+   * @param kind see {@link AutomaticMessage}
    * @param from empty: the account
    * @param addresses that are the reader's, too
    */
@@ -88,7 +88,7 @@ public final class VacationReplyComposer {
    * @param isForOthers whether the mail's recipient stands for others, too
    * @param content of the mail
    */
-  CompletionStage<Optional<VacationReply>> composeReply(
+  CompletionStage<Optional<AutomaticMessage>> composeReply(
       AccountId account,
       VacationSettings notice,
       List<SieveAction> actions,
@@ -175,7 +175,7 @@ public final class VacationReplyComposer {
                         isOwnAddress ? from.get().address() : own));
   }
 
-  private static VacationReply written(
+  private static AutomaticMessage written(
       ReplyTemplate wanted, Vacation.Author author, SieveInputMessage mail, ContentId content) {
     MailAddress to = mail.sender().orElseThrow();
     AutomaticReply reply =
@@ -189,7 +189,7 @@ public final class VacationReplyComposer {
             wanted.words(),
             new AutomaticReply.OriginalMessage(
                 mail.field("subject"), mail.field("message-id"), mail.field("references")));
-    return new VacationReply(
+    return new AutomaticMessage(
         wanted.kind(), wanted.interval(), author.address(), to, content, reply.compose());
   }
 }

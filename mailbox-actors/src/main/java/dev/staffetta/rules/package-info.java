@@ -2,7 +2,7 @@
  * Sieve filtering and vacation auto-replies for an account's inbound mail. The rules are stored as
  * an account note ({@link dev.staffetta.rules.FilterSettingsStore}, behind the ports {@code
  * SieveScriptStore} and {@code VacationSettingsStore}) and run on each message ({@link
- * dev.staffetta.rules.SieveFilterRunner}); {@link dev.staffetta.rules.VacationReplySender} sends
+ * dev.staffetta.rules.SieveFilterRunner}); {@link dev.staffetta.rules.AutomaticMessageSender} sends
  * the auto-replies.
  *
  * <p>{@code dev.staffetta.sieve} interprets scripts, {@code dev.staffetta.delivery} carries out

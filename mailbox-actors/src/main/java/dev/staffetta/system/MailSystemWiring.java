@@ -47,12 +47,12 @@ import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.rules.AutomaticMessageSender;
 import dev.staffetta.rules.DuplicateTracker;
 import dev.staffetta.rules.FilterSettingsStore;
 import dev.staffetta.rules.OperatorScripts;
 import dev.staffetta.rules.SieveFilterRunner;
 import dev.staffetta.rules.VacationReplyComposer;
-import dev.staffetta.rules.VacationReplySender;
 import dev.staffetta.sharding.DeadLetterRejector;
 import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntitySharding;
@@ -237,7 +237,7 @@ final class MailSystemWiring implements AutoCloseable {
                 blocking,
                 ZoneId.systemDefault()),
             sending ->
-                VacationReplySender.start(
+                AutomaticMessageSender.start(
                     notes, sending, logins.accounts(MailProtocol.SMTP), signatures, clock),
             settings.delivery().forwardingKey(),
             new DeliveringDsnSender.Settings(

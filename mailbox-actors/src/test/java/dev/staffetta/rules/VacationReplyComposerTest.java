@@ -41,7 +41,7 @@ class VacationReplyComposerTest {
                   account.equals(ALICE) && OWN.contains(address.toString())),
           (name, account) -> CompletableFuture.completedStage(true));
 
-  private Optional<VacationReply> answer(
+  private Optional<AutomaticMessage> answer(
       VacationSettings notice, SieveInputMessage mail, SieveAction... actions) {
     return writer
         .composeReply(ALICE, notice, List.of(actions), mail, false, new ContentId(1, 2))
@@ -68,7 +68,7 @@ class VacationReplyComposerTest {
   @Test
   void theNoticeIsAnsweredWhileItHolds() {
     Instant now = InboundMessageSamples.ARRIVAL;
-    VacationReply answer =
+    AutomaticMessage answer =
         answer(notice(Optional.of(now), Optional.of(now.plusMillis(1))), MAIL, KEEP).orElseThrow();
     assertThat(answer.to()).isEqualTo(InboundMessageSamples.address("bob@far.example"));
     assertThat(answer.message().utf8String())
@@ -99,7 +99,7 @@ class VacationReplyComposerTest {
   @Test
   void anAnswerOfTheScriptTakesThePlaceOfTheNotice() {
     VacationSettings notice = notice(Optional.empty(), Optional.empty());
-    VacationReply answer =
+    AutomaticMessage answer =
         answer(notice, MAIL, vacation("Sales, Łódź", "sales@example.com"), KEEP).orElseThrow();
     assertThat(answer.interval()).isEqualTo(Duration.ofDays(1));
     assertThat(answer.message().utf8String())
@@ -110,7 +110,7 @@ class VacationReplyComposerTest {
 
   @Test
   void nobodyAnswersInTheNameOfOthers() {
-    VacationReply answer =
+    AutomaticMessage answer =
         answer(VacationSettings.NONE, MAIL, vacation("Boss", "boss@example.com")).orElseThrow();
     assertThat(answer.from()).isEqualTo(new MailAddress("alice", "example.com"));
     assertThat(answer.message().utf8String()).doesNotContain("boss@example.com");

@@ -27,12 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends vacation auto-replies, at most one per sender in a given number of days. The record that a
- * sender was answered is written together with the reply itself, and the leader of the account's
- * partition sends it, so a node crash neither loses a reply nor sends it twice.
+ * Sends vacation auto-replies and Sieve notifications, at most one of a kind per recipient and
+ * interval. The record that a sender was answered is written together with the reply itself, and
+ * the leader of the account's partition sends it, so a node crash neither loses a reply nor sends
+ * it twice.
  */
-public final class VacationReplySender {
-  private static final Logger log = LoggerFactory.getLogger(VacationReplySender.class);
+public final class AutomaticMessageSender {
+  private static final Logger log = LoggerFactory.getLogger(AutomaticMessageSender.class);
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
@@ -47,7 +48,7 @@ public final class VacationReplySender {
   /** The last round of sending of each account for which one is under way. */
   private final Map<AccountId, CompletionStage<Void>> rounds = new ConcurrentHashMap<>();
 
-  private VacationReplySender(
+  private AutomaticMessageSender(
       AccountNoteStore notes,
       DeliveryService deliveries,
       Accounts accounts,
@@ -61,15 +62,15 @@ public final class VacationReplySender {
   }
 
   /** One that sends, from now on, also what other nodes took. */
-  public static VacationReplySender start(
+  public static AutomaticMessageSender start(
       AccountNoteStore notes,
       DeliveryService deliveries,
       Accounts accounts,
       DkimSigningService signatures,
       Clock clock) {
-    VacationReplySender desk =
-        new VacationReplySender(notes, deliveries, accounts, signatures, clock);
-    notes.onDue(VacationReplyLog.NOTE, desk::sendInTurn);
+    AutomaticMessageSender desk =
+        new AutomaticMessageSender(notes, deliveries, accounts, signatures, clock);
+    notes.onDue(AutomaticMessageLog.NOTE, desk::sendInTurn);
     return desk;
   }
 
@@ -77,13 +78,14 @@ public final class VacationReplySender {
    * Done when the answer is sure to be sent, or is not due. May be repeated. Refused with {@link
    * Refusal.Code#LIMIT} when the account has used up its recipient limit.
    */
-  public CompletionStage<Void> submit(AccountId account, VacationReply answer) {
+  public CompletionStage<Void> submit(AccountId account, AutomaticMessage answer) {
     Instant now = clock.instant();
     return notes
-        .read(account, VacationReplyLog.NOTE)
+        .read(account, AutomaticMessageLog.NOTE)
         .thenCompose(
             note ->
-                VacationReplyLog.of(note).decide(answer, now) == VacationReplyLog.Decision.SENT
+                AutomaticMessageLog.of(note).decide(answer, now)
+                        == AutomaticMessageLog.Decision.SENT
                     ? count(account, answer.to())
                     : DONE)
         .thenCompose(counted -> write(account, answer, now));
@@ -99,15 +101,15 @@ public final class VacationReplySender {
                     : DONE);
   }
 
-  private CompletionStage<Void> write(AccountId account, VacationReply answer, Instant now) {
+  private CompletionStage<Void> write(AccountId account, AutomaticMessage answer, Instant now) {
     return notes
         .change(
             account,
-            VacationReplyLog.NOTE,
+            AutomaticMessageLog.NOTE,
             note -> {
-              VacationReplyLog before = VacationReplyLog.of(note);
-              VacationReplyLog.Decision decision = before.decide(answer, now);
-              return decision == VacationReplyLog.Decision.SENT
+              AutomaticMessageLog before = AutomaticMessageLog.of(note);
+              AutomaticMessageLog.Decision decision = before.decide(answer, now);
+              return decision == AutomaticMessageLog.Decision.SENT
                   ? new AccountNoteStore.Change<>(
                       before.with(answer, now).note(), Optional.of(now), decision)
                   : AccountNoteStore.Change.none(note, decision);
@@ -117,16 +119,16 @@ public final class VacationReplySender {
               switch (decision) {
                 case SENT ->
                     log.info(
-                        "{}: vacation auto-reply {} to {}", account, answer.content(), answer.to());
+                        "{}: automatic message {} to {}", account, answer.content(), answer.to());
                 case GIVEN_BEFORE -> {}
                 case TOO_MANY_GIVEN ->
                     log.info(
-                        "{}: no vacation auto-reply to {}, recipient limit reached",
+                        "{}: no automatic message to {}, recipient limit reached",
                         account,
                         answer.to());
                 case TOO_MUCH_WAITING ->
                     throw new Refusal(
-                        Refusal.Code.UNAVAILABLE, "too many vacation auto-replies are in progress");
+                        Refusal.Code.UNAVAILABLE, "too many automatic messages are in progress");
               }
             });
   }
@@ -146,10 +148,10 @@ public final class VacationReplySender {
 
   private CompletionStage<Void> sendWaiting(AccountId account) {
     return notes
-        .read(account, VacationReplyLog.NOTE)
+        .read(account, AutomaticMessageLog.NOTE)
         .thenCompose(
             note -> {
-              List<RulesProto.Waiting> waiting = VacationReplyLog.of(note).waiting();
+              List<RulesProto.Waiting> waiting = AutomaticMessageLog.of(note).waiting();
               CompletionStage<Void> sent = DONE;
               for (RulesProto.Waiting answer : waiting) {
                 sent = sent.thenCompose(done -> send(account, answer));
@@ -161,10 +163,10 @@ public final class VacationReplySender {
   private CompletionStage<Void> forget(AccountId account, List<RulesProto.Waiting> sent) {
     return notes.change(
         account,
-        VacationReplyLog.NOTE,
+        AutomaticMessageLog.NOTE,
         note ->
             new AccountNoteStore.Change<>(
-                VacationReplyLog.of(note).without(sent).note(), Optional.empty(), null));
+                AutomaticMessageLog.of(note).without(sent).note(), Optional.empty(), null));
   }
 
   /** From the null sender (RFC 3834 4), to whom nobody reports what becomes of it. */
@@ -197,7 +199,7 @@ public final class VacationReplySender {
                 return CompletableFuture.failedStage(refusal);
               }
               log.info(
-                  "{}: vacation auto-reply {} to {} refused: {}",
+                  "{}: automatic message {} to {} refused: {}",
                   account,
                   content,
                   to,

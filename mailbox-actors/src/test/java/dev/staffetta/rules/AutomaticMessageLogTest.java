@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.rules.VacationReplyLog.Decision;
+import dev.staffetta.rules.AutomaticMessageLog.Decision;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-class VacationReplyLogTest {
+class AutomaticMessageLogTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
-  private static final VacationReplyLog NONE = VacationReplyLog.of(Optional.empty());
+  private static final AutomaticMessageLog NONE = AutomaticMessageLog.of(Optional.empty());
 
-  private static VacationReply answer(int mail, String kind, String to) {
-    return new VacationReply(
+  private static AutomaticMessage answer(int mail, String kind, String to) {
+    return new AutomaticMessage(
         kind,
         Duration.ofDays(7),
         new MailAddress("alice", "example.com"),
@@ -27,7 +27,7 @@ class VacationReplyLogTest {
 
   @Test
   void aSenderHasOneAnswerOfAKindInItsInterval() {
-    VacationReplyLog answers = NONE.with(answer(1, "summer", "bob"), NOW);
+    AutomaticMessageLog answers = NONE.with(answer(1, "summer", "bob"), NOW);
     assertThat(answers.decide(answer(2, "summer", "Bob"), NOW.plus(Duration.ofDays(6))))
         .isEqualTo(Decision.GIVEN_BEFORE);
     assertThat(answers.decide(answer(2, "summer", "bob"), NOW.plus(Duration.ofDays(7))))
@@ -38,20 +38,21 @@ class VacationReplyLogTest {
 
   @Test
   void whatIsSentIsRememberedAndWhatIsLongAgoIsNot() {
-    VacationReplyLog answers = NONE.with(answer(1, "summer", "bob"), NOW);
-    VacationReplyLog read = VacationReplyLog.of(answers.note());
+    AutomaticMessageLog answers = NONE.with(answer(1, "summer", "bob"), NOW);
+    AutomaticMessageLog read = AutomaticMessageLog.of(answers.note());
     assertThat(read).isEqualTo(answers);
-    VacationReplyLog sent = read.without(read.waiting());
+    AutomaticMessageLog sent = read.without(read.waiting());
     assertThat(sent.waiting()).isEmpty();
     assertThat(sent.decide(answer(2, "summer", "bob"), NOW)).isEqualTo(Decision.GIVEN_BEFORE);
-    VacationReplyLog later = sent.with(answer(3, "summer", "carol"), NOW.plus(Duration.ofDays(8)));
+    AutomaticMessageLog later =
+        sent.with(answer(3, "summer", "carol"), NOW.plus(Duration.ofDays(8)));
     assertThat(later.stored().getGivenCount()).isEqualTo(1);
   }
 
   @Test
   void oneThatCameWhileOthersWereSentStays() {
-    VacationReplyLog first = NONE.with(answer(1, "summer", "bob"), NOW);
-    VacationReplyLog both = first.with(answer(2, "summer", "carol"), NOW);
+    AutomaticMessageLog first = NONE.with(answer(1, "summer", "bob"), NOW);
+    AutomaticMessageLog both = first.with(answer(2, "summer", "carol"), NOW);
     assertThat(both.without(first.waiting()).waiting())
         .extracting(waiting -> waiting.getToLocalPart())
         .containsExactly("carol");
@@ -60,8 +61,8 @@ class VacationReplyLogTest {
   /** A flood from many names would make the account answer as many. */
   @Test
   void soManySendersHaveOneAndNoMore() {
-    VacationReplyLog full = NONE;
-    for (int i = 0; i < VacationReplyLog.MAX_REMEMBERED_REPLIES; i++) {
+    AutomaticMessageLog full = NONE;
+    for (int i = 0; i < AutomaticMessageLog.MAX_REMEMBERED_REPLIES; i++) {
       full = full.with(answer(i, "summer", "sender" + i), NOW);
       full = full.without(full.waiting());
     }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A vacation auto-reply that is ready to be sent.
+ * A vacation auto-reply or Sieve notification that is ready to be sent.
  *
  * @param kind a sender who had one of this kind lately gets no other
  * @param interval how long ago that must be
@@ -14,7 +14,7 @@ import org.apache.pekko.util.ByteString;
  * @param content names it; the same for the same mail
  * @param message without its Return-Path
  */
-public record VacationReply(
+public record AutomaticMessage(
     String kind,
     Duration interval,
     MailAddress from,

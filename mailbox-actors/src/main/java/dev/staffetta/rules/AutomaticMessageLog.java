@@ -16,7 +16,7 @@ import java.util.Optional;
  * account note. Both are in the same note, so a recorded reply is sent whatever happens to the
  * node, and a sent reply is recorded. Immutable.
  */
-record VacationReplyLog(RulesProto.Answers stored) {
+record AutomaticMessageLog(RulesProto.Answers stored) {
   /** The name of the note. */
   static final String NOTE = "answers";
 
@@ -37,9 +37,9 @@ record VacationReplyLog(RulesProto.Answers stored) {
     TOO_MUCH_WAITING
   }
 
-  static VacationReplyLog of(Optional<org.apache.pekko.util.ByteString> note) {
+  static AutomaticMessageLog of(Optional<org.apache.pekko.util.ByteString> note) {
     try {
-      return new VacationReplyLog(
+      return new AutomaticMessageLog(
           note.isPresent()
               ? RulesProto.Answers.parseFrom(note.get().toArrayUnsafe())
               : RulesProto.Answers.getDefaultInstance());
@@ -56,7 +56,7 @@ record VacationReplyLog(RulesProto.Answers stored) {
   }
 
   /** What is to be done about an answer now. */
-  Decision decide(VacationReply answer, Instant now) {
+  Decision decide(AutomaticMessage answer, Instant now) {
     long mark = mark(answer);
     boolean isWaiting =
         stored.getWaitingList().stream()
@@ -81,7 +81,7 @@ record VacationReplyLog(RulesProto.Answers stored) {
   }
 
   /** With an answer more, and without what is too long ago to matter. */
-  VacationReplyLog with(VacationReply answer, Instant now) {
+  AutomaticMessageLog with(AutomaticMessage answer, Instant now) {
     RulesProto.Answers.Builder more = RulesProto.Answers.newBuilder();
     stored.getGivenList().stream().filter(given -> holds(given, now)).forEach(more::addGiven);
     more.addGiven(
@@ -97,14 +97,14 @@ record VacationReplyLog(RulesProto.Answers stored) {
             .setToDomain(answer.to().domain())
             .setFromDomain(answer.from().domain())
             .setMessage(ByteString.copyFrom(answer.message().toArrayUnsafe())));
-    return new VacationReplyLog(more.build());
+    return new AutomaticMessageLog(more.build());
   }
 
   private static boolean holds(RulesProto.Given given, Instant now) {
     return given.getUntilSeconds() > now.getEpochSecond();
   }
 
-  private static long mark(VacationReply answer) {
+  private static long mark(AutomaticMessage answer) {
     MailAddress to = answer.to();
     return Hashing.sha256()
         .hashString(
@@ -118,8 +118,8 @@ record VacationReplyLog(RulesProto.Answers stored) {
   }
 
   /** Without those that are. */
-  VacationReplyLog without(List<RulesProto.Waiting> sent) {
-    return new VacationReplyLog(
+  AutomaticMessageLog without(List<RulesProto.Waiting> sent) {
+    return new AutomaticMessageLog(
         RulesProto.Answers.newBuilder()
             .addAllGiven(stored.getGivenList())
             .addAllWaiting(
