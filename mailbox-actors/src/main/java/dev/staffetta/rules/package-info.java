@@ -3,7 +3,8 @@
  * an account note ({@link dev.staffetta.rules.FilterSettingsStore}, behind the ports {@code
  * SieveScriptStore} and {@code VacationSettingsStore}) and run on each message ({@link
  * dev.staffetta.rules.SieveFilterRunner}); {@link dev.staffetta.rules.AutomaticMessageSender} sends
- * the auto-replies.
+ * the auto-replies and notifications. {@link dev.staffetta.rules.OperatorScripts} run around each
+ * account's script.
  *
  * <p>{@code dev.staffetta.sieve} interprets scripts, {@code dev.staffetta.delivery} carries out
  * their actions, and {@code dev.staffetta.domain} records whether an account has rules at all.
