@@ -49,8 +49,7 @@ public final class MailHostRegistry {
   }
 
   private void publish(String node, MailHost host) {
-    String entry =
-        host.name() + "\n" + host.keyDigest() + "\n" + String.join("\n", host.addresses());
+    String entry = format(host);
     if (!entry.equals(published)) {
       store
           .put(ENTRY_PREFIX + node, entry)
@@ -65,7 +64,11 @@ public final class MailHostRegistry {
     }
   }
 
-  private static MailHost parse(String entry) {
+  static String format(MailHost host) {
+    return host.name() + "\n" + host.keyDigest() + "\n" + String.join("\n", host.addresses());
+  }
+
+  static MailHost parse(String entry) {
     List<String> lines = entry.lines().toList();
     return new MailHost(lines.get(0), lines.subList(2, lines.size()), lines.get(1));
   }

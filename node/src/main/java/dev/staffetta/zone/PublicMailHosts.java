@@ -14,19 +14,30 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The nodes as they are seen from the internet. A node that is down is included as last seen, since
  * it may receive mail again at any moment. Thread-safe.
  */
 final class PublicMailHosts {
-  private final ClusterNodeService nodes;
-  private final MailHostRegistry registry;
+  private final Supplier<CompletionStage<List<NodeRecord>>> nodeRecords;
+  private final Supplier<CompletionStage<List<NodeMember>>> nodeMembers;
+  private final Function<String, CompletionStage<Optional<MailHost>>> published;
   private final Map<String, MailHost> lastSeen = new ConcurrentHashMap<>();
 
   PublicMailHosts(ClusterNodeService nodes, MailHostRegistry registry) {
-    this.registry = registry;
-    this.nodes = nodes;
+    this(nodes::records, nodes::members, registry::find);
+  }
+
+  PublicMailHosts(
+      Supplier<CompletionStage<List<NodeRecord>>> nodeRecords,
+      Supplier<CompletionStage<List<NodeMember>>> nodeMembers,
+      Function<String, CompletionStage<Optional<MailHost>>> published) {
+    this.nodeRecords = nodeRecords;
+    this.nodeMembers = nodeMembers;
+    this.published = published;
   }
 
   /**
@@ -46,10 +57,10 @@ final class PublicMailHosts {
 
   /** Fails with a refusal when nobody can tell which nodes there are. */
   CompletionStage<KnownHosts> current() {
-    return nodes
-        .records()
+    return nodeRecords
+        .get()
         .thenCombine(
-            nodes.members(),
+            nodeMembers.get(),
             (records, members) ->
                 recall(known(records, members).silent()).thenApply(done -> known(records, members)))
         .thenCompose(known -> known);
@@ -59,7 +70,7 @@ final class PublicMailHosts {
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (String node : silent) {
       all =
-          all.thenCompose(done -> registry.find(node))
+          all.thenCompose(done -> published.apply(node))
               .thenAccept(found -> found.ifPresent(host -> lastSeen.putIfAbsent(node, host)));
     }
     return all;
