@@ -5,7 +5,6 @@ import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.sieve.ScriptReference;
 import dev.staffetta.sieve.SieveProgram;
 import dev.staffetta.sieve.SieveProgram.NamedScript;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +27,7 @@ public record OperatorScripts(
   }
 
   /** Reads and compiles all of them; fails with a message that names the file. Blocks. */
-  public static OperatorScripts load(DeliverySettings.Sieve settings) throws IOException {
+  public static OperatorScripts load(DeliverySettings.Sieve settings) throws SieveFileException {
     Map<String, CompiledSieveScript> global = new HashMap<>();
     if (settings.globalDirectory().isPresent()) {
       for (Map.Entry<String, Path> file :
@@ -58,7 +57,7 @@ public record OperatorScripts(
                 : personal.find(name));
   }
 
-  private static List<NamedScript> compile(List<Path> files) throws IOException {
+  private static List<NamedScript> compile(List<Path> files) throws SieveFileException {
     List<NamedScript> scripts = new ArrayList<>();
     for (Path file : files) {
       scripts.add(

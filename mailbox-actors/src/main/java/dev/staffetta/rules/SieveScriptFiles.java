@@ -18,13 +18,13 @@ public final class SieveScriptFiles {
   private SieveScriptFiles() {}
 
   /** Reads a script; the exception's message names the file and what is wrong with it. */
-  public static String read(Path file) throws IOException {
+  public static String read(Path file) throws SieveFileException {
     try {
       return Files.readString(file);
     } catch (CharacterCodingException e) {
-      throw new IOException(file + " is not valid UTF-8; save it as UTF-8", e);
+      throw new SieveFileException(file + " is not valid UTF-8; save it as UTF-8", e);
     } catch (IOException e) {
-      throw new IOException(
+      throw new SieveFileException(
           "cannot read the Sieve script "
               + file
               + ": "
@@ -34,23 +34,23 @@ public final class SieveScriptFiles {
   }
 
   /** Reads and compiles a script. */
-  public static CompiledSieveScript compile(Path file) throws IOException {
+  public static CompiledSieveScript compile(Path file) throws SieveFileException {
     try {
       return CompiledSieveScript.compile(read(file));
     } catch (InvalidScriptException e) {
-      throw new IOException(
+      throw new SieveFileException(
           "the Sieve script " + file + " is invalid: " + e.messageWithPosition(), e);
     }
   }
 
   /** The files NAME.sieve of a directory, by NAME. */
-  public static Map<String, Path> list(Path directory) throws IOException {
+  public static Map<String, Path> list(Path directory) throws SieveFileException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> file.toString().endsWith(EXTENSION) && Files.isRegularFile(file))
           .collect(Collectors.toMap(SieveScriptFiles::nameOf, file -> file));
     } catch (IOException e) {
-      throw new IOException(
+      throw new SieveFileException(
           "cannot read the directory of Sieve scripts " + directory + ": " + e, e);
     }
   }

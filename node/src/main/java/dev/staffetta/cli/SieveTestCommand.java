@@ -22,6 +22,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -182,7 +183,12 @@ final class SieveTestCommand implements Callable<Integer> {
       return ByteString.fromString(
           octets.replace("\r\n", "\n").replace("\n", "\r\n"), StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
-      throw new CommandFailedException("cannot read the message " + message + ": " + e, e);
+      throw new CommandFailedException(
+          "cannot read the message "
+              + message
+              + ": "
+              + (e instanceof NoSuchFileException ? "no such file" : e),
+          e);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.staffetta.config.Settings;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.metrics.StoreMeters;
 import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.rules.SieveFileException;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.ContentSweeper;
@@ -160,6 +161,8 @@ record NodeBackend(Store store, MailSystem mail) {
               metering);
       steps.addClosing("password threads", mail::close);
       return mail;
+    } catch (SieveFileException e) {
+      throw new NodeStartException("delivery.sieve: " + e.getMessage(), e);
     } catch (IOException e) {
       throw new NodeStartException("cannot use the spool " + spool + ": " + e.getMessage(), e);
     }

@@ -26,6 +26,9 @@ public record SenderLists(List<String> allowed, List<String> blocked) {
 
   private static final int MAX_ENTRY_LENGTH = 254;
 
+  /** How other programs mark a whole domain. */
+  private static final Pattern DOMAIN_PREFIX = Pattern.compile("^\\*?[@.]");
+
   private static final Pattern ENTRY =
       Pattern.compile(
           "(?:[^@<>(),;:*\"\\\\\\p{Z}\\p{C}]++@)?[a-z0-9_-]{1,63}+(?:\\.[a-z0-9_-]{1,63}+)++");
@@ -118,7 +121,7 @@ public record SenderLists(List<String> allowed, List<String> blocked) {
       throw new Refusal(
           Refusal.Code.CANNOT, "an entry may have at most " + MAX_ENTRY_LENGTH + " characters");
     }
-    String text = written.strip().replaceFirst("^\\*?[@.]", "");
+    String text = DOMAIN_PREFIX.matcher(written.strip()).replaceFirst("");
     int domain = text.lastIndexOf('@') + 1;
     String entry =
         AccountId.fold(text.substring(0, domain)) + DomainName.normalize(text.substring(domain));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Tests of addresses, in the header and in the envelope (RFC 5228 5.1 and 5.4). */
 final class AddressConditions {
@@ -118,7 +119,8 @@ final class AddressConditions {
   }
 
   private static boolean isPart(String name) {
-    return name.equalsIgnoreCase("from") || name.equalsIgnoreCase("to");
+    // Dovecot and Cyrus also have "auth", the authenticated user; here it matches nothing.
+    return Stream.of("from", "to", "auth").anyMatch(name::equalsIgnoreCase);
   }
 
   private static Optional<String> part(AddressPart part, MailAddress address) {

@@ -2,15 +2,19 @@ package dev.staffetta.sieve;
 
 import dev.staffetta.mime.DateFieldParser;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Tests of dates in the header, and of today's (RFC 5260 4 and 5). */
 final class DateConditions {
   private static final Pattern ZONE = Pattern.compile("([+-])([01]\\d)([0-5]\\d)");
+
+  private static final Set<String> ZONE_NAMES = ZoneId.getAvailableZoneIds();
 
   private DateConditions() {}
 
@@ -86,7 +90,11 @@ final class DateConditions {
     return zone;
   }
 
-  private static Optional<ZoneOffset> offset(String zone) {
+  /** An offset, or beyond RFC 5260 a name such as Europe/Rome, which people write as well. */
+  private static Optional<ZoneId> offset(String zone) {
+    if (ZONE_NAMES.contains(zone)) {
+      return Optional.of(ZoneId.of(zone));
+    }
     Matcher parts = ZONE.matcher(zone);
     if (!parts.matches()) {
       return Optional.empty();
@@ -106,9 +114,10 @@ final class DateConditions {
     if (zone.isEmpty()) {
       return date.atZoneSameInstant(run.mail().arrival().getZone()).toOffsetDateTime();
     }
-    return date.withOffsetSameInstant(
-        offset(zone.get().expand(run))
-            .orElseThrow(
-                () -> new SieveRuntimeException("the time zone is not of the form +0100")));
+    return date.atZoneSameInstant(
+            offset(zone.get().expand(run))
+                .orElseThrow(
+                    () -> new SieveRuntimeException("the time zone is not of the form +0100")))
+        .toOffsetDateTime();
   }
 }

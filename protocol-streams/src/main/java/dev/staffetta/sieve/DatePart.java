@@ -18,7 +18,7 @@ enum DatePart {
   MINUTE("mm"),
   SECOND("ss"),
   TIME("HH:mm:ss"),
-  ISO8601("uuuu-MM-dd'T'HH:mm:ssxxx"),
+  ISO8601("uuuu-MM-dd'T'HH:mm:ssXXX"),
   STD11("EEE, dd MMM uuuu HH:mm:ss xx"),
   ZONE("xx"),
   /** From 0, which is Sunday. */

@@ -22,19 +22,20 @@ final class RegexTranslator {
   private static final int MAX_DEPTH = 50;
 
   /** Each state of a match may hold the positions of all groups. */
-  private static final long MAX_SIZE_TIMES_GROUPS = 2_000_000;
+  private static final long MAX_SIZE_TIMES_GROUPS = 5_000_000;
 
   /** RE2/J parses a literal in quadratic time: a character counts once more for each such run. */
   private static final int LITERAL_RUN = 500;
 
   private static final Pattern COUNTS =
-      Pattern.compile("\\{(?=,?\\d)(\\d{0,9}+)(,?+)(\\d{0,9}+)\\}");
+      Pattern.compile("\\{(?=[,\\d])(\\d{0,9}+)(,?+)(\\d{0,9}+)\\}");
 
   /** Escapes that RE2 reads as their authors mean them. */
   private static final Pattern KNOWN_ESCAPE =
       Pattern.compile("\\\\(?:[dDsSwWbBnrtAz]|x\\p{XDigit}{2}|[xpP]\\{\\^?\\w{1,40}\\})");
 
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]{1,9}:\\]");
+  private static final Pattern COLLATING_ELEMENT = Pattern.compile("\\[([.=])(.)\\1\\]");
   private static final Pattern BSD_WORD_BOUNDARY = Pattern.compile("\\[\\[:[<>]:\\]\\]");
 
   /**
@@ -187,6 +188,11 @@ final class RegexTranslator {
       size++;
       if (named.isPresent()) {
         out.append(named.get().group());
+        continue;
+      }
+      Optional<MatchResult> element = c == '[' ? take(COLLATING_ELEMENT) : Optional.empty();
+      if (element.isPresent()) {
+        out.append("\\x{%x}".formatted(element.get().group(2).codePointAt(0)));
         continue;
       }
       if (c == '[' || (c == '\\' && !hasEscapesInBrackets)) {

@@ -11,9 +11,12 @@ import dev.staffetta.sieve.SieveAction.Reject;
 import dev.staffetta.smtp.grammar.SmtpPathSyntax;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Compiles the action commands (RFC 5228 4), and the commands that prepare actions. */
 final class SieveActionCommands {
+  private static final Pattern TRAILING_COMMENT = Pattern.compile("\\([^()]*+\\) *+$");
+
   private SieveActionCommands() {}
 
   /** The meaning of a command; empty: there is none of that name. */
@@ -97,7 +100,8 @@ final class SieveActionCommands {
   }
 
   /** An address, or a name and an address in angles (RFC 5228 2.4.2.3), and nothing like it. */
-  static Optional<MailAddress> address(String written) {
+  static Optional<MailAddress> address(String text) {
+    String written = TRAILING_COMMENT.matcher(text).replaceFirst("");
     List<HeaderAddress> addresses = AddressParser.parse(written, 2);
     boolean hasAngles = written.strip().endsWith(">");
     if (addresses.size() != 1

@@ -22,7 +22,9 @@ enum SieveComparator {
 
   /** The one that a script names. */
   static Optional<SieveComparator> named(String comparator) {
-    return Arrays.stream(values()).filter(c -> c.comparator.equals(comparator)).findFirst();
+    return Arrays.stream(values())
+        .filter(c -> c.comparator.equalsIgnoreCase(comparator))
+        .findFirst();
   }
 
   String comparator() {

@@ -10,6 +10,9 @@ import java.util.Locale;
 final class SieveLexer {
   private static final String SEPARATORS = "()[]{},;";
 
+  /** Times G, it still fits a long. */
+  private static final long MAX_NUMBER = (1L << 33) - 1;
+
   private final String script;
   private int position;
 
@@ -107,7 +110,7 @@ final class SieveLexer {
     long value = 0;
     while (isDigit(peek())) {
       value = value * 10 + script.charAt(position++) - '0';
-      if (value > Integer.MAX_VALUE) {
+      if (value > MAX_NUMBER) {
         throw tooLarge(at);
       }
     }
@@ -123,7 +126,7 @@ final class SieveLexer {
   }
 
   private static SieveSyntaxException tooLarge(int at) {
-    return new SieveSyntaxException(at, "the number is larger than " + Integer.MAX_VALUE);
+    return new SieveSyntaxException(at, "the number is larger than " + MAX_NUMBER);
   }
 
   /** A backslash takes the meaning from the next character, whatever it is (RFC 5228 2.4.2). */
