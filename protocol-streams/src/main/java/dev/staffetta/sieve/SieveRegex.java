@@ -22,6 +22,9 @@ record SieveRegex(Pattern pattern, int size) {
   /** This many characters of ranges cost as much to compile as an expression of size 1. */
   private static final int FOLDED_PER_SIZE = 100;
 
+  /** A shorter text is matched at once. */
+  private static final int MIN_PREFILTERED_LENGTH = 4096;
+
   /**
    * Compiles an expression. A backslash in brackets escapes, as most authors intend; if the
    * expression is invalid that way, it is a literal backslash, as POSIX has it.
@@ -89,6 +92,9 @@ record SieveRegex(Pattern pattern, int size) {
   Optional<List<String>> match(String octets, boolean withGroups, SieveExecution run)
       throws SieveRuntimeException {
     run.chargeOctets(1 + octets.length() / WildcardPattern.OCTETS_PER_SEARCH_STEP);
+    if (octets.length() >= MIN_PREFILTERED_LENGTH && !hasRequiredLiteral(octets, run)) {
+      return Optional.empty();
+    }
     return run.regexTimer()
         .measure(
             OctetStrings.text(octets),
@@ -106,5 +112,21 @@ record SieveRegex(Pattern pattern, int size) {
               }
               return Optional.of(found);
             });
+  }
+
+  private boolean hasRequiredLiteral(String octets, SieveExecution run)
+      throws SieveRuntimeException {
+    List<String> literals =
+        run.regexTimer().measure("", unused -> RegexLiterals.of(pattern.pattern()));
+    if (literals.isEmpty()) {
+      return true;
+    }
+    String upperCase = run.matchCache().fold(octets, SieveComparator.ASCII_CASEMAP, run).text();
+    for (String literal : literals) {
+      if (run.regexTimer().measure(upperCase, text -> text.toString().contains(literal))) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -163,7 +163,7 @@ class HostileScriptTest {
     CompiledSieveScript large =
         CompiledSieveScript.compile(
             "require \"regex\";"
-                + "if header :regex \"subject\" \"(a?){900}b\" { discard; }".repeat(40));
+                + "if header :regex \"subject\" \"(a?){900}[b]\" { discard; }".repeat(40));
     assertThat(
             large
                 .run(FakeSieveMessage.of(("Subject: " + "a".repeat(60_000) + "\n").repeat(8)))

@@ -101,9 +101,16 @@ class SieveProgramTest {
                         + "\") { discard; }")
             .collect(Collectors.joining());
 
+    String words =
+        IntStream.range(0, 45)
+            .mapToObj(i -> (char) ('a' + i % 26) + "prize" + i)
+            .collect(Collectors.joining("|"));
+    String wordLists = ("if body :regex \"(" + words + ")\" { discard; }").repeat(20);
+
     assertThat(
             run(
-                rules
+                wordLists
+                    + rules
                     + "if allof (address :regex \"from\" \"@("
                     + senders
                     + ")$\", body :regex \"the (end|[0-9]{1,200}x{1,200})\") { fileinto \"Found\"; }"))
