@@ -21,7 +21,9 @@ public record StoreSettings(
     LevelDb levelDb,
     Contents contents,
     Disk disk,
-    Transfers transfers) {
+    Transfers transfers,
+    Volumes volumes,
+    Scrub scrub) {
   public StoreSettings {
     require(partitions >= 1 && partitions <= 256, "partitions", "1 to 256", partitions);
     require(queueBytes >= MEBIBYTE, "queue-bytes", "at least 1M", queueBytes);
@@ -156,6 +158,42 @@ public record StoreSettings(
     }
   }
 
+  /**
+   * Section {@code volumes}: the files that hold message bodies.
+   *
+   * @param sizeBytes at which a volume is full
+   * @param compactAbove the fraction of garbage at which a volume is compacted
+   * @param eraseWithin after which a volume with any garbage is compacted
+   */
+  public record Volumes(long sizeBytes, double compactAbove, Duration eraseWithin) {
+    public Volumes {
+      require(
+          sizeBytes >= MEBIBYTE && sizeBytes <= 1024 * MEBIBYTE,
+          "volumes.size-bytes",
+          "1M to 1G",
+          sizeBytes);
+      require(
+          compactAbove >= 0.01 && compactAbove <= 1,
+          "volumes.compact-above",
+          "0.01 to 1",
+          compactAbove);
+      require(!eraseWithin.isNegative(), "volumes.erase-within", "0s or more", eraseWithin);
+    }
+  }
+
+  /**
+   * Section {@code scrub}: background verification.
+   *
+   * @param interval between two verifications of a partition; zero: none are scheduled
+   * @param bytesPerSecond that a node reads for scheduled ones
+   */
+  public record Scrub(Duration interval, long bytesPerSecond) {
+    public Scrub {
+      require(!interval.isNegative(), "scrub.interval", "0s or more", interval);
+      require(bytesPerSecond >= MEBIBYTE, "scrub.bytes-per-second", "at least 1M", bytesPerSecond);
+    }
+  }
+
   /** Reads the section. */
   public static StoreSettings from(Config section) {
     Config raft = section.getConfig("raft");
@@ -163,6 +201,8 @@ public record StoreSettings(
     Config contents = section.getConfig("contents");
     Config disk = section.getConfig("disk");
     Config transfers = section.getConfig("transfers");
+    Config volumes = section.getConfig("volumes");
+    Config scrub = section.getConfig("scrub");
     return new StoreSettings(
         section.getInt("partitions"),
         section.getString("cluster"),
@@ -193,6 +233,11 @@ public record StoreSettings(
         new Transfers(
             transfers.getBytes("bytes-per-second"),
             transfers.getInt("max-concurrent"),
-            transfers.getDouble("free-space-factor")));
+            transfers.getDouble("free-space-factor")),
+        new Volumes(
+            volumes.getBytes("size-bytes"),
+            volumes.getDouble("compact-above"),
+            volumes.getDuration("erase-within")),
+        new Scrub(scrub.getDuration("interval"), scrub.getBytes("bytes-per-second")));
   }
 }

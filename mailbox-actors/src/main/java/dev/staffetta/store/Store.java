@@ -33,6 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -55,7 +56,9 @@ public final class Store implements AutoCloseable {
   private static final Duration ADAPTIVE_RATE_INTERVAL = Duration.ofMillis(250);
   private static final Duration DISK_USAGE_INTERVAL = Duration.ofSeconds(10);
 
+  private final Path directory;
   private final StoreIdentity identity;
+  private final AtomicBoolean usesVolumes;
   private final long recoveryEpoch;
   private final StoreListener listener;
   private final List<Partition> partitions;
@@ -68,7 +71,13 @@ public final class Store implements AutoCloseable {
   /** Why it takes no more writes; empty: it does. */
   private final AtomicReference<String> failure = new AtomicReference<>("");
 
-  private Store(StoreBuilder setup, StoreIdentity identity, ReplicaManager replicas) {
+  private Store(
+      StoreBuilder setup,
+      StoreIdentity identity,
+      AtomicBoolean usesVolumes,
+      ReplicaManager replicas) {
+    this.directory = setup.directory();
+    this.usesVolumes = usesVolumes;
     this.identity = identity;
     this.recoveryEpoch = ClusterLineage.of(identity.cluster()).epoch();
     this.listener = setup.listener();
@@ -126,9 +135,10 @@ public final class Store implements AutoCloseable {
       SingleNodeRecovery.finish(directory);
       StoreIdentity identity =
           StoreIdentity.of(directory, setup.cluster(), setup.node(), settings.partitions());
-      ReplicaManager replicas = ReplicaManager.open(setup.replicas(), identity);
+      AtomicBoolean usesVolumes = new AtomicBoolean(identity.usesVolumes());
+      ReplicaManager replicas = ReplicaManager.open(setup.replicas(), identity, usesVolumes::get);
       try {
-        return new Store(setup, identity, replicas);
+        return new Store(setup, identity, usesVolumes, replicas);
       } catch (RuntimeException | Error e) {
         replicas.close();
         throw e;
@@ -154,6 +164,37 @@ public final class Store implements AutoCloseable {
    */
   public String directoryId() {
     return identity.directory();
+  }
+
+  /** Whether message bodies go to volumes; in a directory of an earlier release, not at first. */
+  public boolean usesVolumes() {
+    return usesVolumes.get();
+  }
+
+  /**
+   * Has message bodies go to volumes from now on, and moves the existing ones there in the
+   * background. Earlier releases cannot open the directory afterwards. Blocks.
+   */
+  public synchronized void enableVolumes() throws IOException {
+    if (!usesVolumes.get()) {
+      identity.markUsesVolumes(directory);
+      usesVolumes.set(true);
+    }
+  }
+
+  /**
+   * Has every replica of a partition verify its data, from any node.
+   *
+   * @return the round; a replica has finished when {@link PartitionStatus.Verification#round} is at
+   *     least that
+   */
+  public CompletionStage<Long> requestVerification(int partition) {
+    return partitions.get(partition).requestVerification();
+  }
+
+  /** The bytes that this node has fetched for replicas that could not catch up from the log. */
+  public long transferredBytes() {
+    return replicas.transferredBytes();
   }
 
   /** Where this node's peers reach it; port 0: nowhere, it can have none. */

@@ -55,7 +55,8 @@ class NodeReportTrackerTest {
             0,
             0,
             0,
-            0);
+            0,
+            Optional.empty());
     reports.recordReport(
         new NodeStatusReport(
             peer,

@@ -3,13 +3,14 @@ package dev.staffetta.store;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
-import dev.staffetta.store.level.LevelDbBatch;
-import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.replica.Partition;
 import dev.staffetta.store.replica.ReplicaTestAccess;
+import dev.staffetta.store.volume.ReplicaChanges;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,10 +80,19 @@ public final class TestStores {
 
   /** Takes a key's value away from a store's own replica only, which must be idle. */
   public static void loseHere(Store store, byte[] key) {
-    LevelDbStore level = ReplicaTestAccess.stateMachine(store, 0).level();
-    LevelDbBatch changes = level.newChanges();
+    ReplicaStore replica = ReplicaTestAccess.stateMachine(store, 0).store();
+    ReplicaChanges changes = replica.newChanges();
     changes.delete(key);
-    level.apply(level.applied().orElseThrow(), changes);
+    replica.apply(replica.applied().orElseThrow(), changes);
+  }
+
+  /** Waits until a store's replica of partition 0 has finished a round of verification. */
+  public static PartitionStatus.Verification awaitVerified(Store store, long round) {
+    return StoreCluster.soon()
+        .until(
+            () -> store.status().get(0).verification(),
+            found -> found.filter(v -> v.round() >= round).isPresent())
+        .orElseThrow();
   }
 
   /** A partition as a store's node has it. */

@@ -61,6 +61,7 @@ class TornLogTest {
     byte[] file = Files.readAllBytes(log.path());
     int end = log.scan().end();
     byte[] torn = tear.behind(lastEntry(log, file));
+    file = Arrays.copyOf(file, Math.max(file.length, end + torn.length + 4096));
     System.arraycopy(torn, 0, file, end, torn.length);
     Files.write(log.path(), file);
     assertThat(log.scan().isClean()).isFalse();

@@ -5,7 +5,6 @@ import static dev.staffetta.store.TestStores.bytes;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.WriteBatch;
-import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ final class TransferBenchmark {
       print(
           "rejoining:      %s, whole again after %d s",
           percentiles(during), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin));
-      print("disk of the replica: %d MB", ReplicaTestAccess.directory(wiped, 0).bytes() >> 20);
+      print("disk of the replica: %d MB", wiped.status().get(0).diskBytes() >> 20);
     }
     try (var files = Files.list(directory)) {
       print("%d nodes", files.count());

@@ -100,6 +100,8 @@ record NodeBackend(Store store, MailSystem mail) {
     ContentSweeper sweeper =
         ContentSweeper.start(store, settings.store().contents(), Clock.systemUTC());
     steps.addClosing("sweep of contents", sweeper::close);
+    steps.addClosing(
+        "store format upgrade", StoreFormatUpgrade.start(system, store, readers(system))::cancel);
     MailSystem mail = startMail(settings, directory, system, store, steps, metering);
     entry.watch(
         leader,

@@ -115,7 +115,8 @@ class ClusterOverviewTest {
         0,
         0,
         0,
-        0);
+        0,
+        Optional.empty());
   }
 
   private static NodeMember member(String node, int leads, long bytesOfEach) {
@@ -164,7 +165,8 @@ class ClusterOverviewTest {
         0,
         0,
         0,
-        0);
+        0,
+        Optional.empty());
   }
 
   private static NodeRecord record(String node, DesiredNodeState state) {

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param batches of writes in these entries
  * @param bytes in these entries
  * @param queuedBytes of writes that wait
+ * @param verification empty: there is no replica, or its release does not verify
  */
 public record PartitionStatus(
     int partition,
@@ -38,7 +39,8 @@ public record PartitionStatus(
     long entries,
     long batches,
     long bytes,
-    long queuedBytes) {
+    long queuedBytes,
+    Optional<Verification> verification) {
   /**
    * How far a follower is.
    *
@@ -56,6 +58,26 @@ public record PartitionStatus(
    * @param ofBytes in all; 0: not known yet
    */
   public record Transfer(long bytes, long ofBytes) {}
+
+  /**
+   * What the scrubber has found.
+   *
+   * @param round of the last verification that finished; 0: none has
+   * @param finishedAtMillis when that was
+   * @param isRunning whether a later one is in progress
+   * @param isCompared whether the last one could compare the data with another replica's
+   * @param differs whether it differed, and no majority confirmed this replica
+   * @param repairedChunks replaced by another replica's copy, in the life of this one
+   * @param damagedChunks that no other replica could supply so far
+   */
+  public record Verification(
+      long round,
+      long finishedAtMillis,
+      boolean isRunning,
+      boolean isCompared,
+      boolean differs,
+      long repairedChunks,
+      long damagedChunks) {}
 
   public PartitionStatus {
     peers = List.copyOf(peers);

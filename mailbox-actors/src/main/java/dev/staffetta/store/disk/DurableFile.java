@@ -29,7 +29,7 @@ public final class DurableFile {
   }
 
   /** Brings to the disk which files a directory has, and their names. */
-  static void forceDirectory(Path directory) throws IOException {
+  public static void forceDirectory(Path directory) throws IOException {
     force(directory, StandardOpenOption.READ);
   }
 

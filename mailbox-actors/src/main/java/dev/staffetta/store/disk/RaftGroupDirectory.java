@@ -218,17 +218,6 @@ public record RaftGroupDirectory(Path root, String partition) {
     return Optional.of(place);
   }
 
-  /** The size of its files. */
-  public long bytes() {
-    try (Stream<Path> files = Files.walk(root)) {
-      return files.mapToLong(file -> file.toFile().length()).sum();
-    } catch (IOException | java.io.UncheckedIOException e) {
-      // Files come and go while it is looked at.
-      log.debug("Cannot measure the size of {}", root, e);
-      return 0;
-    }
-  }
-
   private Path damage() {
     return root.resolve("damaged");
   }

@@ -1,9 +1,11 @@
 package dev.staffetta.store.disk;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
  * level.new       being received; worthless once the process ends
  * level.received  complete and synced; replaces level at the next opportunity
  * level.old       replaced; being deleted
+ * level.scratch   indexes the volumes while a damaged level is being replaced
+ * volumes         the chunks of contents, shared by all of the above
  * </pre>
  *
  * <p>A directory gets its name by an atomic rename, so wherever the process crashes, the next start
@@ -30,6 +34,19 @@ public record ReplicaDirectory(Path root) {
     return root.resolve("level.new");
   }
 
+  public Path scratch() {
+    return root.resolve("level.scratch");
+  }
+
+  public Path volumes() {
+    return root.resolve("volumes");
+  }
+
+  /** Beside the group's directory, so that it outlasts its removal. */
+  private Path salvaged() {
+    return root.resolveSibling(root.getFileName() + ".volumes");
+  }
+
   private Path received() {
     return root.resolve("level.received");
   }
@@ -41,7 +58,38 @@ public record ReplicaDirectory(Path root) {
   /** Brings what a crash left into order. No LevelDB may be open. */
   public void recover() throws IOException {
     delete(incoming());
+    delete(scratch());
     installReceived();
+    if (Files.isDirectory(salvaged()) && !Files.exists(level()) && !Files.exists(volumes())) {
+      Files.move(salvaged(), volumes(), StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.forceDirectory(root);
+    }
+    delete(salvaged());
+  }
+
+  /**
+   * Keeps the volumes of a replica that is about to be removed, for the one that replaces it. The
+   * replica may still run.
+   */
+  public void salvageVolumes() throws IOException {
+    if (!Files.isDirectory(volumes())) {
+      return;
+    }
+    delete(salvaged());
+    Files.createDirectory(salvaged());
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(volumes())) {
+      for (Path file : files) {
+        Files.createLink(salvaged().resolve(file.getFileName()), file);
+      }
+    }
+  }
+
+  /** Deletes volumes that were salvaged before a time, and that no replica has taken. */
+  public void expireSalvagedVolumes(Instant before) throws IOException {
+    if (Files.isDirectory(salvaged())
+        && Files.getLastModifiedTime(salvaged()).toInstant().isBefore(before)) {
+      delete(salvaged());
+    }
   }
 
   /** Whether a replica came whole and waits for its place. */
@@ -54,6 +102,15 @@ public record ReplicaDirectory(Path root) {
     delete(received());
     Files.move(incoming(), received(), StandardCopyOption.ATOMIC_MOVE);
     DurableFile.forceDirectory(root);
+  }
+
+  /** Takes back {@link #commitIncoming}. */
+  public void uncommitReceived() throws IOException {
+    if (hasReceived()) {
+      delete(incoming());
+      Files.move(received(), incoming(), StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.forceDirectory(root);
+    }
   }
 
   /** Puts what was received into its place, if something was. No LevelDB may be open. */

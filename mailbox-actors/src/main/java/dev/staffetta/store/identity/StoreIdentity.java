@@ -14,17 +14,21 @@ import org.apache.ratis.protocol.RaftGroupId;
 
 /**
  * Whose data a directory holds. Written when the directory is created, and changed only by
- * single-node recovery.
+ * single-node recovery and a format upgrade.
  *
  * @param cluster names the cluster, and its {@link ClusterLineage}
  * @param node names this node in it
  * @param partitions how many the cluster has
  * @param directory names the directory itself, so that another one of the same node is known for
  *     it; empty: an earlier version made it
+ * @param usesVolumes message bodies are in volumes (format 2), which releases that know only format
+ *     1 refuse to open
  */
-public record StoreIdentity(String cluster, String node, int partitions, String directory) {
+public record StoreIdentity(
+    String cluster, String node, int partitions, String directory, boolean usesVolumes) {
   private static final String FILE = "identity";
-  private static final String FORMAT = "1";
+  private static final String FORMAT_WITHOUT_VOLUMES = "1";
+  private static final String FORMAT = "2";
 
   /**
    * Reads a directory's identity, or gives it one, and refuses one that is not what is wanted.
@@ -40,7 +44,8 @@ public record StoreIdentity(String cluster, String node, int partitions, String 
               cluster.isEmpty() ? UUID.randomUUID().toString() : cluster,
               node,
               partitions,
-              UUID.randomUUID().toString());
+              UUID.randomUUID().toString(),
+              true);
       fresh.write(file);
       return fresh;
     }
@@ -82,7 +87,12 @@ public record StoreIdentity(String cluster, String node, int partitions, String 
 
   /** The same node's in another cluster. */
   StoreIdentity in(String other) {
-    return new StoreIdentity(other, node, partitions, directory);
+    return new StoreIdentity(other, node, partitions, directory, usesVolumes);
+  }
+
+  /** Durably marks a store's directory as one that has volumes. */
+  public void markUsesVolumes(Path store) throws IOException {
+    new StoreIdentity(cluster, node, partitions, directory, true).writeTo(store);
   }
 
   private static StoreIdentity read(Path file) throws IOException {
@@ -90,16 +100,18 @@ public record StoreIdentity(String cluster, String node, int partitions, String 
     try (Reader reader = Files.newBufferedReader(file)) {
       lines.load(reader);
     }
-    if (!FORMAT.equals(lines.getProperty("format"))) {
+    String format = lines.getProperty("format");
+    if (!FORMAT.equals(format) && !FORMAT_WITHOUT_VOLUMES.equals(format)) {
       throw new StoreException(
-          file + " has format " + lines.getProperty("format") + ", this version knows " + FORMAT);
+          file + " has format " + format + ", this version knows those up to " + FORMAT);
     }
     try {
       return new StoreIdentity(
           lines.getProperty("cluster", ""),
           lines.getProperty("node", ""),
           Integer.parseInt(lines.getProperty("partitions", "")),
-          lines.getProperty("directory", ""));
+          lines.getProperty("directory", ""),
+          FORMAT.equals(format));
     } catch (NumberFormatException e) {
       throw new StoreException(file + " does not say how many partitions there are", e);
     }
@@ -112,7 +124,7 @@ public record StoreIdentity(String cluster, String node, int partitions, String 
 
   private void write(Path file) throws IOException {
     Properties lines = new Properties();
-    lines.setProperty("format", FORMAT);
+    lines.setProperty("format", usesVolumes ? FORMAT : FORMAT_WITHOUT_VOLUMES);
     lines.setProperty("cluster", cluster);
     lines.setProperty("node", node);
     lines.setProperty("partitions", Integer.toString(partitions));

@@ -1,6 +1,7 @@
 package dev.staffetta.store.keys;
 
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Keys from one (inclusive) to another (exclusive), in the order of their bytes as unsigned
@@ -33,6 +34,15 @@ public final class KeyRange {
   /** The rest of this range behind {@code key}. */
   public KeyRange after(byte[] key) {
     return new KeyRange(Arrays.copyOf(key, key.length + 1), to);
+  }
+
+  /** The keys that are in both ranges; empty if there are none. */
+  public Optional<KeyRange> intersect(KeyRange other) {
+    byte[] first = Arrays.compareUnsigned(from, other.from) >= 0 ? from : other.from;
+    byte[] end = Arrays.compareUnsigned(to, other.to) <= 0 ? to : other.to;
+    return Arrays.compareUnsigned(first, end) < 0
+        ? Optional.of(new KeyRange(first, end))
+        : Optional.empty();
   }
 
   /** The first key that belongs to it. */

@@ -12,6 +12,9 @@ import java.time.Instant;
  * <pre>
  * 00                                                    index and term of the last entry applied
  * 01  batch id (16)  piece (4)                          a piece of a batch too large for one entry
+ * 02                                                    of this replica alone, and hidden from readers
+ *                                                       (dev.staffetta.store.volume)
+ * 03                                                    the last request to verify the replicas
  * 10  persistence id 0  sequence number (8)             an event
  * 11  persistence id 0                                  highest sequence number, deleted up to
  * 20  persistence id 0  sequence number (8)             root of a snapshot
@@ -43,6 +46,8 @@ import java.time.Instant;
 public final class StoreKeys {
   private static final byte APPLIED = 0x00;
   private static final byte STAGED = 0x01;
+  private static final byte LOCAL = 0x02;
+  private static final byte VERIFICATION_REQUEST = 0x03;
   private static final byte EVENT = 0x10;
   private static final byte HIGHEST = 0x11;
   private static final byte SNAPSHOT = 0x20;
@@ -83,6 +88,21 @@ public final class StoreKeys {
   /** A key that never has a value. */
   public static byte[] unused() {
     return new byte[] {APPLIED, 0};
+  }
+
+  /** All keys. */
+  public static KeyRange all() {
+    return new KeyRange(new byte[0], new byte[] {(byte) 0xFF});
+  }
+
+  /** The keys that a replica keeps for itself; they differ between replicas. */
+  public static KeyRange local() {
+    return KeyRange.beginningWith(new byte[] {LOCAL});
+  }
+
+  /** Writing this key has every replica verify its data as of that log entry. */
+  public static byte[] verificationRequest() {
+    return new byte[] {VERIFICATION_REQUEST};
   }
 
   /** A piece of a staged batch, from 0. */
@@ -163,6 +183,16 @@ public final class StoreKeys {
   /** A chunk of a content, from 0. */
   public static byte[] chunk(ContentId content, int number) {
     return content(CHUNK, content, Integer.BYTES).putInt(number).array();
+  }
+
+  /** Whether a key is one that {@link #chunk} gives. */
+  public static boolean isChunk(byte[] key) {
+    return key.length == 1 + CONTENT_ID_BYTES + Integer.BYTES && key[0] == CHUNK;
+  }
+
+  /** The chunks of all contents. */
+  public static KeyRange chunks() {
+    return KeyRange.beginningWith(new byte[] {CHUNK});
   }
 
   /** All chunks of a content. */

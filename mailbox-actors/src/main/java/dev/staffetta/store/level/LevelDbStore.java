@@ -57,6 +57,11 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       int maxOpenFiles,
       boolean compression) {}
 
+  /** Makes durable what the pairs refer to outside LevelDB. */
+  public interface SyncHook {
+    void run() throws IOException;
+  }
+
   private static final Logger log = LoggerFactory.getLogger(LevelDbStore.class);
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
@@ -78,6 +83,9 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   private final LogRotationDetector rotation;
 
   private boolean synced = true;
+  private boolean syncsEveryWrite;
+  private boolean syncsNextWrite;
+  private SyncHook beforeSync = () -> {};
 
   private LevelDbStore(Path directory, DB db, long writeBufferBytes, Consumer<String> onDamage)
       throws IOException {
@@ -160,10 +168,36 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
 
   @Override
   public KeyValueScan scan(KeyRange range) {
+    return scan(range, new ReadOptions());
+  }
+
+  /** A consistent view of the present state, which must be closed. */
+  public LevelDbSnapshot snapshot() {
+    gate.enter();
+    try {
+      return new LevelDbSnapshot(this, db.getSnapshot(), gate);
+    } catch (RuntimeException | Error e) {
+      gate.leave();
+      throw e;
+    }
+  }
+
+  Optional<byte[]> get(byte[] key, ReadOptions options) {
+    gate.enter();
+    try {
+      return Optional.ofNullable(db.get(key, options.verifyChecksums(true)));
+    } catch (RuntimeException e) {
+      throw judged(e);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  KeyValueScan scan(KeyRange range, ReadOptions options) {
     gate.enter();
     DBIterator iterator;
     try {
-      iterator = db.iterator(new ReadOptions().fillCache(false).verifyChecksums(true));
+      iterator = db.iterator(options.fillCache(false).verifyChecksums(true));
     } catch (RuntimeException | Error e) {
       gate.leave();
       throw e;
@@ -191,9 +225,20 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     }
   }
 
+  /** About how many bytes are not in tables yet. */
+  public synchronized long bufferedBytes() {
+    return memory.bytes();
+  }
+
   /** The last entry applied; empty: none yet. */
   public Optional<TermIndex> applied() {
-    return get(StoreKeys.applied())
+    return applied(this);
+  }
+
+  /** The same for a snapshot. */
+  public static Optional<TermIndex> applied(ReplicaReader pairs) {
+    return pairs
+        .get(StoreKeys.applied())
         .map(ByteBuffer::wrap)
         .map(value -> TermIndex.valueOf(value.getLong(), value.getLong()));
   }
@@ -214,9 +259,18 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     write(changes, false);
   }
 
+  /** Sets what runs before each synced write, and so before any pair can get into a table. */
+  public synchronized void beforeSync(SyncHook hook) {
+    beforeSync = hook;
+  }
+
   /** Makes all writes so far durable. */
   public void sync() throws IOException {
-    LevelDbBatch changes = newChanges();
+    sync(newChanges());
+  }
+
+  /** Writes changes, and makes them and all earlier writes durable. */
+  public void sync(LevelDbBatch changes) throws IOException {
     // The Java port ignores an empty batch.
     changes.delete(StoreKeys.unused());
     write(changes, true);
@@ -252,7 +306,11 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       throws IOException {
     ImmutableIntArray sizes = changes.sizes();
     memory.add(sizes);
-    synced = mustSync || memory.bytes() > writeBufferBytes;
+    synced = mustSync || syncsEveryWrite || syncsNextWrite || memory.bytes() > writeBufferBytes;
+    syncsNextWrite = false;
+    if (synced) {
+      beforeSync.run();
+    }
     counters.write(
         changes.counters(), () -> db.write(changes.batch(), new WriteOptions().sync(synced)));
     rotation.countWrite();
@@ -260,6 +318,35 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
       memory.clear();
       memory.add(sizes);
     }
+  }
+
+  /** Frees the space of deleted pairs in a range. Blocks until that is done; one at a time. */
+  public void compact(KeyRange range) throws IOException {
+    gate.enter();
+    try {
+      // LevelDB begins a new log for it, at a moment of its own choosing.
+      setSyncsEveryWrite(true);
+      sync();
+      db.compactRange(range.from(), range.to());
+    } catch (UnsupportedOperationException e) {
+      log.debug("{}: the Java port frees the space during its regular compactions", directory, e);
+    } catch (RuntimeException e) {
+      throw judged(e);
+    } finally {
+      setSyncsEveryWrite(false);
+      gate.leave();
+    }
+  }
+
+  private synchronized void setSyncsEveryWrite(boolean isOn) {
+    syncsEveryWrite = isOn;
+    syncsNextWrite = true;
+  }
+
+  /** Fails with {@link ClosedReplicaException} once it is being closed. */
+  public void requireOpen() {
+    gate.enter();
+    gate.leave();
   }
 
   /** Whether the current log is wholly on the disk. */

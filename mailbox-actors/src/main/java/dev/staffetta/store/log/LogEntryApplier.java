@@ -8,8 +8,6 @@ import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.level.LevelDbBatch;
-import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.Answer;
 import dev.staffetta.store.proto.Answers;
 import dev.staffetta.store.proto.Batch;
@@ -17,6 +15,8 @@ import dev.staffetta.store.proto.Change;
 import dev.staffetta.store.proto.LogEntry;
 import dev.staffetta.store.proto.Requirement;
 import dev.staffetta.store.proto.Staged;
+import dev.staffetta.store.volume.ReplicaChanges;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,23 +38,26 @@ final class LogEntryApplier {
   /** The format of {@link LogEntry} that this code writes; it reads all up to this one. */
   static final int FORMAT = 2;
 
-  private final LevelDbStore level;
-  private final LevelDbBatch changes;
+  private final ReplicaStore store;
+  private final ReplicaChanges changes;
 
   /** What earlier batches of the entry changed: not yet in LevelDB. Empty: deleted. */
   private final TreeMap<byte[], Optional<byte[]>> pending = new TreeMap<>(Arrays::compareUnsigned);
 
-  private LogEntryApplier(LevelDbStore level) {
-    this.level = level;
-    this.changes = level.newChanges();
+  private LogEntryApplier(ReplicaStore store) {
+    this.store = store;
+    this.changes = store.newChanges();
   }
 
   /**
    * Applies an entry.
    *
    * @param data a {@link LogEntry}
+   * @param onVerificationRequest runs afterwards if the entry wrote one
    */
-  static Answers apply(LevelDbStore level, TermIndex position, ByteBuffer data) throws IOException {
+  static Answers apply(
+      ReplicaStore store, TermIndex position, ByteBuffer data, Runnable onVerificationRequest)
+      throws IOException {
     LogEntry entry = LogEntry.parseFrom(aliasing(CodedInputStream.newInstance(data)));
     if (entry.getFormat() < 1 || entry.getFormat() > FORMAT) {
       throw new StoreException(
@@ -65,13 +68,16 @@ final class LogEntryApplier {
               + ", this version of Staffetta knows those up to "
               + FORMAT);
     }
-    LogEntryApplier applier = new LogEntryApplier(level);
+    LogEntryApplier applier = new LogEntryApplier(store);
     Answers.Builder answers = Answers.newBuilder();
     int last = entry.getBatchesCount() - 1;
     for (int i = 0; i <= last; i++) {
       answers.addAnswers(applier.apply(entry.getBatches(i), i < last));
     }
-    level.apply(position, applier.changes);
+    store.apply(position, applier.changes);
+    if (applier.changes.requestsVerification()) {
+      onVerificationRequest.run();
+    }
     return answers.build();
   }
 
@@ -153,14 +159,14 @@ final class LogEntryApplier {
 
   private Optional<byte[]> get(byte[] key) {
     Optional<byte[]> changed = pending.get(key);
-    return changed != null ? changed : level.get(key);
+    return changed != null ? changed : store.get(key);
   }
 
   private boolean noneIn(KeyRange range) {
     if (pending.subMap(range.from(), range.to()).values().stream().anyMatch(Optional::isPresent)) {
       return false;
     }
-    try (KeyValueScan scan = level.scan(range)) {
+    try (KeyValueScan scan = store.scan(range)) {
       while (scan.hasNext()) {
         if (!pending.containsKey(scan.next().key())) {
           return false;

@@ -1,5 +1,6 @@
 package dev.staffetta.store.log;
 
+import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.DamagedReplicaException;
@@ -9,13 +10,14 @@ import dev.staffetta.store.disk.RaftLogTailRepair;
 import dev.staffetta.store.disk.RaftMetadata;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.level.ClosedReplicaException;
-import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.level.OpenLevelDbTracker;
 import dev.staffetta.store.proto.Answers;
 import dev.staffetta.store.proto.LogEntry;
+import dev.staffetta.store.snapshot.ReplicaPeers;
 import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotSource;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.NoSuchFileException;
@@ -32,6 +34,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -68,6 +71,9 @@ public final class PartitionStateMachine extends BaseStateMachine {
     /** Another replica leads, or none that is known. */
     void onFollower(Optional<String> leader);
 
+    /** The replicas on other nodes. */
+    List<RaftPeer> otherPeers();
+
     /** Whether there is room on the disk for more than what makes room. */
     boolean hasRoom();
 
@@ -83,7 +89,8 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   /** What the replicas of a node have in common. */
   public record Setup(
-      LevelDbStore.OpenOptions shape,
+      ReplicaStore.Options options,
+      StoreSettings.Volumes volumes,
       OpenLevelDbTracker levels,
       Executor readers,
       SnapshotTransferManager transfers) {}
@@ -96,7 +103,8 @@ public final class PartitionStateMachine extends BaseStateMachine {
   /** How long a replica that came may wait until Ratis puts it into its place. */
   private static final long INSTALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  private final LevelDbStore.OpenOptions shape;
+  private final ReplicaStore.Options options;
+  private final StoreSettings.Volumes volumes;
   private final OpenLevelDbTracker levels;
   private final Executor readers;
   private final SnapshotTransferManager transfers;
@@ -106,7 +114,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
   private final Object installLock = new Object();
 
   /** Set once in initialize, before any other call, and again by a reinitialize. */
-  private volatile LevelDbStore level;
+  private volatile Optional<OpenReplica> opened = Optional.empty();
 
   private volatile ReplicaDirectory directory;
 
@@ -123,7 +131,8 @@ public final class PartitionStateMachine extends BaseStateMachine {
   private volatile Optional<Long> receivedNanos = Optional.empty();
 
   public PartitionStateMachine(Setup setup, Listener listener) {
-    this.shape = setup.shape();
+    this.options = setup.options();
+    this.volumes = setup.volumes();
     this.levels = setup.levels();
     this.readers = setup.readers();
     this.transfers = setup.transfers();
@@ -131,12 +140,17 @@ public final class PartitionStateMachine extends BaseStateMachine {
   }
 
   /** This replica's data; fails while it is not open. */
-  public LevelDbStore level() {
-    LevelDbStore open = level;
-    if (open == null) {
-      throw new ClosedReplicaException("the partition is not open yet");
-    }
-    return open;
+  public ReplicaStore store() {
+    return requireOpened().store();
+  }
+
+  /** This replica's data with its background tasks; empty until it is open. */
+  public Optional<OpenReplica> opened() {
+    return opened;
+  }
+
+  private OpenReplica requireOpened() {
+    return opened.orElseThrow(() -> new ClosedReplicaException("the partition is not open yet"));
   }
 
   @Override
@@ -145,8 +159,14 @@ public final class PartitionStateMachine extends BaseStateMachine {
     super.initialize(server, group, files);
     storage = Optional.of(files);
     directory = new ReplicaDirectory(files.getStorageDir().getRoot().toPath());
-    source = new SnapshotSource(listener.toString(), transfers, this::level);
-    receiver = new SnapshotReceiver(listener.toString(), group, transfers, shape);
+    source =
+        new SnapshotSource(
+            listener.toString(),
+            transfers,
+            this::store,
+            round -> requireOpened().scrubber().digest(round));
+    receiver =
+        new SnapshotReceiver(listener.toString(), group, transfers, options.levelDb(), this::store);
     directory.recover();
     getLifeCycle()
         .startAndTransition(
@@ -158,10 +178,14 @@ public final class PartitionStateMachine extends BaseStateMachine {
   }
 
   private void open() throws IOException {
-    LevelDbStore opened =
-        levels.track(LevelDbStore.open(directory.level(), shape, listener::damaged));
-    level = opened;
-    snapshot = opened.applied();
+    ReplicaPeers peers = new ReplicaPeers(getGroupId(), transfers, listener::otherPeers);
+    ReplicaStore store =
+        ReplicaStore.open(
+            directory.level(), directory.volumes(), options, peers, listener::damaged);
+    levels.track(store.level());
+    opened =
+        Optional.of(OpenReplica.of(listener.toString(), store, volumes, peers, listener::damaged));
+    snapshot = store.applied();
     long next = snapshot.map(TermIndex::getIndex).orElse(-1L) + 1;
     OptionalLong first = directory.firstLogIndex();
     if (first.isPresent() && first.getAsLong() > next) {
@@ -183,7 +207,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     long applied = snapshot.map(TermIndex::getIndex).orElse(-1L);
     if (RaftLogTailRepair.truncateTornTail(files, applied, peers.equals(List.of(node)))) {
       log.warn("{}: LevelDB is ahead of the Raft log, discarding the log", listener);
-      level().sync();
+      store().sync();
       for (RaftLogSegment file : RaftLogSegment.in(files)) {
         file.delete();
       }
@@ -211,7 +235,13 @@ public final class PartitionStateMachine extends BaseStateMachine {
     }
     var data = entry.getStateMachineLogEntry().getLogData();
     try {
-      Answers answers = LogEntryApplier.apply(level(), position, data.asReadOnlyByteBuffer());
+      OpenReplica replica = requireOpened();
+      Answers answers =
+          LogEntryApplier.apply(
+              replica.store(),
+              position,
+              data.asReadOnlyByteBuffer(),
+              replica.scrubber()::onRequestApplied);
       updateLastAppliedTermIndex(position);
       listener.applied(data.size());
       return CompletableFuture.completedFuture(
@@ -226,7 +256,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
   public void notifyTermIndexUpdated(long term, long index) {
     TermIndex position = TermIndex.valueOf(term, index);
     if (index > getLastAppliedTermIndex().getIndex()) {
-      level().apply(position, level().newChanges());
+      store().apply(position, store().newChanges());
       updateLastAppliedTermIndex(position);
     }
   }
@@ -234,7 +264,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
   /** A linearizable query: by the time it is answered, all that was acknowledged is applied. */
   @Override
   public CompletableFuture<Message> query(Message request) {
-    return LeaderReadProtocol.answer(request, level(), readers);
+    return LeaderReadProtocol.answer(request, store(), readers);
   }
 
   /** A {@code SnapshotRequest} of a replica that fetches all that is here. */
@@ -260,6 +290,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
         .thenApply(
             received -> {
               if (received.getIndex() <= getLastAppliedTermIndex().getIndex()) {
+                receiver.discardReceived(directory, received);
                 return null;
               }
               receivedNanos = Optional.of(System.nanoTime());
@@ -306,7 +337,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
     synchronized (installLock) {
       TermIndex applied = getLastAppliedTermIndex();
       if (applied.getIndex() >= 0) {
-        level().sync();
+        store().sync();
         snapshot = Optional.of(applied);
       }
     }
@@ -338,7 +369,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
       getLifeCycle().transition(LifeCycle.State.STARTING);
       source.endAll();
       synchronized (installLock) {
-        level().close();
+        requireOpened().close();
         directory.installReceived();
         receivedNanos = Optional.empty();
         open();
@@ -406,9 +437,9 @@ public final class PartitionStateMachine extends BaseStateMachine {
       receiver.close();
       source.endAll();
     }
-    LevelDbStore open = level;
-    if (open != null) {
-      open.close();
+    Optional<OpenReplica> open = opened;
+    if (open.isPresent()) {
+      open.get().close();
     }
   }
 

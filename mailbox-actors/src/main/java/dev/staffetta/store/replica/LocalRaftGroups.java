@@ -18,8 +18,11 @@ import dev.staffetta.store.log.GroupCommitScheduler;
 import dev.staffetta.store.snapshot.BlockingRaftClient;
 import dev.staffetta.store.snapshot.DiskSpaceReservations;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import dev.staffetta.store.volume.ChunkCompression;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +37,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -59,17 +63,19 @@ record LocalRaftGroups(
     RaftRequestRouter routes,
     SnapshotTransferManager transfers,
     ReplicaRebuilder renewal,
+    ReplicaMaintenance maintenance,
     ExecutorService writing,
     ExecutorService changing,
     ExecutorService truncating,
     ScheduledExecutorService timer) {
   private static final Logger log = LoggerFactory.getLogger(LocalRaftGroups.class);
 
-  static LocalRaftGroups open(ReplicaManager.Setup setup, StoreIdentity identity)
+  static LocalRaftGroups open(
+      ReplicaManager.Setup setup, StoreIdentity identity, BooleanSupplier usesVolumes)
       throws IOException {
     StoreSettings settings = setup.settings();
     OpenLevelDbTracker levels = new OpenLevelDbTracker();
-    List<Partition> partitions = partitions(setup, identity, levels);
+    List<Partition> partitions = partitions(setup, identity, usesVolumes, levels);
     for (Partition partition : partitions) {
       partition.setUnhealthyReason(partition.directory().inspectAndRepair(identity.node()));
       partition.setDamaged(partition.unhealthyReason().isPresent());
@@ -91,6 +97,9 @@ record LocalRaftGroups(
         new RaftMembershipManager(server, self, settings.writeTimeout());
     RaftRequestRouter routes = new RaftRequestRouter(server, links, () -> neighbours(partitions));
     ExecutorService changing = oneThread("store-groups");
+    SnapshotTransferManager transfers =
+        SnapshotTransferManager.of(
+            settings.transfers(), clients, new DiskSpaceReservations(settings, setup.freeBytes()));
     LocalRaftGroups groups =
         new LocalRaftGroups(
             partitions,
@@ -99,10 +108,7 @@ record LocalRaftGroups(
             self,
             membership,
             routes,
-            SnapshotTransferManager.of(
-                settings.transfers(),
-                clients,
-                new DiskSpaceReservations(settings, setup.freeBytes())),
+            transfers,
             new ReplicaRebuilder(
                 self,
                 partitions,
@@ -111,6 +117,7 @@ record LocalRaftGroups(
                 clients,
                 changing,
                 Executors.newSingleThreadScheduledExecutor(daemon("store-renewal"))),
+            new ReplicaMaintenance(partitions, settings, transfers),
             oneThread("store-writer"),
             changing,
             Executors.newSingleThreadExecutor(daemon("store-log-truncator")),
@@ -133,11 +140,15 @@ record LocalRaftGroups(
       throw e;
     }
     groups.renewal.start();
+    groups.maintenance.start();
     return groups;
   }
 
   private static List<Partition> partitions(
-      ReplicaManager.Setup setup, StoreIdentity identity, OpenLevelDbTracker levels)
+      ReplicaManager.Setup setup,
+      StoreIdentity identity,
+      BooleanSupplier usesVolumes,
+      OpenLevelDbTracker levels)
       throws IOException {
     Path directory = setup.directory().resolve("raft");
     StoreSettings settings = setup.settings();
@@ -149,6 +160,10 @@ record LocalRaftGroups(
             settings.levelDb().cacheBytes() / identity.partitions(),
             settings.levelDb().maxOpenFiles(),
             settings.levelDb().compression());
+    ChunkCompression.load(setup.directory().resolve("native"));
+    ReplicaStore.Options options =
+        new ReplicaStore.Options(
+            shape, settings.volumes().sizeBytes(), usesVolumes, Clock.systemUTC());
     return IntStream.range(0, identity.partitions())
         .mapToObj(
             i ->
@@ -159,7 +174,7 @@ record LocalRaftGroups(
                         directory.resolve(identity.group(i).getUuid().toString()),
                         "partition " + i),
                     settings,
-                    shape,
+                    options,
                     levels,
                     setup.readers(),
                     setup.listener()))
@@ -312,6 +327,7 @@ record LocalRaftGroups(
   /** Returns when nothing is open any more: then the directory may be opened again. */
   void close() {
     renewal.close();
+    maintenance.stop();
     timer.shutdownNow();
     routes.close();
     RaftServerCloser.await(truncating);
@@ -319,6 +335,7 @@ record LocalRaftGroups(
     writing.shutdown();
     RaftServerCloser.await(changing);
     renewal.awaitClosed();
+    maintenance.awaitStopped();
     transfers.close();
     levels.awaitClosed();
     routes.awaitClosed();

@@ -1,5 +1,6 @@
 package dev.staffetta.store.replica;
 
+import com.google.common.base.Throwables;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.PartitionStatus;
@@ -12,19 +13,23 @@ import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.leader.PartitionGroup;
 import dev.staffetta.store.leader.RaftRequestRouter;
 import dev.staffetta.store.leader.RaftRequestSubmitter;
-import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.level.OpenLevelDbTracker;
 import dev.staffetta.store.log.GroupCommitScheduler;
 import dev.staffetta.store.log.LeaderReadProtocol;
+import dev.staffetta.store.log.OpenReplica;
 import dev.staffetta.store.log.PartitionStateMachine;
 import dev.staffetta.store.log.PartitionWriter;
+import dev.staffetta.store.scrub.VerificationRequest;
 import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import dev.staffetta.store.volume.ChunkSource;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -35,8 +40,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -53,14 +56,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Partition implements Replica.ReplicaListener, ReplicaReader, PartitionGroup {
   private static final Logger log = LoggerFactory.getLogger(Partition.class);
-  private static final long REFILL_TIMEOUT_MINUTES = 60;
+
   private static final String NOT_LEADER_REASON = "another node leads it";
 
   private final int number;
   private final RaftGroupId group;
   private final RaftGroupDirectory directory;
   private final StoreSettings settings;
-  private final LevelDbStore.OpenOptions shape;
+  private final ReplicaStore.Options options;
   private final OpenLevelDbTracker levels;
   private final Executor readers;
   private final StoreListener listener;
@@ -98,7 +101,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       RaftGroupId group,
       RaftGroupDirectory directory,
       StoreSettings settings,
-      LevelDbStore.OpenOptions shape,
+      ReplicaStore.Options options,
       OpenLevelDbTracker levels,
       Executor readers,
       StoreListener listener) {
@@ -106,7 +109,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     this.group = group;
     this.directory = directory;
     this.settings = settings;
-    this.shape = shape;
+    this.options = options;
     this.levels = levels;
     this.readers = readers;
     this.listener = listener;
@@ -149,6 +152,13 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     return replica;
   }
 
+  /** The data of a replica that runs. */
+  Optional<OpenReplica> opened() {
+    return replica
+        .filter(here -> here.isOpen() && ailment.isEmpty())
+        .flatMap(here -> here.stateMachine().opened());
+  }
+
   /** The state machine of a group that Ratis is about to open. */
   PartitionStateMachine attach() {
     Replica fresh =
@@ -156,7 +166,8 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
             server,
             group,
             directory,
-            new PartitionStateMachine.Setup(shape, levels, readers, transfers),
+            new PartitionStateMachine.Setup(
+                options, settings.volumes(), levels, readers, transfers),
             settings,
             truncating,
             this);
@@ -235,6 +246,24 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
         .thenApply(LeaderReadProtocol::values);
   }
 
+  /** Has every replica verify its data; completes with the round that they will report. */
+  public CompletionStage<Long> requestVerification() {
+    return getAtLeader(List.of(StoreKeys.verificationRequest()))
+        .thenCompose(
+            stored -> {
+              VerificationRequest last = VerificationRequest.of(stored.get(0));
+              VerificationRequest next = last.next(options.clock().instant(), true);
+              // If another request came in between, it is at least as new and serves as well.
+              return writeAtLeader(next.replacing(last))
+                  .thenApply(written -> next.round())
+                  .exceptionallyCompose(
+                      failure ->
+                          Throwables.getRootCause(failure) instanceof RequirementNotMetException
+                              ? CompletableFuture.completedStage(last.round() + 1)
+                              : CompletableFuture.failedStage(failure));
+            });
+  }
+
   public CompletionStage<Void> barrier() {
     return replica.isEmpty()
         ? CompletableFuture.failedFuture(unavailable("it has no replica here"))
@@ -243,16 +272,16 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   @Override
   public Optional<byte[]> get(byte[] key) {
-    return level().get(key);
+    return store().get(key);
   }
 
   @Override
   public KeyValueScan scan(KeyRange range) {
-    return level().scan(range);
+    return store().scan(range);
   }
 
-  private LevelDbStore level() {
-    return replica.orElseThrow(() -> unavailable("it has no replica here")).stateMachine().level();
+  private ReplicaStore store() {
+    return replica.orElseThrow(() -> unavailable("it has no replica here")).stateMachine().store();
   }
 
   /** Refuses all writes from now on. */
@@ -294,7 +323,8 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
         writer.entries(),
         writer.batches(),
         writer.bytes(),
-        writer.queuedBytes());
+        writer.queuedBytes(),
+        opened().map(open -> open.scrubber().status()));
   }
 
   public StoreTraffic traffic() {
@@ -380,10 +410,15 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   void refill(RaftPeer from) throws IOException {
     ReplicaDirectory files = new ReplicaDirectory(directory.root());
     long needed = files.firstLogIndex().orElse(0) - 1;
-    try (SnapshotReceiver receiver = new SnapshotReceiver(toString(), group, transfers, shape)) {
-      receiver.receive(files, from, needed).get(REFILL_TIMEOUT_MINUTES, TimeUnit.MINUTES);
+    ReplicaDirectory.delete(files.scratch());
+    try (ReplicaStore scratch =
+            ReplicaStore.open(
+                files.scratch(), files.volumes(), options, ChunkSource.NONE, how -> {});
+        SnapshotReceiver receiver =
+            new SnapshotReceiver(toString(), group, transfers, options.levelDb(), () -> scratch)) {
+      receiver.receive(files, from, needed).get();
       directory.clearDamaged();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException e) {
       throw new IOException("it could not be fetched: " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -5,6 +5,7 @@ import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.link.LinkRaftServerRpc;
 import java.io.IOException;
 import java.time.Duration;
@@ -118,6 +119,14 @@ final class RaftMembershipManager {
     if (!isOut && isPeer(partition)) {
       throw new StoreException(
           server.getId() + " is among the peers of " + partition + ", set others first");
+    }
+    if (partition.isDamaged()) {
+      try {
+        new ReplicaDirectory(directory.root()).salvageVolumes();
+      } catch (IOException | UnsupportedOperationException e) {
+        log.warn(
+            "{}: cannot keep its volumes, they will be fetched again: {}", partition, e.toString());
+      }
     }
     directory.beginRemoval();
     partition.detach("its replica here is being removed");

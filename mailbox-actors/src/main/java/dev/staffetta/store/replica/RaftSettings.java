@@ -92,7 +92,9 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setSegmentSizeMax(p, segment);
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 1);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, segment);
-    RaftServerConfigKeys.Log.setPreallocatedSize(p, SizeInBytes.valueOf("1MB"));
+    // Ratis preallocates by writing zeros, which reach the disk with the next fsync. A small step
+    // still spares small entries a change of the file's size, and writes large ones only once.
+    RaftServerConfigKeys.Log.setPreallocatedSize(p, SizeInBytes.valueOf("32KB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(p, WRITE_BUFFER_BYTES);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(p, false);

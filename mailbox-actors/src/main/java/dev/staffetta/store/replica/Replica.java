@@ -2,7 +2,9 @@ package dev.staffetta.store.replica;
 
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.RaftLogSegment;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.level.ClosedReplicaException;
 import dev.staffetta.store.link.LinkRaftServerRpc;
@@ -207,6 +209,10 @@ final class Replica implements PartitionStateMachine.Listener {
     isOpen = true;
   }
 
+  boolean isOpen() {
+    return isOpen;
+  }
+
   /** What is wrong with it; empty: it lives, or is being opened. */
   Optional<String> unhealthyReason() {
     if (!isOpen) {
@@ -238,9 +244,17 @@ final class Replica implements PartitionStateMachine.Listener {
     return diskBytes;
   }
 
-  /** Looks how much is on the disk; may take a while. */
+  /** Updates {@link #diskBytes}; only the files of the log are looked at. */
   void measureDiskUsage() {
-    diskBytes = directory.bytes();
+    try {
+      long logBytes =
+          RaftLogSegment.in(new ReplicaDirectory(directory.root()).current()).stream()
+              .mapToLong(file -> file.path().toFile().length())
+              .sum();
+      diskBytes = logBytes + stateMachine.store().diskBytes();
+    } catch (IOException | StoreException e) {
+      log.debug("{}: cannot measure its size", name, e);
+    }
   }
 
   /** Syncs the state machine and deletes the whole log, whoever still needs it. */
@@ -305,6 +319,11 @@ final class Replica implements PartitionStateMachine.Listener {
       settled.complete(null);
     }
     owner.onFollower(this, leader);
+  }
+
+  @Override
+  public List<RaftPeer> otherPeers() {
+    return peers().stream().filter(peer -> !peer.getId().equals(server.getId())).toList();
   }
 
   @Override

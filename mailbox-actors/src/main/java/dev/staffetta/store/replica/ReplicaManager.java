@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -62,9 +63,14 @@ public final class ReplicaManager implements AutoCloseable {
             groups.partitions(), groups.membership(), groups.changing(), this::transferLeadership);
   }
 
-  /** Opens those on the disk; returns when this node leads what nobody else can lead. */
-  public static ReplicaManager open(Setup setup, StoreIdentity identity) throws IOException {
-    LocalRaftGroups groups = LocalRaftGroups.open(setup, identity);
+  /**
+   * Opens those on the disk; returns when this node leads what nobody else can lead.
+   *
+   * @param usesVolumes whether message bodies go to volumes by now
+   */
+  public static ReplicaManager open(
+      Setup setup, StoreIdentity identity, BooleanSupplier usesVolumes) throws IOException {
+    LocalRaftGroups groups = LocalRaftGroups.open(setup, identity, usesVolumes);
     try {
       groups.awaitLeaders(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       groups.updateOwnAddress();
@@ -98,6 +104,11 @@ public final class ReplicaManager implements AutoCloseable {
   /** The rate limit that transfers and other background work share. */
   public AdaptiveRateLimiter backgroundRate() {
     return groups.transfers().backgroundRate();
+  }
+
+  /** The bytes that transfers to this node have brought. */
+  public long transferredBytes() {
+    return groups.transfers().receivedBytes();
   }
 
   /** Ends when they are closed. */

@@ -1,10 +1,12 @@
 package dev.staffetta.store.replica;
 
 import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.leader.RaftRequestRouter;
 import dev.staffetta.store.snapshot.BlockingRaftClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,6 +50,9 @@ final class ReplicaRebuilder implements AutoCloseable {
 
   /** A replica that is damaged later than so after it was fetched has new damage. */
   private static final Duration REFILL_SUCCESS_PERIOD = Duration.ofMinutes(10);
+
+  /** How long the volumes of a damaged replica wait for a new replica on this node. */
+  private static final Duration SALVAGE_EXPIRY = Duration.ofMinutes(15);
 
   private final StorePeer self;
   private final List<Partition> partitions;
@@ -116,6 +121,10 @@ final class ReplicaRebuilder implements AutoCloseable {
   private void look() {
     for (Partition partition : partitions) {
       try {
+        if (isMissing(partition)) {
+          new ReplicaDirectory(partition.directory().root())
+              .expireSalvagedVolumes(Instant.now().minus(SALVAGE_EXPIRY));
+        }
         if (partition.isDamaged()) {
           renew(partition, partition.unhealthyReason().orElse("its replica here is damaged"));
         } else if (rejoining.containsKey(partition)) {

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
  * Limits a byte rate by telling each caller how long to wait. Unused capacity does not accumulate,
  * so an idle period is not followed by a burst.
  */
-final class BandwidthLimiter {
+public final class BandwidthLimiter {
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final long bytesPerSecond;
@@ -18,13 +18,13 @@ final class BandwidthLimiter {
 
   private boolean used;
 
-  BandwidthLimiter(long bytesPerSecond, LongSupplier nanoTime) {
+  public BandwidthLimiter(long bytesPerSecond, LongSupplier nanoTime) {
     this.bytesPerSecond = bytesPerSecond;
     this.nanoTime = nanoTime;
   }
 
   /** How many nanoseconds to wait before these bytes may go. */
-  synchronized long delayNanos(long bytes) {
+  public synchronized long delayNanos(long bytes) {
     long now = nanoTime.getAsLong();
     if (!used || free - now < 0) {
       free = now;

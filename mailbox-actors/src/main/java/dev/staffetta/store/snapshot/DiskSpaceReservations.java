@@ -55,6 +55,11 @@ public final class DiskSpaceReservations {
     return roomIn(freeBytes.getAsLong());
   }
 
+  /** All that is free on the disk. */
+  public long freeBytes() {
+    return freeBytes.getAsLong();
+  }
+
   private long roomIn(long free) {
     return (long) (Math.max(0, free - keptFree) / factor);
   }

@@ -3,13 +3,13 @@ package dev.staffetta.store.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.store.api.StoreException;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotPair;
 import dev.staffetta.store.proto.SnapshotPairs;
+import dev.staffetta.store.volume.ReplicaStore;
+import dev.staffetta.store.volume.ReplicaView;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -20,12 +20,12 @@ import java.util.zip.CRC32C;
  * chunk is kept, since the reply that carried it may have been lost. For one thread at a time.
  */
 final class SnapshotCursor implements AutoCloseable {
-  private static final KeyRange ALL = new KeyRange(new byte[0], new byte[] {(byte) 0xFF});
-
-  private final LevelDbStore level;
+  private final ReplicaView view;
   private final int chunkBytes;
   private final KeyValueScan scan;
+  private final boolean hasChecksumsOnly;
   private final long bytesInAll;
+  private long bytesSoFar;
   private final CRC32C whole = new CRC32C();
 
   /** A pair that did not fit into the last chunk. */
@@ -44,12 +44,22 @@ final class SnapshotCursor implements AutoCloseable {
    * Begins.
    *
    * @param chunkBytes up to which pairs are put into one chunk; one that is larger goes alone
+   * @param hasChecksumsOnly whether checksums stand in for the bytes of contents
    */
-  SnapshotCursor(LevelDbStore level, int chunkBytes) {
-    this.level = level;
+  SnapshotCursor(ReplicaStore store, int chunkBytes, boolean hasChecksumsOnly) {
     this.chunkBytes = chunkBytes;
-    this.bytesInAll = level.approximateBytes(ALL);
-    this.scan = level.scan(ALL);
+    this.hasChecksumsOnly = hasChecksumsOnly;
+    long volumeBytes = store.liveVolumeBytes();
+    this.bytesInAll = store.levelDbBytes() + volumeBytes;
+    this.bytesSoFar = hasChecksumsOnly ? volumeBytes : 0;
+    this.view = store.view();
+    try {
+      this.scan =
+          hasChecksumsOnly ? view.scanChecksums(StoreKeys.all()) : view.scan(StoreKeys.all());
+    } catch (RuntimeException | Error e) {
+      view.close();
+      throw e;
+    }
     try {
       next = scan.hasNext() ? Optional.of(scan.next()) : Optional.empty();
       ByteBuffer applied =
@@ -60,6 +70,7 @@ final class SnapshotCursor implements AutoCloseable {
       this.index = applied.getLong();
     } catch (RuntimeException | Error e) {
       scan.close();
+      view.close();
       throw e;
     }
   }
@@ -83,23 +94,24 @@ final class SnapshotCursor implements AutoCloseable {
 
   private SnapshotChunk read() {
     SnapshotPairs.Builder pairs = SnapshotPairs.newBuilder();
-    byte[] lastKey = {};
+
     long bytes = 0;
     while (next.isPresent()) {
       KeyValueScan.Pair pair = next.get();
-      long size = pair.key().length + (long) pair.value().length;
+      byte[] value = pair.value();
+      long size = pair.key().length + (long) value.length;
       if (bytes > 0 && bytes + size > chunkBytes) {
         break;
       }
       bytes += size;
-      lastKey = pair.key();
-      pairs.addPairs(
-          SnapshotPair.newBuilder().setKey(wrap(pair.key())).setValue(wrap(pair.value())));
+
+      pairs.addPairs(SnapshotPair.newBuilder().setKey(wrap(pair.key())).setValue(wrap(value)));
       next = scan.hasNext() ? Optional.of(scan.next()) : Optional.empty();
     }
     byte[] written = pairs.build().toByteArray();
     whole.update(written);
     boolean isLast = next.isEmpty();
+    bytesSoFar = isLast ? bytesInAll : Math.min(bytesInAll, bytesSoFar + bytes);
     return SnapshotChunk.newBuilder()
         .setNumber(nextNumber)
         .setTerm(term)
@@ -108,10 +120,7 @@ final class SnapshotCursor implements AutoCloseable {
         .setChecksum(checksum(written))
         .setLast(isLast)
         .setWholeChecksum(isLast ? (int) whole.getValue() : 0)
-        .setBytesSoFar(
-            isLast
-                ? bytesInAll
-                : Math.min(bytesInAll, level.approximateBytes(new KeyRange(ALL.from(), lastKey))))
+        .setBytesSoFar(bytesSoFar)
         .setBytesInAll(bytesInAll)
         .build();
   }
@@ -127,14 +136,23 @@ final class SnapshotCursor implements AutoCloseable {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** Lets go of LevelDB; the last chunk can still be had again. */
+  /** The state that it reads, from which a receiver of checksums fetches what it lacks. */
+  ReplicaView view() {
+    return view;
+  }
+
+  /** Lets go of what is no longer needed; the last chunk can still be had again. */
   void endScan() {
     scan.close();
+    if (!hasChecksumsOnly) {
+      view.close();
+    }
   }
 
   @Override
   public void close() {
     closed = true;
     scan.close();
+    view.close();
   }
 }

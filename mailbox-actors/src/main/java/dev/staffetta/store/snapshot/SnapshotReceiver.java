@@ -1,16 +1,22 @@
 package dev.staffetta.store.snapshot;
 
 import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotReply;
+import dev.staffetta.store.proto.SnapshotRequest;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -18,7 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches all data of another replica, for a replica that is empty or too far behind for the log.
+ * Brings a replica that is empty, or too far behind for the log, up to the state of another.
+ *
+ * <p>First the missing message bodies are fetched into the present replica ({@link
+ * ChunkPrefetcher}). Then comes a snapshot with checksums in their place, and with it the few
+ * bodies that are still missing. If either side does not use volumes, the snapshot has all bytes
+ * instead.
  *
  * <p>A broken connection is retried for a while, and the transfer resumes from the same source as
  * long as that keeps it open, even after a leader change, since the former leader continues as a
@@ -58,11 +69,16 @@ public final class SnapshotReceiver implements AutoCloseable {
   private final RaftGroupId group;
   private final SnapshotTransferManager transfers;
   private final LevelDbStore.OpenOptions shape;
+  private final Supplier<ReplicaStore> present;
 
   /** Guarded by this, as all below. */
   private Optional<CompletableFuture<TermIndex>> wanted = Optional.empty();
 
   private Optional<IncomingReplica> incoming = Optional.empty();
+
+  /** The last one that was committed, and waits to be installed. */
+  private Optional<IncomingReplica> committed = Optional.empty();
+
   private Optional<Thread> working = Optional.empty();
   private boolean closed;
   private Optional<PartitionStatus.Transfer> progress = Optional.empty();
@@ -72,7 +88,9 @@ public final class SnapshotReceiver implements AutoCloseable {
       String name,
       RaftGroupId group,
       SnapshotTransferManager transfers,
-      LevelDbStore.OpenOptions shape) {
+      LevelDbStore.OpenOptions shape,
+      Supplier<ReplicaStore> present) {
+    this.present = present;
     this.name = name;
     this.group = group;
     this.transfers = transfers;
@@ -115,6 +133,22 @@ public final class SnapshotReceiver implements AutoCloseable {
   public synchronized void interrupt(String because) {
     wanted.ifPresent(result -> result.completeExceptionally(new IOException(because)));
     wanted = Optional.empty();
+  }
+
+  /** Throws away a snapshot that arrived but will not be installed. */
+  public synchronized void discardReceived(ReplicaDirectory directory, TermIndex received) {
+    if (closed
+        || working.isPresent()
+        || committed.filter(whole -> whole.at().equals(received)).isEmpty()) {
+      return;
+    }
+    try {
+      directory.uncommitReceived();
+      committed.get().drop();
+      committed = Optional.empty();
+    } catch (IOException e) {
+      log.warn("{}: cannot delete the snapshot that is not needed", name, e);
+    }
   }
 
   /** Gives the transfer up for good, and waits until nothing of it is open. */
@@ -173,7 +207,12 @@ public final class SnapshotReceiver implements AutoCloseable {
     try {
       TermIndex received = fetch(result, directory, source, atLeast);
       log.info("{}: received as of entry {}", name, received);
-      tell = () -> result.complete(received);
+      tell =
+          () -> {
+            if (!result.complete(received)) {
+              discardReceived(directory, received);
+            }
+          };
     } catch (InterruptedException e) {
       tell = () -> result.completeExceptionally(new IOException("the node is stopping", e));
     } catch (InsufficientSpaceException e) {
@@ -230,7 +269,8 @@ public final class SnapshotReceiver implements AutoCloseable {
         log.info("{}: {} cannot resume the transfer: {}", name, begun.get().source(), e.toString());
       }
     }
-    IncomingReplica anew = beginAnew(directory, source);
+    dropIncoming();
+    IncomingReplica anew = beginAnew(directory, source, prefetch(result, source));
     log.info("{}: fetching a snapshot from {}", name, source);
     if (!fetch(result, anew)) {
       dropIncoming();
@@ -243,14 +283,52 @@ public final class SnapshotReceiver implements AutoCloseable {
     return finish(directory, anew);
   }
 
+  /** Returns the replica if it now has the bodies; otherwise the snapshot must bring them. */
+  private Optional<ReplicaStore> prefetch(CompletableFuture<TermIndex> result, RaftPeer source)
+      throws IOException {
+    ReplicaStore local = present.get();
+    if (!local.usesVolumes()) {
+      return Optional.empty();
+    }
+    log.info("{}: fetching missing message bodies from {}", name, source);
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    try (SnapshotTransferManager.Connection connection = transfers.connect(group, source)) {
+      ChunkPrefetcher prefetcher =
+          new ChunkPrefetcher(
+              request -> ask(result, connection, request),
+              local,
+              bytes -> requireWanted(result, bytes),
+              done -> {
+                requireRoom(done.ofBytes() - done.bytes(), isFirst.getAndSet(false));
+                show(done);
+              });
+      return prefetcher.run() ? Optional.of(local) : Optional.empty();
+    } finally {
+      transfers.room().release(this);
+    }
+  }
+
+  /** Paces work on the local disk. */
+  private void requireWanted(CompletableFuture<TermIndex> result, long bytes) {
+    try {
+      transfers.backgroundRate().acquire(bytes);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException("interrupted", e);
+    }
+    if (result.isDone()) {
+      throw new StoreException("given up");
+    }
+  }
+
   private synchronized Optional<IncomingReplica> begun(long atLeast) {
     return incoming.filter(i -> i.nextNumber() > 0 && i.at().getIndex() >= atLeast);
   }
 
-  private synchronized IncomingReplica beginAnew(ReplicaDirectory directory, RaftPeer source)
+  private synchronized IncomingReplica beginAnew(
+      ReplicaDirectory directory, RaftPeer source, Optional<ReplicaStore> volumes)
       throws IOException {
-    dropIncoming();
-    IncomingReplica anew = IncomingReplica.begin(directory.incoming(), shape, source);
+    IncomingReplica anew = IncomingReplica.begin(directory.incoming(), shape, source, volumes);
     incoming = Optional.of(anew);
     return anew;
   }
@@ -276,19 +354,21 @@ public final class SnapshotReceiver implements AutoCloseable {
       int damaged = 0;
       boolean isFirst = true;
       while (!into.isComplete()) {
-        SnapshotReply reply = ask(result, connection, into);
+        SnapshotReply reply = ask(result, connection, into.request());
         switch (reply.getReplyCase()) {
           case CHUNK -> {
             requireRoom(connection, into, reply.getChunk(), isFirst);
             isFirst = false;
-            damaged = take(into, reply.getChunk()) ? 0 : damaged + 1;
+            damaged =
+                take(into, reply.getChunk(), request -> ask(result, connection, request))
+                    ? 0
+                    : damaged + 1;
             if (damaged >= MAX_DAMAGED_CHUNKS) {
               dropIncoming();
               throw new IOException(
                   "chunk " + into.nextNumber() + " came damaged " + damaged + " times");
             }
             lastChunk = System.nanoTime();
-            transfers.throttleReceive(reply.getChunk().getPairs().size());
           }
           case BUSY -> {
             if (System.nanoTime() - lastChunk > QUEUE_TIMEOUT.toNanos()) {
@@ -297,10 +377,14 @@ public final class SnapshotReceiver implements AutoCloseable {
             }
             Thread.sleep(RETRY_DELAY.toMillis());
           }
-          case UNKNOWN, REPLY_NOT_SET -> {
+          case UNKNOWN, LIST, RECORDS, DIGEST, REPLY_NOT_SET -> {
             return false;
           }
         }
+      }
+      if (into.hasChecksumsOnly()) {
+        // The source keeps its snapshot open for contents that may still be asked for.
+        sayFarewell(connection, into);
       }
       return true;
     } finally {
@@ -318,7 +402,17 @@ public final class SnapshotReceiver implements AutoCloseable {
       SnapshotChunk chunk,
       boolean isFirst)
       throws InsufficientSpaceException {
-    long left = chunk.getBytesInAll() - into.progress().bytes();
+    long present = into.hasChecksumsOnly() ? chunk.getBytesSoFar() : into.progress().bytes();
+    try {
+      requireRoom(chunk.getBytesInAll() - present, isFirst);
+    } catch (InsufficientSpaceException e) {
+      sayFarewell(connection, into);
+      dropIncoming();
+      throw e;
+    }
+  }
+
+  private void requireRoom(long left, boolean isFirst) throws InsufficientSpaceException {
     Optional<String> no = Optional.empty();
     if (isFirst) {
       no = transfers.room().tryReserve(this, left);
@@ -326,8 +420,6 @@ public final class SnapshotReceiver implements AutoCloseable {
       no = Optional.of("the disk is nearly full");
     }
     if (no.isPresent()) {
-      sayFarewell(connection, into);
-      dropIncoming();
       throw new InsufficientSpaceException(no.get());
     }
     transfers.room().updateRemaining(this, left);
@@ -342,11 +434,26 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
-  /** Asks for the next chunk until there is an answer, or the source is silent for too long. */
+  /** Asks until there is an answer, or the source is silent for too long. */
   private SnapshotReply ask(
       CompletableFuture<TermIndex> result,
       SnapshotTransferManager.Connection connection,
-      IncomingReplica into)
+      SnapshotRequest request)
+      throws IOException {
+    try {
+      SnapshotReply reply = askWithRetries(result, connection, request);
+      transfers.throttleReceive(reply.getSerializedSize());
+      return reply;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the node is stopping");
+    }
+  }
+
+  private SnapshotReply askWithRetries(
+      CompletableFuture<TermIndex> result,
+      SnapshotTransferManager.Connection connection,
+      SnapshotRequest request)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (true) {
@@ -354,22 +461,23 @@ public final class SnapshotReceiver implements AutoCloseable {
         throw new IOException("given up");
       }
       try {
-        return connection.ask(into.request());
+        return connection.ask(request);
       } catch (IOException e) {
         if (System.nanoTime() - begun > SOURCE_TIMEOUT.toNanos()) {
           throw e;
         }
-        log.debug("{}: asking {} again", name, into.source(), e);
+        log.debug("{}: asking the source again", name, e);
         Thread.sleep(RETRY_DELAY.toMillis());
       }
     }
   }
 
   /** Returns false when the chunk was damaged. */
-  private boolean take(IncomingReplica into, SnapshotChunk chunk) throws IOException {
+  private boolean take(IncomingReplica into, SnapshotChunk chunk, ChunkProtocol.Peer peer)
+      throws IOException {
     try {
-      into.take(chunk);
-      show(into);
+      into.take(chunk, peer);
+      show(into.progress());
       return true;
     } catch (IncomingReplica.DamagedChunkException e) {
       log.warn("{}: {} (from {})", name, e.getMessage(), into.source());
@@ -389,8 +497,8 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
-  private synchronized void show(IncomingReplica into) {
-    progress = Optional.of(into.progress());
+  private synchronized void show(PartitionStatus.Transfer done) {
+    progress = Optional.of(done);
   }
 
   private synchronized TermIndex finish(ReplicaDirectory directory, IncomingReplica whole)
@@ -398,6 +506,8 @@ public final class SnapshotReceiver implements AutoCloseable {
     try {
       whole.finish();
       directory.commitIncoming();
+      committed.ifPresent(IncomingReplica::drop);
+      committed = Optional.of(whole);
       incoming = Optional.empty();
       return whole.at();
     } catch (IOException | RuntimeException e) {

@@ -2,10 +2,13 @@ package dev.staffetta.store.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.proto.ChunkQuery;
+import dev.staffetta.store.proto.DigestReply;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.proto.SnapshotRequest;
+import dev.staffetta.store.volume.ReplicaStore;
+import dev.staffetta.store.volume.ReplicaView;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -13,13 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a replica's complete data to other replicas. The leader does this, as does the node that
- * led when a transfer began: applied data is the same everywhere.
+ * Serves a replica's data to other replicas: snapshots, chunks of contents, and digests. Any
+ * replica can, since applied data is the same everywhere.
  *
  * <p>Runs on the transfer threads, so that neither Ratis' threads nor writers are blocked.
  */
@@ -28,7 +32,8 @@ public final class SnapshotSource {
 
   private final String name;
   private final SnapshotTransferManager transfers;
-  private final Supplier<LevelDbStore> level;
+  private final Supplier<ReplicaStore> store;
+  private final LongFunction<DigestReply> digests;
 
   /** Changed while holding this, which also guards all that is in them. */
   private final Map<ByteString, ActiveTransfer> running = new ConcurrentHashMap<>();
@@ -45,11 +50,20 @@ public final class SnapshotSource {
     }
   }
 
+  /**
+   * Serves one replica.
+   *
+   * @param digests of the replica, by the round of verification
+   */
   public SnapshotSource(
-      String name, SnapshotTransferManager transfers, Supplier<LevelDbStore> level) {
+      String name,
+      SnapshotTransferManager transfers,
+      Supplier<ReplicaStore> store,
+      LongFunction<DigestReply> digests) {
     this.name = name;
     this.transfers = transfers;
-    this.level = level;
+    this.store = store;
+    this.digests = digests;
   }
 
   /**
@@ -67,8 +81,7 @@ public final class SnapshotSource {
     return transfers
         .send(() -> answer(asked))
         .thenCompose(
-            reply ->
-                transfers.throttleSend(reply.toByteArray(), reply.getChunk().getPairs().size()));
+            reply -> transfers.throttleSend(reply.toByteArray(), reply.getSerializedSize()));
   }
 
   /**
@@ -79,7 +92,41 @@ public final class SnapshotSource {
     return running.values().stream().map(transfer -> transfer.cursor.index()).toList();
   }
 
-  private synchronized SnapshotReply answer(SnapshotRequest asked) {
+  private SnapshotReply answer(SnapshotRequest asked) {
+    SnapshotReply.Builder reply = SnapshotReply.newBuilder();
+    return switch (asked.getQueryCase()) {
+      case LIST -> reply.setList(ChunkProtocol.answer(asked.getList(), store.get())).build();
+      case CHUNKS ->
+          asked.getChunks().getTransfer().isEmpty()
+              ? presentChunks(asked.getChunks())
+              : chunksOfTransfer(asked.getChunks());
+      case DIGEST -> reply.setDigest(digests.apply(asked.getDigest().getRound())).build();
+      case QUERY_NOT_SET -> nextPairs(asked);
+    };
+  }
+
+  private SnapshotReply presentChunks(ChunkQuery query) {
+    try (ReplicaView view = store.get().view()) {
+      return chunks(query, view);
+    }
+  }
+
+  private synchronized SnapshotReply chunksOfTransfer(ChunkQuery query) {
+    ActiveTransfer transfer = running.get(query.getTransfer());
+    if (transfer == null) {
+      return SnapshotReply.newBuilder().setUnknown(true).build();
+    }
+    transfer.lastUsedNanos = System.nanoTime();
+    return chunks(query, transfer.cursor.view());
+  }
+
+  private SnapshotReply chunks(ChunkQuery query, ReplicaView view) {
+    return SnapshotReply.newBuilder()
+        .setRecords(ChunkProtocol.answer(query, view, transfers.chunkBytes()))
+        .build();
+  }
+
+  private synchronized SnapshotReply nextPairs(SnapshotRequest asked) {
     ByteString id = asked.getTransfer();
     ActiveTransfer transfer = running.get(id);
     if (transfer == null) {
@@ -89,7 +136,7 @@ public final class SnapshotSource {
       if (!transfers.tryBegin()) {
         return SnapshotReply.newBuilder().setBusy(true).build();
       }
-      transfer = begin(id);
+      transfer = begin(id, asked.getChecksumsOnly());
     }
     transfer.lastUsedNanos = System.nanoTime();
 
@@ -109,15 +156,16 @@ public final class SnapshotSource {
         .map(c -> SnapshotReply.newBuilder().setChunk(c).build())
         .orElseGet(
             () -> {
-              end(id);
+              release(id);
               return SnapshotReply.newBuilder().setUnknown(true).build();
             });
   }
 
-  private ActiveTransfer begin(ByteString id) {
+  private ActiveTransfer begin(ByteString id, boolean checksumsOnly) {
     try {
       ActiveTransfer transfer =
-          new ActiveTransfer(new SnapshotCursor(level.get(), transfers.chunkBytes()));
+          new ActiveTransfer(
+              new SnapshotCursor(store.get(), transfers.chunkBytes(), checksumsOnly));
       running.put(id, transfer);
       transfers.after(transfers.cursorTimeout(), () -> endIfIdle(id));
       log.info("{}: another node started fetching a snapshot from this node", name);
@@ -139,6 +187,16 @@ public final class SnapshotSource {
       end(id);
     } else {
       transfers.after(Duration.ofNanos(leftNanos), () -> endIfIdle(id));
+    }
+  }
+
+  /** A transfer that is complete still claims the log after it, until it expires. */
+  private void release(ByteString id) {
+    ActiveTransfer transfer = running.get(id);
+    if (transfer.counts) {
+      end(id);
+    } else {
+      transfer.cursor.close();
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -58,6 +59,7 @@ public final class SnapshotTransferManager implements AutoCloseable {
   private final ExecutorService sending;
   private final ExecutorService receiving;
   private final ScheduledThreadPoolExecutor timer;
+  private final LongAdder receivedBytes = new LongAdder();
   private final BandwidthLimiter sendingThrottle;
   private final BandwidthLimiter receivingThrottle;
   private final AdaptiveRateLimiter backgroundRate = new AdaptiveRateLimiter(System::nanoTime);
@@ -104,6 +106,11 @@ public final class SnapshotTransferManager implements AutoCloseable {
     return backgroundRate;
   }
 
+  /** The bytes that transfers to this node have brought. */
+  public long receivedBytes() {
+    return receivedBytes.sum();
+  }
+
   int chunkBytes() {
     return chunkBytes;
   }
@@ -148,6 +155,7 @@ public final class SnapshotTransferManager implements AutoCloseable {
 
   /** Waits until this many more bytes may be received. */
   void throttleReceive(long bytes) throws InterruptedException {
+    receivedBytes.add(bytes);
     TimeUnit.NANOSECONDS.sleep(
         Math.max(receivingThrottle.delayNanos(bytes), backgroundRate.delayNanos(bytes)));
   }

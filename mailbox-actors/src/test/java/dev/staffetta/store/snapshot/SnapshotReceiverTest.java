@@ -10,14 +10,19 @@ import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.level.LevelDbBatch;
+import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.level.LevelDbLibrary;
 import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.proto.DigestReply;
 import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.proto.SnapshotRequest;
+import dev.staffetta.store.volume.ChunkSource;
+import dev.staffetta.store.volume.ReplicaChanges;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,7 +60,8 @@ class SnapshotReceiverTest {
   private final List<Long> asked = new CopyOnWriteArrayList<>();
   private final AtomicLong free = new AtomicLong(1L << 40);
   private LevelDbStore.OpenOptions shape;
-  private LevelDbStore level;
+  private ReplicaStore level;
+  private ReplicaStore present;
   private SnapshotTransferManager transfers;
   private SnapshotSource one;
   private SnapshotSource two;
@@ -70,9 +76,11 @@ class SnapshotReceiverTest {
     shape =
         new LevelDbStore.OpenOptions(
             LevelDbLibrary.choose(true, root.resolve("native")), 64 << 10, 1 << 20, 100, true);
-    level = LevelDbStore.open(root.resolve("source"), shape);
+    level = withoutVolumes("source");
+    present = withoutVolumes("present");
+    open.add(present);
     Random random = new Random(7);
-    LevelDbBatch changes = level.newChanges();
+    ReplicaChanges changes = level.newChanges();
     for (int i = 0; i < 300; i++) {
       byte[] value = new byte[random.nextInt(300)];
       random.nextBytes(value);
@@ -87,10 +95,15 @@ class SnapshotReceiverTest {
             CHUNK_BYTES,
             (group, peer) -> new TestConnection(peer),
             new DiskSpaceReservations(free::get, KEPT_FREE, 2, Duration.ofMillis(50)));
-    one = new SnapshotSource("one", transfers, () -> level);
-    two = new SnapshotSource("two", transfers, () -> level);
+    one =
+        new SnapshotSource(
+            "one", transfers, () -> level, round -> DigestReply.getDefaultInstance());
+    two =
+        new SnapshotSource(
+            "two", transfers, () -> level, round -> DigestReply.getDefaultInstance());
     directory = new ReplicaDirectory(Files.createDirectories(root.resolve("target")));
-    receiver = new SnapshotReceiver("three", RaftGroupId.randomId(), transfers, shape);
+    receiver =
+        new SnapshotReceiver("three", RaftGroupId.randomId(), transfers, shape, () -> present);
   }
 
   @AfterEach
@@ -107,7 +120,7 @@ class SnapshotReceiverTest {
 
   @Test
   void allThatTheSourceHadWhenItBeganComesAndTakesItsPlace() throws Exception {
-    LevelDbBatch later = level.newChanges();
+    ReplicaChanges later = level.newChanges();
     later.put(bytes("later"), bytes("x"));
     later.delete(bytes("k0200"));
     List<String> before = pairs(level);
@@ -252,7 +265,7 @@ class SnapshotReceiverTest {
   void aTransferEndsWhenOthersFillTheDiskMeanwhile() {
     network =
         reply -> {
-          free.set(reply.getChunk().getNumber() < 9 ? KEPT_FREE : KEPT_FREE - 1);
+          free.set(reply.getChunk().getNumber() < 9 ? 2 * KEPT_FREE : KEPT_FREE - 1);
           return reply;
         };
     assertThatThrownBy(() -> await(receiver.receive(directory, ONE, 500)))
@@ -305,7 +318,8 @@ class SnapshotReceiverTest {
     assertThat(names()).containsExactly("level");
     assertThat(applied()).isEqualTo(TermIndex.valueOf(1, 5));
     // When it is whole.
-    receiver = new SnapshotReceiver("three", RaftGroupId.randomId(), transfers, shape);
+    receiver =
+        new SnapshotReceiver("three", RaftGroupId.randomId(), transfers, shape, () -> present);
     network = UnaryOperator.identity();
     await(receiver.receive(directory, TWO, 500));
     // Between the two renames.
@@ -368,6 +382,16 @@ class SnapshotReceiverTest {
         .build();
   }
 
+  /** As in a directory of an earlier release, so that the snapshot has all bytes. */
+  private ReplicaStore withoutVolumes(String name) throws IOException {
+    return ReplicaStore.open(
+        root.resolve(name),
+        root.resolve(name + "-volumes"),
+        new ReplicaStore.Options(shape, 1 << 20, () -> false, Clock.systemUTC()),
+        ChunkSource.NONE,
+        how -> {});
+  }
+
   private LevelDbStore openTarget() throws IOException {
     LevelDbStore target = LevelDbStore.open(directory.level(), shape);
     open.add(target);
@@ -386,7 +410,7 @@ class SnapshotReceiverTest {
     return List.of(names);
   }
 
-  private static List<String> pairs(LevelDbStore store) {
+  private static List<String> pairs(ReplicaReader store) {
     List<String> pairs = new ArrayList<>();
     try (KeyValueScan scan = store.scan(ALL)) {
       scan.forEachRemaining(

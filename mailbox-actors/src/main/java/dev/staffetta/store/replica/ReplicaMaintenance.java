@@ -1,0 +1,158 @@
+package dev.staffetta.store.replica;
+
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.log.OpenReplica;
+import dev.staffetta.store.scrub.VerificationRequest;
+import dev.staffetta.store.snapshot.BandwidthLimiter;
+import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the background work on a node's replicas. One thread compacts volumes and migrates old data;
+ * another scrubs, and schedules the verification of the partitions that this node leads. Each takes
+ * one step per partition in turn.
+ */
+final class ReplicaMaintenance {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaMaintenance.class);
+
+  private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
+  private static final Duration FAILURE_PAUSE = Duration.ofSeconds(10);
+
+  /** Data that was never verified is not read while the node's caches are still cold. */
+  private static final Duration FIRST_VERIFICATION_DELAY = Duration.ofHours(1);
+
+  private interface Task {
+    /** Returns whether there is more to do at once. */
+    boolean step(Partition partition, OpenReplica replica) throws IOException;
+  }
+
+  private final List<Partition> partitions;
+  private final StoreSettings settings;
+  private final SnapshotTransferManager transfers;
+  private final BandwidthLimiter scrubRate;
+  private final Instant started = Instant.now();
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final List<Thread> threads;
+
+  ReplicaMaintenance(
+      List<Partition> partitions, StoreSettings settings, SnapshotTransferManager transfers) {
+    this.partitions = partitions;
+    this.settings = settings;
+    this.transfers = transfers;
+    this.scrubRate = new BandwidthLimiter(settings.scrub().bytesPerSecond(), System::nanoTime);
+    this.threads =
+        List.of(
+            thread("store-compactor", "compact its volumes", this::compact),
+            thread("store-scrubber", "verify its data", this::scrub));
+  }
+
+  void start() {
+    threads.forEach(Thread::start);
+  }
+
+  /** Has the threads stop at their next pause. */
+  void stop() {
+    stopping.countDown();
+  }
+
+  void awaitStopped() {
+    threads.forEach(Uninterruptibles::joinUninterruptibly);
+  }
+
+  private boolean compact(Partition partition, OpenReplica replica) throws IOException {
+    // Compaction is what makes room on a nearly full disk, but it must not stop the node.
+    long spareBytes = transfers.room().freeBytes() - settings.disk().stopBelowBytes() * 5 / 4;
+    boolean hasCompacted = replica.compactor().compactNext(spareBytes, this::throttle);
+    return replica.migrator().migrateSome(partition.availableBytes(), this::throttle)
+        || hasCompacted;
+  }
+
+  private boolean scrub(Partition partition, OpenReplica replica) throws IOException {
+    VerificationRequest last = replica.scrubber().lastRequest();
+    if (partition.leads() && partition.hasRoom() && isDue(last) && !isVerifying()) {
+      partition.write(last.next(Instant.now(), false).replacing(last)).toCompletableFuture().join();
+    }
+    return replica.scrubber().step(isUrgent -> isUrgent ? this::throttle : this::throttleScrub);
+  }
+
+  private boolean isDue(VerificationRequest last) {
+    Duration interval = settings.scrub().interval();
+    Instant due =
+        last.equals(VerificationRequest.NONE)
+            ? started.plus(Comparators.min(FIRST_VERIFICATION_DELAY, interval))
+            : Instant.ofEpochMilli(last.round()).plus(interval);
+    return !interval.isZero() && Instant.now().isAfter(due);
+  }
+
+  private boolean isVerifying() {
+    return partitions.stream()
+        .flatMap(partition -> partition.opened().stream())
+        .anyMatch(replica -> replica.scrubber().status().isRunning());
+  }
+
+  private void throttle(long bytes) {
+    pause(transfers.backgroundRate().delayNanos(bytes));
+  }
+
+  private void throttleScrub(long bytes) {
+    pause(Math.max(scrubRate.delayNanos(bytes), transfers.backgroundRate().delayNanos(bytes)));
+  }
+
+  private void pause(long nanos) {
+    if (isStoppingWithin(nanos)) {
+      throw new ClosedReplicaException("the node is stopping");
+    }
+  }
+
+  private boolean isStoppingWithin(long nanos) {
+    return Uninterruptibles.awaitUninterruptibly(stopping, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private Thread thread(String name, String purpose, Task task) {
+    Thread thread = new Thread(() -> run(purpose, task), name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private void run(String purpose, Task task) {
+    Map<Partition, Long> failedAtNanos = new HashMap<>();
+    boolean isBusy = false;
+    while (!isStoppingWithin(isBusy ? 0 : IDLE_PAUSE.toNanos())) {
+      isBusy = false;
+      failedAtNanos.values().removeIf(at -> System.nanoTime() - at > FAILURE_PAUSE.toNanos());
+      for (Partition partition : partitions) {
+        Optional<OpenReplica> replica = partition.opened();
+        try {
+          if (replica.isPresent()
+              && !failedAtNanos.containsKey(partition)
+              && stopping.getCount() > 0) {
+            isBusy |= task.step(partition, replica.get());
+          }
+        } catch (ClosedReplicaException e) {
+          log.debug("{} is closing", partition, e);
+        } catch (IOException | RuntimeException e) {
+          failedAtNanos.put(partition, System.nanoTime());
+          log.warn(
+              "{}: cannot {}, retrying in {} s: {}",
+              partition,
+              purpose,
+              FAILURE_PAUSE.toSeconds(),
+              e.toString());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package dev.staffetta.store.scrub;
+
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The value of {@link StoreKeys#verificationRequest}. Every replica applies it at the same log
+ * index, and so has the same data to compute a digest of. An older release just stores it.
+ *
+ * @param round the time of the request in milliseconds since 1970; always above the one before
+ * @param isUrgent an operator waits for it, so only write latency limits its rate
+ */
+public record VerificationRequest(long round, boolean isUrgent) {
+  /** Before the first request. */
+  public static final VerificationRequest NONE = new VerificationRequest(0, false);
+
+  /** From the stored value, if there is one. */
+  public static VerificationRequest of(Optional<byte[]> stored) {
+    return stored
+        .map(ByteBuffer::wrap)
+        .map(value -> new VerificationRequest(value.getLong(), value.get() != 0))
+        .orElse(NONE);
+  }
+
+  public VerificationRequest next(Instant now, boolean urgent) {
+    return new VerificationRequest(Math.max(now.toEpochMilli(), round + 1), urgent);
+  }
+
+  /** The batch that stores this request, provided that {@code previous} is still the last one. */
+  public WriteBatch replacing(VerificationRequest previous) {
+    byte[] key = StoreKeys.verificationRequest();
+    WriteBatch.Builder batch = WriteBatch.builder().put(key, toBytes());
+    return (previous.equals(NONE)
+            ? batch.requireAbsent(key)
+            : batch.requireEquals(key, previous.toBytes()))
+        .build();
+  }
+
+  private byte[] toBytes() {
+    return ByteBuffer.wrap(new byte[Long.BYTES + 1])
+        .putLong(round)
+        .put((byte) (isUrgent ? 1 : 0))
+        .array();
+  }
+}

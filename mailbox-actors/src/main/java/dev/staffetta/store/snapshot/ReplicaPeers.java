@@ -1,0 +1,84 @@
+package dev.staffetta.store.snapshot;
+
+import com.google.protobuf.ByteString;
+import dev.staffetta.store.proto.DigestQuery;
+import dev.staffetta.store.proto.DigestReply;
+import dev.staffetta.store.proto.SnapshotRequest;
+import dev.staffetta.store.volume.ChunkRecord;
+import dev.staffetta.store.volume.ChunkSource;
+import dev.staffetta.store.volume.ChunkVersion;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the other replicas of a partition for chunks and digests. Blocks; thread-safe. */
+public final class ReplicaPeers implements ChunkSource {
+  private static final Logger log = LoggerFactory.getLogger(ReplicaPeers.class);
+
+  private final RaftGroupId group;
+  private final SnapshotTransferManager transfers;
+  private final Supplier<List<RaftPeer>> others;
+
+  /** Asked last next time, since a hung node costs a timeout. */
+  private volatile Optional<RaftPeer> lastFailed = Optional.empty();
+
+  public ReplicaPeers(
+      RaftGroupId group, SnapshotTransferManager transfers, Supplier<List<RaftPeer>> others) {
+    this.group = group;
+    this.transfers = transfers;
+    this.others = others;
+  }
+
+  /** How many other replicas there are. */
+  public int count() {
+    return others.get().size();
+  }
+
+  @Override
+  public List<ChunkRecord> fetch(List<ChunkVersion> chunks) {
+    Map<ChunkVersion, ChunkRecord> found = new LinkedHashMap<>();
+    Optional<RaftPeer> slow = lastFailed;
+    for (RaftPeer peer :
+        others.get().stream()
+            .sorted(Comparator.comparing(other -> slow.equals(Optional.of(other))))
+            .toList()) {
+      List<ChunkVersion> wanted =
+          chunks.stream().filter(chunk -> !found.containsKey(chunk)).toList();
+      try (SnapshotTransferManager.Connection connection = transfers.connect(group, peer)) {
+        ChunkProtocol.fetch(
+            connection::ask,
+            ByteString.EMPTY,
+            wanted,
+            (chunk, record, index) -> record.ifPresent(copy -> found.put(chunk, copy)));
+      } catch (IOException e) {
+        lastFailed = Optional.of(peer);
+        log.debug("{}: no chunks from {}", group, peer, e);
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  /** What the replicas that can be reached say of a round of verification. */
+  public List<DigestReply> digests(long round) {
+    List<DigestReply> replies = new ArrayList<>();
+    SnapshotRequest request =
+        ChunkProtocol.query().setDigest(DigestQuery.newBuilder().setRound(round)).build();
+    for (RaftPeer peer : others.get()) {
+      try (SnapshotTransferManager.Connection connection = transfers.connect(group, peer)) {
+        replies.add(connection.ask(request).getDigest());
+      } catch (IOException e) {
+        log.debug("{}: no digest from {}", group, peer, e);
+      }
+    }
+    return replies;
+  }
+}

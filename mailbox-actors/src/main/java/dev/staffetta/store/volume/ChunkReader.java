@@ -1,0 +1,106 @@
+package dev.staffetta.store.volume;
+
+import dev.staffetta.store.api.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads chunks from volumes, and replaces one that is damaged with another replica's copy.
+ * Thread-safe. Callers hold a {@link VolumeReaper.Pin} from before they read the pointer.
+ */
+final class ChunkReader {
+  private static final Logger log = LoggerFactory.getLogger(ChunkReader.class);
+
+  private final VolumeFiles files;
+  private final ChunkWriter writer;
+  private final ChunkSource peers;
+  private final AtomicLong repaired = new AtomicLong();
+
+  /** Volumes in which a read has failed; the scrubber checks them first. */
+  private final NavigableSet<Integer> suspects = new ConcurrentSkipListSet<>();
+
+  ChunkReader(VolumeFiles files, ChunkWriter writer, ChunkSource peers) {
+    this.files = files;
+    this.writer = writer;
+    this.peers = peers;
+    suspects.addAll(writer.missingVolumes());
+  }
+
+  /**
+   * The bytes of a chunk, from another replica if necessary.
+   *
+   * @throws StoreException if no replica that can be reached has them
+   */
+  byte[] value(ChunkPointer pointer) {
+    return record(pointer)
+        .flatMap(ChunkRecord::value)
+        .or(() -> repair(List.of(pointer)).stream().findFirst().flatMap(ChunkRecord::value))
+        .orElseThrow(
+            () ->
+                new StoreException(
+                    pointer.chunk()
+                        + " is damaged in "
+                        + files.path(pointer.volume())
+                        + ", and no other replica could supply it"));
+  }
+
+  /** The local record; empty if it is damaged, which makes its volume a suspect. */
+  Optional<ChunkRecord> record(ChunkPointer pointer) {
+    Optional<ChunkRecord> record = verify(pointer);
+    if (record.isEmpty()) {
+      suspects.add(pointer.volume());
+    }
+    return record;
+  }
+
+  /** The local record; empty if it is damaged. */
+  Optional<ChunkRecord> verify(ChunkPointer pointer) {
+    try {
+      return files.read(pointer).filter(record -> !record.isPlaceholder());
+    } catch (IOException e) {
+      log.debug("Cannot read {}", pointer, e);
+      return Optional.empty();
+    }
+  }
+
+  /** Fetches chunks of one volume from other replicas, stores them, and returns those it got. */
+  List<ChunkRecord> repair(List<ChunkPointer> damaged) {
+    List<ChunkRecord> copies = peers.fetch(damaged.stream().map(ChunkPointer::chunk).toList());
+    if (copies.isEmpty()) {
+      return copies;
+    }
+    Path file = files.path(damaged.get(0).volume());
+    try {
+      writer.rewrite(copies);
+      repaired.addAndGet(copies.size());
+      log.warn(
+          "{}: repaired {} damaged chunks from another replica, beginning with {}",
+          file,
+          copies.size(),
+          copies.get(0).version());
+    } catch (IOException e) {
+      log.warn(
+          "{}: cannot store the copies of {} damaged chunks: {}",
+          file,
+          copies.size(),
+          e.toString());
+    }
+    return copies;
+  }
+
+  NavigableSet<Integer> suspects() {
+    return suspects;
+  }
+
+  /** Since the replica was opened. */
+  long repairedChunks() {
+    return repaired.get();
+  }
+}

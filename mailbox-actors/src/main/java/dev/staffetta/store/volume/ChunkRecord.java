@@ -1,0 +1,121 @@
+package dev.staffetta.store.volume;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * A chunk as it is stored in a volume and sent between replicas. A volume is a sequence of these.
+ *
+ * <pre>
+ * CRC-32C of all that follows (4)   size of the record (4)   encoding (1)
+ * length (4) and CRC-32C (4) of the plain bytes   key (21)   payload
+ * </pre>
+ *
+ * <p>A placeholder has no payload. It stands for a chunk that the source of a transfer could not
+ * read, until another replica supplies it.
+ */
+public final class ChunkRecord {
+  static final int HEADER_BYTES = 38;
+
+  private static final int SIZE_AT = 4;
+  private static final int ENCODING_AT = 8;
+  private static final int CHECKSUM_AT = 9;
+  private static final int KEY_AT = 17;
+
+  private static final byte PLAIN = 0;
+  private static final byte ZSTD = 1;
+  private static final byte PLACEHOLDER = 2;
+
+  /** May be longer than the record. */
+  private final byte[] bytes;
+
+  private final int size;
+
+  private ChunkRecord(byte[] bytes, int size) {
+    this.bytes = bytes;
+    this.size = size;
+  }
+
+  /** Encodes a chunk, compressed unless that gains nothing. */
+  public static ChunkRecord of(byte[] key, byte[] value) {
+    byte[] bytes = new byte[HEADER_BYTES + ChunkCompression.maxCompressedBytes(value.length)];
+    int compressed = ChunkCompression.compress(value, bytes, HEADER_BYTES);
+    if (compressed < value.length) {
+      return sealed(bytes, compressed, ZSTD, key, ChunkChecksum.of(value));
+    }
+    System.arraycopy(value, 0, bytes, HEADER_BYTES, value.length);
+    return sealed(bytes, value.length, PLAIN, key, ChunkChecksum.of(value));
+  }
+
+  public static ChunkRecord placeholder(ChunkVersion chunk) {
+    return sealed(new byte[HEADER_BYTES], 0, PLACEHOLDER, chunk.key(), chunk.checksum());
+  }
+
+  private static ChunkRecord sealed(
+      byte[] bytes, int payloadBytes, byte encoding, byte[] key, ChunkChecksum checksum) {
+    int size = HEADER_BYTES + payloadBytes;
+    ByteBuffer record = ByteBuffer.wrap(bytes).position(SIZE_AT);
+    record.putInt(size).put(encoding).putLong(checksum.toLong()).put(key);
+    record.putInt(0, crc(bytes, size));
+    return new ChunkRecord(bytes, size);
+  }
+
+  /** Empty unless the bytes are exactly one intact record. */
+  public static Optional<ChunkRecord> parse(byte[] bytes) {
+    boolean isIntact =
+        bytes.length >= HEADER_BYTES
+            && sizeIn(bytes) == bytes.length
+            && ByteBuffer.wrap(bytes).getInt(0) == crc(bytes, bytes.length);
+    return isIntact ? Optional.of(new ChunkRecord(bytes, bytes.length)) : Optional.empty();
+  }
+
+  /** The size that a record's header states; not verified. */
+  static int sizeIn(byte[] header) {
+    return ByteBuffer.wrap(header).getInt(SIZE_AT);
+  }
+
+  private static int crc(byte[] bytes, int size) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, SIZE_AT, size - SIZE_AT);
+    return (int) crc.getValue();
+  }
+
+  public ChunkVersion version() {
+    return ChunkVersion.of(
+        Arrays.copyOfRange(bytes, KEY_AT, HEADER_BYTES),
+        ChunkChecksum.fromLong(ByteBuffer.wrap(bytes).getLong(CHECKSUM_AT)));
+  }
+
+  public int size() {
+    return size;
+  }
+
+  /** The encoded record, not to be changed. */
+  public ByteBuffer encoded() {
+    return ByteBuffer.wrap(bytes, 0, size);
+  }
+
+  boolean isPlaceholder() {
+    return bytes[ENCODING_AT] == PLACEHOLDER;
+  }
+
+  void writeTo(OutputStream out) throws IOException {
+    out.write(bytes, 0, size);
+  }
+
+  /** The plain bytes; empty for a placeholder, or if they do not match their checksum. */
+  Optional<byte[]> value() {
+    ChunkChecksum expected = version().checksum();
+    Optional<byte[]> plain =
+        switch (bytes[ENCODING_AT]) {
+          case PLAIN -> Optional.of(Arrays.copyOfRange(bytes, HEADER_BYTES, size));
+          case ZSTD -> ChunkCompression.decompress(bytes, HEADER_BYTES, size, expected.length());
+          default -> Optional.empty();
+        };
+    return plain.filter(value -> ChunkChecksum.of(value).equals(expected));
+  }
+}

@@ -1,0 +1,52 @@
+package dev.staffetta.store.volume;
+
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.level.LevelDbBatch;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The changes of one log entry, to be applied to a {@link ReplicaStore}. */
+public final class ReplicaChanges {
+  private final LevelDbBatch batch;
+
+  /** Empty: deleted. */
+  private final Map<byte[], Optional<byte[]>> chunks = new TreeMap<>(Arrays::compareUnsigned);
+
+  private boolean requestsVerification;
+
+  ReplicaChanges(LevelDbBatch batch) {
+    this.batch = batch;
+  }
+
+  public void put(byte[] key, byte[] value) {
+    if (StoreKeys.isChunk(key)) {
+      chunks.put(key, Optional.of(value));
+    } else {
+      batch.put(key, value);
+      requestsVerification |= Arrays.equals(key, StoreKeys.verificationRequest());
+    }
+  }
+
+  public void delete(byte[] key) {
+    if (StoreKeys.isChunk(key)) {
+      chunks.put(key, Optional.empty());
+    } else {
+      batch.delete(key);
+    }
+  }
+
+  /** Whether {@link StoreKeys#verificationRequest} is among the keys written. */
+  public boolean requestsVerification() {
+    return requestsVerification;
+  }
+
+  LevelDbBatch batch() {
+    return batch;
+  }
+
+  Map<byte[], Optional<byte[]>> chunks() {
+    return chunks;
+  }
+}

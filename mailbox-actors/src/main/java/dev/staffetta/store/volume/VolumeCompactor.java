@@ -1,0 +1,130 @@
+package dev.staffetta.store.volume;
+
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.store.throttle.Throttle;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Frees the space of deleted chunks: copies the live chunks of a volume to another, and deletes it.
+ * Each replica does this by itself. Used by one thread.
+ *
+ * <p>A volume is compacted when enough of it is garbage, when its garbage has reached the deadline
+ * for erasure, or to merge the small volumes that restarts leave.
+ */
+public final class VolumeCompactor {
+  /** A volume is small below one part in this many of the full size. */
+  private static final int SMALL_DIVISOR = 16;
+
+  private static final int MAX_SMALL_VOLUMES = 8;
+
+  private final VolumeSet parts;
+  private final StoreSettings.Volumes settings;
+
+  public VolumeCompactor(ReplicaStore store, StoreSettings.Volumes settings) {
+    this.parts = store.parts();
+    this.settings = settings;
+  }
+
+  /**
+   * Compacts the volume that is most worth it, and deletes the files that are no longer needed.
+   *
+   * @param spareBytes how much may be written before any space is freed
+   * @return whether there was a volume to compact
+   */
+  public boolean compactNext(long spareBytes, Throttle throttle) throws IOException {
+    if (parts.level().applied().isEmpty()) {
+      // The replica is being filled, perhaps from the volumes of its predecessor.
+      return false;
+    }
+    retireOrphans();
+    Optional<Integer> volume = choose(spareBytes);
+    if (volume.isPresent()) {
+      compact(volume.get(), throttle);
+    }
+    parts.reaper().reap();
+    return volume.isPresent();
+  }
+
+  /** Not while a volume is missing: one of them may hold its chunks. */
+  private void retireOrphans() {
+    if (parts.orphans().isEmpty()
+        || parts.writer().missingVolumes().stream()
+            .anyMatch(parts.index().volumes()::containsKey)) {
+      return;
+    }
+    for (Integer orphan = parts.orphans().pollFirst();
+        orphan != null;
+        orphan = parts.orphans().pollFirst()) {
+      parts.reaper().retire(orphan);
+    }
+  }
+
+  private Optional<Integer> choose(long spareBytes) {
+    Map<Integer, VolumeStats> volumes = parts.index().volumes();
+    boolean merges =
+        volumes.values().stream().filter(this::isSmallAndSealed).count() > MAX_SMALL_VOLUMES;
+    long overdue = parts.options().clock().millis() - settings.eraseWithin().toMillis();
+    return volumes.entrySet().stream()
+        .filter(
+            volume ->
+                volume.getValue().liveBytes() == 0
+                    || canCopy(volume.getKey(), volume.getValue(), spareBytes))
+        .filter(
+            volume ->
+                isDue(volume.getValue(), overdue)
+                    || (merges && isSmallAndSealed(volume.getValue())))
+        .min(
+            Comparator.comparingDouble(
+                volume -> volume.getValue().liveBytes() / (volume.getValue().size() + 1.0)))
+        .map(Map.Entry::getKey);
+  }
+
+  /** A damaged volume waits for the scrubber. */
+  private boolean canCopy(int volume, VolumeStats stats, long spareBytes) {
+    return stats.liveBytes() <= spareBytes
+        && stats.damagedChunks() == 0
+        && !parts.reader().suspects().contains(volume);
+  }
+
+  private boolean isDue(VolumeStats stats, long overdueMillis) {
+    if (stats.deadBytes() == 0) {
+      return stats.size() == 0 && !stats.isOpen();
+    }
+    // Otherwise a queue whose mail leaves at once would begin a volume for every few messages.
+    boolean isWorthSealing =
+        !stats.isOpen() || stats.deadBytes() >= settings.sizeBytes() / SMALL_DIVISOR / 4;
+    return stats.deadSinceMillis() <= overdueMillis
+        || (isWorthSealing && stats.deadBytes() >= settings.compactAbove() * stats.size());
+  }
+
+  private boolean isSmallAndSealed(VolumeStats stats) {
+    return !stats.isOpen() && stats.size() < settings.sizeBytes() / SMALL_DIVISOR;
+  }
+
+  private void compact(int volume, Throttle throttle) throws IOException {
+    parts.writer().seal(volume);
+    List<ChunkPointer> live = parts.index().liveChunks(volume, 0, VolumeSet.BATCH_BYTES);
+    while (!live.isEmpty()) {
+      List<ChunkRecord> records =
+          live.stream().flatMap(pointer -> parts.reader().record(pointer).stream()).toList();
+      parts.writer().rewrite(records);
+      throttle.acquire(records.stream().mapToLong(ChunkRecord::size).sum());
+      if (records.size() < live.size()) {
+        return;
+      }
+      live =
+          parts
+              .index()
+              .liveChunks(volume, live.get(live.size() - 1).offset() + 1, VolumeSet.BATCH_BYTES);
+    }
+    if (!parts.writer().drop(volume)) {
+      throw new IOException(
+          parts.files().path(volume) + " still has live chunks after its compaction");
+    }
+    parts.reaper().retire(volume);
+  }
+}

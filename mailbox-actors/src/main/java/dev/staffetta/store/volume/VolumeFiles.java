@@ -1,0 +1,197 @@
+package dev.staffetta.store.volume;
+
+import dev.staffetta.store.keys.WriteBatch;
+import java.io.Closeable;
+import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directory of a replica's volumes, which are numbered from 1. Thread-safe. It reads and writes
+ * through streams, not channels, because interrupting one thread would close a channel for all.
+ */
+class VolumeFiles implements Closeable {
+  /** Sees each record of a volume. */
+  interface RecordVisitor {
+    /** Returns whether to continue; the record is empty if it is damaged. */
+    boolean visit(int offset, Optional<ChunkRecord> record) throws IOException;
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(VolumeFiles.class);
+  private static final Pattern NAME = Pattern.compile("(\\d{1,9})\\.vol");
+  private static final int MAX_IDLE_HANDLES = 16;
+
+  private record Handle(int volume, RandomAccessFile file) {}
+
+  private final Path directory;
+
+  /** Most recently used first. Guarded by this, as is the next. */
+  private final Deque<Handle> idle = new ArrayDeque<>();
+
+  private boolean isClosed;
+
+  VolumeFiles(Path directory) {
+    this.directory = directory;
+  }
+
+  Path path(int volume) {
+    return directory.resolve(String.format(Locale.ROOT, "%08d.vol", volume));
+  }
+
+  NavigableSet<Integer> list() throws IOException {
+    NavigableSet<Integer> volumes = new TreeSet<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+        for (Path file : files) {
+          Matcher name = NAME.matcher(file.getFileName().toString());
+          if (name.matches()) {
+            volumes.add(Integer.parseInt(name.group(1)));
+          }
+        }
+      }
+    }
+    return volumes;
+  }
+
+  /** 0 if the file is missing. */
+  long size(int volume) {
+    return path(volume).toFile().length();
+  }
+
+  /** Creates an empty volume whose name is durable. */
+  FileOutputStream create(int volume) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectory(directory);
+      forceUninterruptibly(directory.getParent());
+    }
+    Files.createFile(path(volume));
+    forceUninterruptibly(directory);
+    return new FileOutputStream(path(volume).toFile(), true);
+  }
+
+  /** Makes all that was written to a volume durable. */
+  void force(int volume) throws IOException {
+    forceUninterruptibly(path(volume));
+  }
+
+  private static void forceUninterruptibly(Path path) throws IOException {
+    boolean isInterrupted = false;
+    try {
+      while (true) {
+        isInterrupted |= Thread.interrupted();
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+          channel.force(true);
+          return;
+        } catch (ClosedByInterruptException e) {
+          log.debug("Interrupted while syncing {}, trying again", path, e);
+        }
+      }
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** The record that a pointer refers to; empty if other bytes are there. */
+  Optional<ChunkRecord> read(ChunkPointer pointer) throws IOException {
+    byte[] bytes = new byte[pointer.size()];
+    Handle handle = take(pointer.volume());
+    try {
+      handle.file().seek(pointer.offset());
+      handle.file().readFully(bytes);
+    } finally {
+      release(handle);
+    }
+    return ChunkRecord.parse(bytes).filter(record -> record.version().equals(pointer.chunk()));
+  }
+
+  /** Visits the records between two offsets, as far as their sizes lead from one to the next. */
+  void walk(int volume, int from, long to, RecordVisitor visitor) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path(volume).toFile(), "r")) {
+      long end = Math.min(to, file.length());
+      byte[] header = new byte[ChunkRecord.HEADER_BYTES];
+      int at = from;
+      while (end - at >= header.length) {
+        file.seek(at);
+        file.readFully(header);
+        int size = ChunkRecord.sizeIn(header);
+        if (size < header.length || size > Math.min(end - at, WriteBatch.MAX_BYTES)) {
+          return;
+        }
+        byte[] bytes = Arrays.copyOf(header, size);
+        file.readFully(bytes, header.length, size - header.length);
+        if (!visitor.visit(at, ChunkRecord.parse(bytes))) {
+          return;
+        }
+        at += size;
+      }
+    }
+  }
+
+  void delete(int volume) throws IOException {
+    closeHandles(volume);
+    Files.deleteIfExists(path(volume));
+  }
+
+  /** Has the next read open the file again, and so notice if it is gone. */
+  synchronized void closeHandles(int volume) throws IOException {
+    for (Optional<Handle> handle = takeIdle(volume);
+        handle.isPresent();
+        handle = takeIdle(volume)) {
+      handle.get().file().close();
+    }
+  }
+
+  private Handle take(int volume) throws FileNotFoundException {
+    Optional<Handle> open = takeIdle(volume);
+    return open.isPresent()
+        ? open.get()
+        : new Handle(volume, new RandomAccessFile(path(volume).toFile(), "r"));
+  }
+
+  private synchronized Optional<Handle> takeIdle(int volume) {
+    for (Iterator<Handle> handles = idle.iterator(); handles.hasNext(); ) {
+      Handle handle = handles.next();
+      if (handle.volume() == volume) {
+        handles.remove();
+        return Optional.of(handle);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private synchronized void release(Handle handle) throws IOException {
+    idle.addFirst(handle);
+    while (idle.size() > (isClosed ? 0 : MAX_IDLE_HANDLES)) {
+      idle.removeLast().file().close();
+    }
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    isClosed = true;
+    while (!idle.isEmpty()) {
+      idle.removeLast().file().close();
+    }
+  }
+}

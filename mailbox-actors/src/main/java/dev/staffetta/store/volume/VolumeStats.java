@@ -1,0 +1,86 @@
+package dev.staffetta.store.volume;
+
+import java.nio.ByteBuffer;
+
+/**
+ * What a replica records about one volume.
+ *
+ * @param size of the file
+ * @param liveBytes of the records that pointers refer to
+ * @param deadSinceMillis when the first record became garbage; 0: none has
+ * @param verifiedRound the last verification that has read it
+ * @param damagedChunks that could not be read or repaired when it was last checked
+ * @param isOpen it may be appended to, so after a crash the file may be longer than {@code size}
+ */
+record VolumeStats(
+    long size,
+    long liveBytes,
+    long deadSinceMillis,
+    long verifiedRound,
+    int damagedChunks,
+    boolean isOpen) {
+  static final VolumeStats NEW = new VolumeStats(0, 0, 0, 0, 0, true);
+
+  private static final int BYTES = 4 * Long.BYTES + Integer.BYTES + 1;
+
+  static VolumeStats fromBytes(byte[] bytes) {
+    ByteBuffer fields = ByteBuffer.wrap(bytes);
+    return new VolumeStats(
+        fields.getLong(),
+        fields.getLong(),
+        fields.getLong(),
+        fields.getLong(),
+        fields.getInt(),
+        fields.get() != 0);
+  }
+
+  byte[] toBytes() {
+    return ByteBuffer.wrap(new byte[BYTES])
+        .putLong(size)
+        .putLong(liveBytes)
+        .putLong(deadSinceMillis)
+        .putLong(verifiedRound)
+        .putInt(damagedChunks)
+        .put((byte) (isOpen ? 1 : 0))
+        .array();
+  }
+
+  long deadBytes() {
+    return size - liveBytes;
+  }
+
+  VolumeStats withSize(long bytes) {
+    return new VolumeStats(
+        Math.max(size, bytes), liveBytes, deadSinceMillis, verifiedRound, damagedChunks, isOpen);
+  }
+
+  VolumeStats plus(ChunkPointer live) {
+    return new VolumeStats(
+        Math.max(size, (long) live.offset() + live.size()),
+        liveBytes + live.size(),
+        deadSinceMillis,
+        verifiedRound,
+        damagedChunks + (live.isPlaceholder() ? 1 : 0),
+        isOpen);
+  }
+
+  VolumeStats minus(ChunkPointer dead) {
+    return new VolumeStats(
+        size, liveBytes - dead.size(), deadSinceMillis, verifiedRound, damagedChunks, isOpen);
+  }
+
+  /** Starts the deadline for erasure if there is garbage. */
+  VolumeStats datedAt(long nowMillis) {
+    long since = deadBytes() == 0 ? 0 : deadSinceMillis == 0 ? nowMillis : deadSinceMillis;
+    return new VolumeStats(size, liveBytes, since, verifiedRound, damagedChunks, isOpen);
+  }
+
+  VolumeStats checked(long round, int damaged) {
+    return new VolumeStats(
+        size, liveBytes, deadSinceMillis, Math.max(verifiedRound, round), damaged, isOpen);
+  }
+
+  VolumeStats sealed() {
+    return new VolumeStats(size, liveBytes, deadSinceMillis, verifiedRound, damagedChunks, false);
+  }
+}

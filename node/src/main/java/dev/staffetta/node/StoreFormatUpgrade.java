@@ -1,0 +1,57 @@
+package dev.staffetta.node;
+
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.concurrent.ExecutionContext;
+
+/**
+ * Switches a store that an earlier release wrote to volumes, once all nodes run this release. Until
+ * then the node can be rolled back.
+ */
+final class StoreFormatUpgrade {
+  private static final Logger log = LoggerFactory.getLogger(StoreFormatUpgrade.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  private StoreFormatUpgrade() {}
+
+  /**
+   * Checks periodically until it is cancelled.
+   *
+   * @param blocking where a file may be written
+   */
+  static Cancellable start(ActorSystem<?> system, Store store, Executor blocking) {
+    RollingUpgradeGate gate = new RollingUpgradeGate(system);
+    Runnable check =
+        () -> {
+          // A node that is not up yet may not know the other members.
+          if (!store.usesVolumes()
+              && Cluster.get(system).selfMember().status().equals(MemberStatus.up())
+              && gate.isDone()) {
+            upgrade(store);
+          }
+        };
+    return system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            Duration.ZERO, INTERVAL, check, ExecutionContext.fromExecutor(blocking));
+  }
+
+  private static void upgrade(Store store) {
+    try {
+      store.enableVolumes();
+      log.info(
+          "All nodes are upgraded: the store now has format 2, which earlier releases cannot open");
+    } catch (IOException e) {
+      log.warn("Cannot upgrade the format of the store: {}", e.toString());
+    }
+  }
+}
