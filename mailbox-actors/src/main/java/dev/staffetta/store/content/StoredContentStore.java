@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -42,6 +44,9 @@ public final class StoredContentStore implements ContentStore {
   /** What {@link #keep} promises, whatever the settings say. */
   private static final Duration MIN_RETENTION = Duration.ofHours(1);
 
+  private record Upload(int partition, ContentId content) {}
+
+  private final Map<Upload, CompletableFuture<Void>> uploads = new ConcurrentHashMap<>();
   private final Store store;
   private final ContentValueReader values;
   private final ContentOwnershipChecker owners;
@@ -72,10 +77,34 @@ public final class StoredContentStore implements ContentStore {
                   Optional.of(
                       new SmallContent(message.content(), message.summary(), bytes.compact())));
     }
-    return new ContentUpload(
-            store, values, partition(account), message, settings.grace(), Optional.empty())
-        .run(materializer)
-        .thenApply(done -> Optional.empty());
+    return uploadOnce(partition(account), message).thenApply(done -> Optional.empty());
+  }
+
+  /** Recipients in one partition that are served at the same time share one upload. */
+  private CompletionStage<Void> uploadOnce(int partition, SpooledMessage message) {
+    Upload key = new Upload(partition, message.content());
+    CompletableFuture<Void> own = new CompletableFuture<>();
+    CompletableFuture<Void> running = uploads.putIfAbsent(key, own);
+    if (running != null) {
+      return running;
+    }
+    var unused =
+        CompletableFuture.completedStage(message)
+            .thenCompose(
+                same ->
+                    new ContentUpload(
+                            store, values, partition, same, settings.grace(), Optional.empty())
+                        .run(materializer))
+            .whenComplete(
+                (done, failure) -> {
+                  uploads.remove(key);
+                  if (failure == null) {
+                    own.complete(null);
+                  } else {
+                    own.completeExceptionally(failure);
+                  }
+                });
+    return own;
   }
 
   /** Nothing: what is known stands beside each replica. */

@@ -240,6 +240,19 @@ class StoredContentStoreTest {
         .isEqualTo(Refusal.Code.NONEXISTENT);
   }
 
+  @Test
+  void aLargeContentForManyRecipientsAtOnceEntersTheLogOnce() {
+    Spooled message = Spooled.of(3_000_000, 64_000);
+    long before = store.traffic().appliedBytes();
+    IntStream.range(0, 100)
+        .mapToObj(i -> contents.write(ALICE, message))
+        .toList()
+        .forEach(TestStores::await);
+    await(contents.write(ALICE, message));
+    assertThat(store.traffic().appliedBytes() - before).isBetween(3_000_000L, 3_100_000L);
+    assertThat(read(message.content(), 0, Long.MAX_VALUE)).isEqualTo(message.all());
+  }
+
   /** As contents are that older releases stored. */
   @Test
   void headersThatAreNotKeptApartAreReadToo() {
