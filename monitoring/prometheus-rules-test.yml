@@ -59,6 +59,32 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'staffetta_store_replicas_differing{instance="n1"}'
+        values: 1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaReplicasDiffer
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: n1 }
+            exp_annotations:
+              summary: Replicas differ and none has a majority
+              description: Run 'staffetta store verify' with all nodes up.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_store_chunks_damaged{instance="n1"}'
+        values: 1x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaDataDamaged
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: n1 }
+            exp_annotations:
+              summary: Stored mail is damaged and cannot be repaired
+              description: Start any nodes that are down, and run 'staffetta store verify'.
+
+  - interval: 1m
+    input_series:
       - series: 'staffetta_store_partitions_leaderless{instance="n1"}'
         values: 1x180
     alert_rule_test:

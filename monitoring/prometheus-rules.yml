@@ -36,6 +36,24 @@ groups:
           summary: A replica cannot run
           description: Run 'staffetta status' for the reason.
 
+      - alert: StaffettaDataDamaged
+        expr: staffetta_store_chunks_damaged > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: Stored mail is damaged and cannot be repaired
+          description: Start any nodes that are down, and run 'staffetta store verify'.
+
+      - alert: StaffettaReplicasDiffer
+        expr: staffetta_store_replicas_differing > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Replicas differ and none has a majority
+          description: Run 'staffetta store verify' with all nodes up.
+
       - alert: StaffettaPartitionLeaderless
         expr: staffetta_store_partitions_leaderless > 0
         for: 1m

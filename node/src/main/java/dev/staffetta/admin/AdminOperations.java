@@ -21,6 +21,13 @@ public interface AdminOperations {
    */
   CompletionStage<String> changeNode(String name, NodeChange change, boolean force);
 
+  /**
+   * Has all replicas verify their data, in the background.
+   *
+   * @param partition empty: all partitions
+   */
+  CompletionStage<VerificationRounds> verifyStore(Optional<Integer> partition);
+
   /** Whether the node takes mail: its store is there and its listeners are open. */
   boolean isReady();
 

@@ -86,6 +86,7 @@ final class AdminRoutes extends AdminDirectives {
     return concat(
         path("status", () -> get(() -> respond(operations::status))),
         path("tls-reload", () -> post(() -> respond(this::reloadTls))),
+        pathPrefix("store", () -> path("verify", () -> post(this::verifyStore))),
         path("invitations", () -> post(this::inviteNode)),
         pathPrefix("nodes", () -> pathPrefix(this::node)),
         domains.route(),
@@ -100,6 +101,13 @@ final class AdminRoutes extends AdminDirectives {
 
   private CompletionStage<Map<String, String>> reloadTls() {
     return operations.reloadTls().thenApply(sentence -> Map.of("tls", sentence));
+  }
+
+  private Route verifyStore() {
+    return parameterOptional(
+        StringUnmarshallers.INTEGER,
+        "partition",
+        partition -> respond(() -> operations.verifyStore(partition)));
   }
 
   private Route inviteNode() {

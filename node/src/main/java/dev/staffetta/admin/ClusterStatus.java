@@ -140,8 +140,40 @@ public record ClusterStatus(
    *
    * @param state ready, or what is wrong with it
    * @param lag writes that it has still to take, as the leader says; -1: not known
+   * @param verification none: it does not run, or its release does not verify
    */
-  public record ReplicaStatus(String node, String state, long appliedIndex, long lag, long bytes) {}
+  public record ReplicaStatus(
+      String node,
+      String state,
+      long appliedIndex,
+      long lag,
+      long bytes,
+      Optional<VerificationStatus> verification) {
+    /** One that reports no verification. */
+    public ReplicaStatus(String node, String state, long appliedIndex, long lag, long bytes) {
+      this(node, state, appliedIndex, lag, bytes, Optional.empty());
+    }
+  }
+
+  /**
+   * What a replica's scrubber has found.
+   *
+   * @param round of the last verification that finished; 0: none has
+   * @param finishedAt when that was, in UTC
+   * @param running whether a later one is in progress
+   * @param compared whether the last one could compare the data with another replica's
+   * @param differs whether it differed, and no majority confirmed this replica
+   * @param repairedChunks replaced by another replica's copy, in the life of this one
+   * @param damagedChunks that no other replica could supply so far
+   */
+  public record VerificationStatus(
+      long round,
+      Optional<String> finishedAt,
+      boolean running,
+      boolean compared,
+      boolean differs,
+      long repairedChunks,
+      long damagedChunks) {}
 
   /**
    * Something that is on its way.

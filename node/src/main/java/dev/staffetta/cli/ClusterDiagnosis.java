@@ -32,7 +32,7 @@ record ClusterDiagnosis(ClusterStatus status) {
         .forEach(node -> all.add(node.name() + " is " + node.state() + since(node)));
     all.addAll(outage());
     all.addAll(without(p -> !p.state().equals("ready") && hasMajority(p), PartitionStatus::state));
-    all.addAll(fewer());
+    all.addAll(missingReplicas());
     all.addAll(illReplicas());
     all.addAll(newReplicas());
     return all;
@@ -111,7 +111,7 @@ record ClusterDiagnosis(ClusterStatus status) {
   }
 
   /** Partitions with fewer replicas than there are nodes to have one, three at most. */
-  private List<String> fewer() {
+  List<String> missingReplicas() {
     long nodes =
         status.nodes().stream()
             .filter(node -> !node.state().equals("removing") && !node.state().equals("removed"))

@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
       SetupCommand.class,
       StatusCommand.class,
       NodeCommand.class,
+      StoreCommand.class,
       DomainCommands.class,
       AccountCommands.class,
       AliasCommand.class,

@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Show the status of the cluster.",
       "Lists nodes, partitions with their leader and lag, listeners with their"
-          + " connections, the size and age of the outbound queue, postmaster recipients, and"
-          + " data moves in progress.",
+          + " connections, the size and age of the outbound queue, postmaster recipients, when"
+          + " the stored data was last verified, and data moves in progress.",
       "The exit code is 1 if a node is not up, a partition has no leader, or a replica"
           + " is missing, being copied or more than a few seconds behind; the problems and"
           + " remedies are printed last. With three or more nodes, exit code 0 means that any"
@@ -118,6 +118,7 @@ final class StatusCommand implements Callable<Integer> {
     TablePrinter.print(out, listeners);
     printQueue(out, status.queue());
     PostmasterFormatter.print(out, postmasters(client));
+    VerificationFormatter.print(out, status.partitions());
     NodeCommand.printMoves(out, status.moves());
     out.flush();
     return isHealthy(status) ? Staffetta.DONE : Staffetta.FAILED;

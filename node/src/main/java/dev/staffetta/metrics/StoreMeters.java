@@ -3,6 +3,7 @@ package dev.staffetta.metrics;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.PartitionStatus.Verification;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -110,6 +111,48 @@ public final class StoreMeters implements MeterBinder {
         "disk.state",
         "0: enough free space; 1: nearly full, new mail is deferred; 2: full, the node stops",
         all -> number(all.store.diskState()));
+    bindScrubbing(registry);
+  }
+
+  private void bindScrubbing(MeterRegistry registry) {
+    FunctionCounter.builder("staffetta.store.transferred", store, Store::transferredBytes)
+        .description("Bytes fetched for replicas that could not catch up from the Raft log")
+        .baseUnit("bytes")
+        .register(registry);
+    counter(
+        registry,
+        "chunks.repaired",
+        "Damaged chunks of messages replaced by another replica's copy",
+        partition -> partition.verification().map(Verification::repairedChunks).orElse(0L));
+    gauge(
+        registry,
+        "chunks.damaged",
+        "Damaged chunks of messages that no other replica could supply",
+        all ->
+            all.sum(
+                partition -> partition.verification().map(Verification::damagedChunks).orElse(0L)));
+    gauge(
+        registry,
+        "replicas.differing",
+        "Replicas that differed from the others when they were last verified",
+        all ->
+            all.count(
+                partition -> partition.verification().filter(Verification::differs).isPresent()));
+    Gauge.builder(
+            "staffetta.store.verified.timestamp", this, StoreMeters::oldestVerificationSeconds)
+        .description("When the least recently verified replica on this node was verified; 0: never")
+        .baseUnit("seconds")
+        .strongReference(true)
+        .register(registry);
+  }
+
+  private double oldestVerificationSeconds() {
+    return partitions().stream()
+            .flatMap(partition -> partition.verification().stream())
+            .mapToLong(Verification::finishedAtMillis)
+            .min()
+            .orElse(0)
+        / 1000.0;
   }
 
   private static int number(DiskState state) {

@@ -4,6 +4,7 @@ import dev.staffetta.admin.ClusterStatus.BalanceStatus;
 import dev.staffetta.admin.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
+import dev.staffetta.admin.ClusterStatus.VerificationStatus;
 import dev.staffetta.placement.ClusterNodeService.NodeMember;
 import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
@@ -204,7 +205,20 @@ record ClusterOverview(
         state,
         own.map(PartitionStatus::appliedIndex).orElse(0L),
         lag,
-        own.map(PartitionStatus::diskBytes).orElse(0L));
+        own.map(PartitionStatus::diskBytes).orElse(0L),
+        own.flatMap(PartitionStatus::verification).map(ClusterOverview::verification));
+  }
+
+  private static VerificationStatus verification(PartitionStatus.Verification found) {
+    return new VerificationStatus(
+        found.round(),
+        Optional.of(Instant.ofEpochSecond(found.finishedAtMillis() / 1000).toString())
+            .filter(time -> found.round() > 0),
+        found.isRunning(),
+        found.isCompared(),
+        found.differs(),
+        found.repairedChunks(),
+        found.damagedChunks());
   }
 
   /** Ready means that the partition could count on this replica if another one stopped now. */

@@ -9,6 +9,7 @@ import dev.staffetta.admin.ClusterStatus.QueueStatus;
 import dev.staffetta.admin.InboundMailQueries;
 import dev.staffetta.admin.NodeChange;
 import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.admin.VerificationRounds;
 import dev.staffetta.config.Settings;
 import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.Listeners;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Implements the admin API's operations for this node. */
 final class NodeAdminOperations implements AdminOperations {
@@ -123,6 +125,33 @@ final class NodeAdminOperations implements AdminOperations {
   @Override
   public InboundMailQueries incomingMail() {
     return incoming.port();
+  }
+
+  @Override
+  public CompletionStage<VerificationRounds> verifyStore(Optional<Integer> partition) {
+    Store opened =
+        parts
+            .orElseThrow(() -> new Refusal(Refusal.Code.UNAVAILABLE, "the node is still starting"))
+            .store();
+    if (partition.filter(number -> number < 0 || number >= opened.partitions()).isPresent()) {
+      throw new Refusal(
+          Refusal.Code.NONEXISTENT,
+          "there is no partition %d; they are numbered 0 to %d"
+              .formatted(partition.get(), opened.partitions() - 1));
+    }
+    List<CompletableFuture<VerificationRounds.Started>> started =
+        IntStream.range(0, opened.partitions())
+            .filter(number -> partition.orElse(number) == number)
+            .mapToObj(
+                number ->
+                    opened
+                        .requestVerification(number)
+                        .thenApply(round -> new VerificationRounds.Started(number, round))
+                        .toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            all -> new VerificationRounds(started.stream().map(CompletableFuture::join).toList()));
   }
 
   /** The node takes no more mail from now on. */

@@ -141,6 +141,12 @@ class AdminServerTest {
     }
 
     @Override
+    public CompletionStage<VerificationRounds> verifyStore(Optional<Integer> partition) {
+      return CompletableFuture.completedFuture(
+          new VerificationRounds(List.of(new VerificationRounds.Started(0, 1))));
+    }
+
+    @Override
     public CompletionStage<String> reloadTls() {
       return CompletableFuture.completedFuture("certificate of example.com");
     }

@@ -20,6 +20,7 @@ import dev.staffetta.admin.NodeInvitation;
 import dev.staffetta.admin.StubDomainDnsAdvisor;
 import dev.staffetta.admin.StubInboundMailQueries;
 import dev.staffetta.admin.StubQueueAdmin;
+import dev.staffetta.admin.VerificationRounds;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.model.AccountId;
@@ -180,7 +181,9 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
     List<String> all = new ArrayList<>(List.of(words));
     boolean administers =
         words.length > 0
-            && List.of("domain", "account", "alias", "status", "tls", "node", "queue", "trace")
+            && List.of(
+                    "domain", "account", "alias", "status", "tls", "node", "store", "queue",
+                    "trace")
                 .contains(words[0])
             && (words.length > 1 || words[0].equals("status"));
     if (administers && !all.contains("--url")) {
@@ -297,6 +300,12 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
     @Override
     public InboundMailQueries incomingMail() {
       return new StubInboundMailQueries();
+    }
+
+    @Override
+    public CompletionStage<VerificationRounds> verifyStore(Optional<Integer> partition) {
+      return CompletableFuture.completedFuture(
+          new VerificationRounds(List.of(new VerificationRounds.Started(0, 1))));
     }
 
     @Override

@@ -46,6 +46,13 @@ class StatusCommandsTest {
   }
 
   @Test
+  void aReplicaThatCannotBeVerifiedFailsTheVerification() {
+    assertThat(node.run("store", "verify", "--no-wait")).isZero();
+    assertThat(node.run("store", "verify")).isEqualTo(1);
+    assertThat(node.err()).contains("partition 0 on node2: not verified");
+  }
+
+  @Test
   void nodesAreListedAndChanged() {
     assertThat(node.run("node", "list")).isZero();
     assertThat(node.out()).contains("leads   4        node2  3.5      14.3 %");

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.ClusterStatus;
 import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.admin.VerificationRounds;
 import java.net.URI;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -96,6 +97,14 @@ public final class AdminClient {
   public NodeInvitation inviteNode(Optional<String> name) throws CommandFailedException {
     String path = "/v1/invitations" + query(Stream.of(parameter("name", name)));
     return AdminJson.read(node.call("POST", path), NodeInvitation.class);
+  }
+
+  /** Starts the verification of one partition, or of all. */
+  public VerificationRounds verifyStore(Optional<Integer> partition) throws CommandFailedException {
+    String path =
+        "/v1/store/verify"
+            + query(Stream.of(parameter("partition", partition.map(String::valueOf))));
+    return AdminJson.read(node.call("POST", path), VerificationRounds.class);
   }
 
   private static String message(String answer) {
