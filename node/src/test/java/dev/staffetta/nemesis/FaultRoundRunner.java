@@ -5,22 +5,36 @@ import dev.staffetta.nemesis.fault.FaultKind;
 import dev.staffetta.nemesis.fault.FaultPlan;
 import dev.staffetta.nemesis.fault.Nemesis;
 import dev.staffetta.nemesis.fault.ProcessCluster;
+import dev.staffetta.nemesis.fault.StoreAudit;
 import dev.staffetta.nemesis.history.Violation;
 import dev.staffetta.nemesis.load.ClientLoad;
 import dev.staffetta.nemesis.load.RoundContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Rounds of load and faults on one cluster, each checked against all that went before. */
 final class FaultRoundRunner implements AutoCloseable {
   private static final int MILLIS_OF_PEACE = 3_000;
 
+  /**
+   * Small and short enough that every round has compactions, and a long absence needs a transfer.
+   */
+  private static final List<String> SETTINGS =
+      List.of(
+          "staffetta.store.raft.retain-bytes = 9M",
+          "staffetta.store.volumes.size-bytes = 4M",
+          "staffetta.store.contents.grace = 45s",
+          "staffetta.store.contents.sweep-interval = 2s");
+
+  private final StoreAudit audit;
   private final ScenarioContext stage;
   private final List<FaultKind> kinds;
   private final Random dice;
@@ -50,29 +64,41 @@ final class FaultRoundRunner implements AutoCloseable {
         new ProcessCluster(
             directory,
             ProcessCluster.JAVA_OPTIONS + " " + javaOptions,
-            kinds.contains(FaultKind.DISK) || kinds.contains(FaultKind.SLOW));
+            Stream.of(FaultKind.DISK, FaultKind.SLOW, FaultKind.POWER, FaultKind.AWAY)
+                .anyMatch(kinds::contains),
+            SETTINGS);
     if (!cluster.hasSmallDisks() && this.kinds.remove(FaultKind.DISK)) {
       out.accept("this process may not mount a file system, so no disk is filled");
     }
     if (nodes == 1) {
-      this.kinds.remove(FaultKind.CUT);
+      this.kinds.removeAll(List.of(FaultKind.CUT, FaultKind.AWAY, FaultKind.FLIP, FaultKind.LOSE));
     }
     this.stage = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
+    this.audit = new StoreAudit(cluster, stage.recorder());
   }
 
   /** One round; the promises that were broken. */
   List<Violation> run(int round, int faults) throws IOException, InterruptedException {
+    return run(round, Collections.nCopies(faults, kinds));
+  }
+
+  /** The same, with the kinds that each fault is chosen from. */
+  List<Violation> run(int round, List<List<FaultKind>> faults)
+      throws IOException, InterruptedException {
     stage.recorder().forgetReads();
     long before = stage.recorder().acknowledged();
     ProcessCluster cluster = stage.cluster();
-    Nemesis nemesis = new Nemesis(cluster, stage.recorder(), stage.disturbances());
+    Nemesis nemesis = new Nemesis(cluster, stage.recorder(), stage.disturbances(), audit);
     RoundContext scene = stage.scene();
     double wellAfterSeconds;
     try (ClientLoad load = new ClientLoad(scene, cluster.addresses(), 2, dice)) {
-      for (int i = 0; i < faults; i++) {
+      for (List<FaultKind> choice : faults) {
         FaultPlan plan =
             FaultPlan.random(
-                dice, cluster.numbers(), new HashSet<>(cluster.leaders().values()), kinds);
+                dice,
+                cluster.numbers(),
+                new HashSet<>(cluster.leaders().values()),
+                choice.stream().filter(kinds::contains).toList());
         out.accept("round " + round + ": " + describe(plan));
         nemesis.carryOut(plan);
       }
@@ -83,6 +109,7 @@ final class FaultRoundRunner implements AutoCloseable {
       Thread.sleep(MILLIS_OF_PEACE);
       load.end();
     }
+    audit.run(List.of());
     List<Violation> violations = stage.settle();
     out.accept(
         String.format(

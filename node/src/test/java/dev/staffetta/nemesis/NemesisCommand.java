@@ -48,7 +48,7 @@ public final class NemesisCommand implements Callable<Integer> {
       names = "--faults",
       split = ",",
       description = "some of ${COMPLETION-CANDIDATES}; default all",
-      defaultValue = "KILL,STOP,CUT,DISK,SLOW,RESTART")
+      defaultValue = "KILL,STOP,CUT,DISK,SLOW,RESTART,AWAY,FLIP,LOSE,POWER")
   private List<FaultKind> faults = List.of();
 
   @Option(

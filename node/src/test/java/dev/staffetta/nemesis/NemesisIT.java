@@ -25,8 +25,19 @@ class NemesisIT {
 
   @Test
   void promisesHoldWhateverIsDoneToTheNodes() throws Exception {
-    int rounds = Integer.getInteger("staffetta.nemesis.rounds", 2);
-    int nodes = Integer.getInteger("staffetta.nemesis.nodes", 3);
+    List<FaultKind> ofProcesses =
+        List.of(
+            FaultKind.KILL,
+            FaultKind.STOP,
+            FaultKind.CUT,
+            FaultKind.DISK,
+            FaultKind.SLOW,
+            FaultKind.RESTART);
+    List<List<List<FaultKind>>> rounds =
+        List.of(
+            List.of(ofProcesses, ofProcesses),
+            List.of(List.of(FaultKind.FLIP, FaultKind.LOSE), List.of(FaultKind.POWER)));
+    int nodes = 3;
     long seed = Long.getLong("staffetta.nemesis.seed", SEED);
     System.out.println("NemesisIT: " + nodes + " nodes, seed " + seed);
     try (FaultRoundRunner run =
@@ -38,8 +49,8 @@ class NemesisIT {
             seed,
             "",
             line -> System.out.println(line))) {
-      for (int round = 1; round <= rounds; round++) {
-        List<Violation> violations = run.run(round, 2);
+      for (int round = 1; round <= rounds.size(); round++) {
+        List<Violation> violations = run.run(round, rounds.get(round - 1));
         if (!violations.isEmpty()) {
           run.report(violations);
         }

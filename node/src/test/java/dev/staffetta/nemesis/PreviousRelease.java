@@ -11,13 +11,13 @@ import java.util.function.Consumer;
  * The release before this version, from which a cluster is upgraded: made from its commit, which
  * {@code node/src/test/released/before} names.
  */
-final class PreviousRelease {
+public final class PreviousRelease {
   private static final String COMMIT = "node/src/test/released/before";
 
   private PreviousRelease() {}
 
   /** Packages it, unless that was done before; the checkout where it is. */
-  static Path build(Consumer<String> out) throws IOException, InterruptedException {
+  public static Path build(Consumer<String> out) throws IOException, InterruptedException {
     Path repository = ServerProcess.repository();
     String commit = Files.readString(repository.resolve(COMMIT)).strip();
     Path checkout = repository.resolve("node/target/released").resolve(commit);

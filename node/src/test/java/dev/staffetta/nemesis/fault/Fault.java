@@ -54,4 +54,24 @@ public sealed interface Fault {
    * comes back when the others have gone on without it.
    */
   record LoseLeader(List<Integer> nodes) implements Fault {}
+
+  /** Random bits of the volumes flip, while the node runs. */
+  record FlipBits(List<Integer> nodes, long seed) implements Fault {}
+
+  /** One volume file is deleted, while the node runs. */
+  record LoseVolume(List<Integer> nodes, long seed) implements Fault {}
+
+  /**
+   * SIGKILL, and what was not fsynced is lost; started again after.
+   *
+   * @param isDiskHanging fsyncs hang shortly before, so that it strikes in the midst of them
+   */
+  record PowerCut(List<Integer> nodes, boolean isDiskHanging, long seed) implements Fault {}
+
+  /**
+   * One node is away until the log no longer has what it missed.
+   *
+   * @param losesPower while it fetches that
+   */
+  record LongAbsence(List<Integer> nodes, boolean losesPower, long seed) implements Fault {}
 }

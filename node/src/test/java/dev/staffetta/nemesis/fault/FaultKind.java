@@ -7,5 +7,9 @@ public enum FaultKind {
   CUT,
   DISK,
   SLOW,
-  RESTART
+  RESTART,
+  AWAY,
+  FLIP,
+  LOSE,
+  POWER
 }

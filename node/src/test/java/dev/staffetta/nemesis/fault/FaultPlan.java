@@ -42,6 +42,22 @@ public record FaultPlan(Fault fault, Duration before, Duration lasts) {
       case DISK ->
           new FaultPlan(new FillDisk(one, dice.nextBoolean()), before, millis(3_000, 9_000, dice));
       case SLOW -> new FaultPlan(slow(nodes, one, dice), before, millis(3_500, 8_000, dice));
+      case AWAY ->
+          new FaultPlan(
+              new Fault.LongAbsence(one, dice.nextBoolean(), dice.nextLong()),
+              before,
+              millis(15_000, 25_000, dice));
+      case FLIP ->
+          new FaultPlan(new Fault.FlipBits(one, dice.nextLong()), before, millis(500, 3_000, dice));
+      case LOSE ->
+          new FaultPlan(
+              new Fault.LoseVolume(one, dice.nextLong()), before, millis(500, 3_000, dice));
+      case POWER ->
+          new FaultPlan(
+              new Fault.PowerCut(
+                  dice.nextBoolean() ? nodes : one, dice.nextBoolean(), dice.nextLong()),
+              before,
+              millis(100, 2_000, dice));
       case RESTART -> new FaultPlan(new Kill(nodes), before, millis(100, 2_000, dice));
     };
   }

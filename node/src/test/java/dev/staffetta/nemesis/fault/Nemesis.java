@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -38,6 +39,12 @@ public final class Nemesis {
   /** A leader that hears nothing more gives up after more than a second. */
   private static final Duration LAST_ANSWERS = Duration.ofMillis(500);
 
+  /** Long enough for the compactor to begin its next volume. */
+  private static final Duration HANGS_BEFORE_POWER_CUT = Duration.ofMillis(1_200);
+
+  private static final Duration COPY_BEGINS_WITHIN = Duration.ofSeconds(20);
+  private static final String COPY_BEGINS = "fetching missing message bodies";
+
   private static final Duration FOR_EVER = Duration.ofDays(1);
 
   private static final Duration STOPS_BY_ITSELF = Duration.ofMinutes(1);
@@ -46,8 +53,19 @@ public final class Nemesis {
   private final HistoryRecorder recorder;
   private final FaultTimeline disturbances;
   private final RejoinGracePeriod aftermath;
+  private final StoreAudit audit;
 
   public Nemesis(ProcessCluster cluster, HistoryRecorder recorder, FaultTimeline disturbances) {
+    this(cluster, recorder, disturbances, new StoreAudit(cluster, recorder));
+  }
+
+  /** With the audit that has seen this cluster before. */
+  public Nemesis(
+      ProcessCluster cluster,
+      HistoryRecorder recorder,
+      FaultTimeline disturbances,
+      StoreAudit audit) {
+    this.audit = audit;
     this.cluster = cluster;
     this.recorder = recorder;
     this.disturbances = disturbances;
@@ -81,7 +99,11 @@ public final class Nemesis {
     }
     undo(fault);
     boolean isStarted =
-        fault instanceof Kill || fault instanceof FillDisk || fault instanceof LoseLeader;
+        fault instanceof Kill
+            || fault instanceof FillDisk
+            || fault instanceof LoseLeader
+            || fault instanceof Fault.PowerCut
+            || fault instanceof Fault.LongAbsence;
     Duration within = isStarted ? STARTS_WITHIN : FINDS_OUT_WITHIN;
     long then = recorder.now() + within.toNanos();
     disturbed.forEach(node -> disturbances.end(node, then));
@@ -138,7 +160,41 @@ public final class Nemesis {
       // The two others lead all by then.
       Thread.sleep(ELECTED_WITHIN.toMillis());
       cluster.slowDisk(three.nodes().get(1), FOR_EVER);
+    } else if (fault instanceof Fault.LongAbsence away) {
+      strike(new Kill(away.nodes()));
+    } else if (fault instanceof Fault.FlipBits flip) {
+      cluster.files(flip.nodes().get(0)).flipBits(new Random(flip.seed()));
+    } else if (fault instanceof Fault.LoseVolume lose) {
+      cluster.files(lose.nodes().get(0)).loseVolume(new Random(lose.seed()));
+    } else if (fault instanceof Fault.PowerCut cut) {
+      cutPower(cut);
     }
+  }
+
+  private void cutPower(Fault.PowerCut cut) throws IOException, InterruptedException {
+    if (cut.isDiskHanging()) {
+      strike(new SlowDisk(cut.nodes(), FOR_EVER));
+      Thread.sleep(HANGS_BEFORE_POWER_CUT.toMillis());
+    }
+    strike(new Stop(cut.nodes()));
+    strike(new Kill(cut.nodes()));
+    Random random = new Random(cut.seed());
+    for (int node : cut.nodes()) {
+      cluster.speedUpDisk(node);
+      cluster.files(node).dropUnsyncedWrites(cluster.process(node).pid(), random);
+    }
+  }
+
+  /** Starts a node, and cuts its power soon after it has begun to fetch what it missed. */
+  private void cutPowerDuringCopy(int node, long seed) throws IOException, InterruptedException {
+    long before = cluster.countInLog(node, COPY_BEGINS);
+    long deadline = System.nanoTime() + COPY_BEGINS_WITHIN.toNanos();
+    cluster.process(node).launch();
+    while (cluster.countInLog(node, COPY_BEGINS) == before && System.nanoTime() < deadline) {
+      Thread.sleep(50);
+    }
+    Thread.sleep(new Random(seed).nextInt(1_500));
+    cutPower(new Fault.PowerCut(List.of(node), false, seed));
   }
 
   private List<Integer> others(Fault fault) {
@@ -175,6 +231,16 @@ public final class Nemesis {
       }
     } else if (fault instanceof LoseLeader three) {
       loseLeader(three.nodes().get(0), three.nodes().get(1), three.nodes().get(2));
+    } else if (fault instanceof Fault.PowerCut cut) {
+      undo(new Kill(cut.nodes()));
+    } else if (fault instanceof Fault.LongAbsence away) {
+      if (away.losesPower()) {
+        cutPowerDuringCopy(away.nodes().get(0), away.seed());
+      }
+      undo(new Kill(away.nodes()));
+    } else if (fault instanceof Fault.FlipBits || fault instanceof Fault.LoseVolume) {
+      // Before the same chunk can be damaged on another node.
+      audit.run(fault.nodes());
     }
   }
 

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Nodes as processes of the packaged product, on loopback, with relays between them. */
@@ -35,7 +37,7 @@ public final class ProcessCluster implements AutoCloseable {
   private static final int MAX_NODES = 5;
 
   private static final int SEEDS = 3;
-  private static final int DISK_MEBIBYTES = 1_024;
+  private static final int DISK_MEBIBYTES = 4_096;
   private static final int REFUSE_BELOW_MEBIBYTES = 320;
   private static final int STOP_BELOW_MEBIBYTES = 160;
 
@@ -238,13 +240,24 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /** Fills a node's disk so far that it refuses mail, or so far that it stops. */
-  public void fillDisk(int number, boolean untilItStops) throws IOException {
+  public void fillDisk(int number, boolean untilItStops) throws IOException, InterruptedException {
     disks.get(number).fill((untilItStops ? STOP_BELOW_MEBIBYTES : REFUSE_BELOW_MEBIBYTES) * 3 / 4);
   }
 
   /** There is room again. */
-  public void clearDisk(int number) throws IOException {
+  public void clearDisk(int number) throws IOException, InterruptedException {
     disks.get(number).clear();
+  }
+
+  VolumeFaults files(int number) {
+    return new VolumeFaults(directory.resolve("node" + number), slowDisks.directory());
+  }
+
+  /** How many lines of a node's log have a text. */
+  long countInLog(int number, String text) throws IOException {
+    try (Stream<String> lines = Files.lines(process(number).log(), StandardCharsets.ISO_8859_1)) {
+      return lines.filter(line -> line.contains(text)).count();
+    }
   }
 
   /** From now on whatever a node forces to its disk takes so much longer. */

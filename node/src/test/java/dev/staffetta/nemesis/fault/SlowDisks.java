@@ -21,6 +21,11 @@ final class SlowDisks {
     return directory.resolve("agent.jar");
   }
 
+  /** Where the agent keeps its records. */
+  Path directory() {
+    return directory;
+  }
+
   String javaOption() {
     return "-javaagent:" + agent() + "=" + directory;
   }

@@ -1,14 +1,19 @@
 package dev.staffetta.nemesis.fault;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
+import java.lang.reflect.Field;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -17,7 +22,8 @@ import org.objectweb.asm.Opcodes;
 
 /**
  * The agent that can make a node's disk slow: its Java code, Raft's log above all, waits before it
- * forces a file to the disk, for as long as a file says. LevelDB's own code is not held up.
+ * forces a file to the disk, for as long as a file says. LevelDB's own code is not held up. It also
+ * records how much of each volume and of the Raft log was forced, for {@link VolumeFaults}.
  */
 public final class SlowFsyncAgent implements ClassFileTransformer {
   private static final String FILE_CHANNEL = "java/nio/channels/FileChannel";
@@ -36,11 +42,62 @@ public final class SlowFsyncAgent implements ClassFileTransformer {
   /** Called by the JVM before the product starts. */
   public static void premain(String directory, Instrumentation instrumentation) {
     order = order(Path.of(directory), ProcessHandle.current().pid());
+    instrumentation.redefineModule(
+        Object.class.getModule(),
+        Set.of(),
+        Map.of(),
+        Map.of("sun.nio.ch", Set.of(SlowFsyncAgent.class.getModule())),
+        Set.of(),
+        Map.of());
     instrumentation.addTransformer(new SlowFsyncAgent());
   }
 
-  /** Called before each force. */
-  public static void hold() throws IOException {
+  /** Lines of a length and a path: so much of that volume is durable. All processes append. */
+  static Path volumeLedger(Path directory) {
+    return directory.resolve("forced-volumes");
+  }
+
+  /** The same for the Raft logs of one process. */
+  static Path logLedger(Path directory, long pid) {
+    return directory.resolve("forced-logs-" + pid);
+  }
+
+  /** Called in place of a force. */
+  public static void force(FileChannel channel, boolean metadata) throws IOException {
+    String path = pathOf(channel);
+    long size = path.endsWith(".vol") ? channel.size() : -1;
+    hold();
+    channel.force(metadata);
+    if (size >= 0) {
+      record(volumeLedger(order.getParent()), size, path);
+    }
+  }
+
+  /** Called in place of a force by the writer of a Raft log, whose file is preallocated. */
+  public static void forceLog(FileChannel channel, boolean metadata) throws IOException {
+    long position = channel.position();
+    hold();
+    channel.force(metadata);
+    record(logLedger(order.getParent(), ProcessHandle.current().pid()), position, pathOf(channel));
+  }
+
+  private static String pathOf(FileChannel channel) {
+    try {
+      Field path = channel.getClass().getDeclaredField("path");
+      path.setAccessible(true);
+      return String.valueOf(path.get(channel));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this JDK's file channels do not have their path", e);
+    }
+  }
+
+  private static void record(Path ledger, long length, String path) throws IOException {
+    try (FileOutputStream out = new FileOutputStream(ledger.toFile(), true)) {
+      out.write((length + " " + path + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static void hold() throws IOException {
     long began = System.nanoTime();
     try {
       while (System.nanoTime() - began < ordered().toNanos()) {
@@ -71,27 +128,35 @@ public final class SlowFsyncAgent implements ClassFileTransformer {
     }
     ClassReader reader = new ClassReader(bytes);
     ClassWriter writer = new ClassWriter(reader, 0);
-    reader.accept(new Forces(writer), 0);
+    reader.accept(
+        new Forces(writer, name.endsWith("/BufferedWriteChannel") ? "forceLog" : "force"), 0);
     return writer.toByteArray();
   }
 
   /** Has each call of {@code force} wait. */
   static final class Forces extends ClassVisitor {
-    Forces(ClassVisitor next) {
+    private final String replacement;
+
+    Forces(ClassVisitor next, String replacement) {
       super(Opcodes.ASM9, next);
+      this.replacement = replacement;
     }
 
     @Override
     public MethodVisitor visitMethod(
         int access, String name, String descriptor, String signature, String[] exceptions) {
-      return new Held(super.visitMethod(access, name, descriptor, signature, exceptions));
+      return new Held(
+          super.visitMethod(access, name, descriptor, signature, exceptions), replacement);
     }
   }
 
   /** A method's code. */
   static final class Held extends MethodVisitor {
-    Held(MethodVisitor next) {
+    private final String replacement;
+
+    Held(MethodVisitor next, String replacement) {
       super(Opcodes.ASM9, next);
+      this.replacement = replacement;
     }
 
     @Override
@@ -101,11 +166,12 @@ public final class SlowFsyncAgent implements ClassFileTransformer {
         super.visitMethodInsn(
             Opcodes.INVOKESTATIC,
             SlowFsyncAgent.class.getName().replace('.', '/'),
-            "hold",
-            "()V",
+            replacement,
+            "(L" + FILE_CHANNEL + ";Z)V",
             false);
+      } else {
+        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
       }
-      super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.staffetta.nemesis.fault;
 
 import java.io.IOException;
-import java.io.OutputStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -10,8 +10,10 @@ final class SmallDisk implements AutoCloseable {
   private static final int MEBIBYTE = 1 << 20;
 
   private final Path directory;
+  private final int mebibytes;
 
-  private SmallDisk(Path directory) {
+  private SmallDisk(Path directory, int mebibytes) {
+    this.mebibytes = mebibytes;
     this.directory = directory;
   }
 
@@ -32,26 +34,29 @@ final class SmallDisk implements AutoCloseable {
         "mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", directory.toString())) {
       throw new IOException("cannot mount a file system on " + directory);
     }
-    return new SmallDisk(directory);
+    return new SmallDisk(directory, mebibytes);
   }
 
-  /** Writes until only so much is free. */
-  void fill(int freeMebibytes) throws IOException {
-    byte[] block = new byte[MEBIBYTE];
-    try (OutputStream filler = Files.newOutputStream(filler())) {
-      while (Files.getFileStore(directory).getUsableSpace()
-          > (long) freeMebibytes * MEBIBYTE + MEBIBYTE) {
-        filler.write(block);
-      }
+  /** Shrinks it until only so much is free. */
+  void fill(int freeMebibytes) throws IOException, InterruptedException {
+    FileStore disk = Files.getFileStore(directory);
+    resize((disk.getTotalSpace() - disk.getUsableSpace()) / MEBIBYTE + freeMebibytes);
+  }
+
+  void clear() throws IOException, InterruptedException {
+    resize(mebibytes);
+  }
+
+  private void resize(long to) throws IOException, InterruptedException {
+    if (!run(
+        "mount",
+        "--options-mode",
+        "ignore",
+        "-o",
+        "remount,size=" + to + "m",
+        directory.toString())) {
+      throw new IOException("cannot resize the file system on " + directory);
     }
-  }
-
-  void clear() throws IOException {
-    Files.deleteIfExists(filler());
-  }
-
-  private Path filler() {
-    return directory.resolve("filler");
   }
 
   private static boolean run(String... command) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package dev.staffetta.nemesis.load;
 
+import dev.staffetta.client.RealisticMail;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,25 +20,22 @@ record SelfCheckingMessage(String token, String text) {
   private static final Pattern TOKEN = Pattern.compile("(?i)X-Token: (\\S+)");
   private static final Pattern DIGEST = Pattern.compile("(?i)X-Digest: (\\S+)");
 
-  /** Mostly small; one in ten too large to ride in its event's batch. */
+  /** Of a realistic size. */
   static SelfCheckingMessage random(Random dice) {
     String token = String.format("t%07d", LAST.incrementAndGet());
-    int lines = dice.nextInt(10) == 0 ? 2_500 : dice.nextInt(40);
-    StringBuilder body = new StringBuilder();
-    for (int i = 0; i < lines; i++) {
-      body.append(i).append(" of ").append(token).append(" ").append(dice.nextLong());
-      body.append(" ".repeat(20)).append("end\r\n");
-    }
+    String body = RealisticMail.body(dice, RealisticMail.size(dice));
     String text =
         "From: load@client.example.net\r\nTo: somebody@example.com\r\nSubject: "
             + token
             + "\r\nX-Token: "
             + token
             + "\r\nX-Digest: "
-            + digest(body.toString())
+            + digest(body)
             + "\r\nDate: Tue, 24 Nov 2026 12:00:00 +0000\r\nMessage-ID: <"
             + token
-            + "@client.example.net>\r\n\r\n"
+            + "@client.example.net>\r\n"
+            + RealisticMail.MIME_FIELDS
+            + "\r\n"
             + body;
     return new SelfCheckingMessage(token, text);
   }

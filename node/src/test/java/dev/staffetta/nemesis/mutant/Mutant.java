@@ -19,6 +19,18 @@ public enum Mutant {
       "if (!holds(batch.getRequirements(i))) {",
       "if (System.nanoTime() == 0 && !holds(batch.getRequirements(i))) {"),
 
+  /** Volumes are never fsynced, although the Raft log is truncated. */
+  VOLUME_NOT_FORCED(
+      "mailbox-actors/src/main/java/dev/staffetta/store/volume/VolumeAppender.java",
+      "files.force(wanted.volume());",
+      "files.list();"),
+
+  /** Compaction, repair and transfers point to their copies before those are durable. */
+  POINTER_SWAPPED_EARLY(
+      "mailbox-actors/src/main/java/dev/staffetta/store/volume/ChunkWriter.java",
+      "background.force();",
+      ""),
+
   /** A delivery that is tried again is not recognised. */
   NO_DEDUPLICATION(
       "mailbox-actors/src/main/java/dev/staffetta/mailbox/AppendDeduplicationIndex.java",

@@ -1,0 +1,67 @@
+package dev.staffetta.nemesis.fault;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.nemesis.load.HistoryRecorder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs {@code staffetta store verify}. Clients do not notice what one replica has lost, because it
+ * is repaired from another; so any repair that no injected damage explains is a violation.
+ */
+public final class StoreAudit {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String NAME = "the store audit";
+  private static final String REBUILT = "discarding the local replica";
+
+  private final ProcessCluster cluster;
+  private final HistoryRecorder recorder;
+  private final Map<String, Long> repaired = new HashMap<>();
+  private final Map<Integer, Long> rebuilds = new HashMap<>();
+
+  public StoreAudit(ProcessCluster cluster, HistoryRecorder recorder) {
+    this.cluster = cluster;
+    this.recorder = recorder;
+  }
+
+  /**
+   * Requires that all replicas are intact and agree.
+   *
+   * @param damaged the nodes whose files were damaged on purpose since the last audit
+   */
+  public void run(List<Integer> damaged) throws IOException, InterruptedException {
+    JsonNode result;
+    try {
+      result =
+          AdminJson.read(
+              cluster.administer(TIMEOUT, line -> {}, "", "store", "verify", "--json"),
+              JsonNode.class);
+    } catch (IOException e) {
+      recorder.complain(NAME, "node1", e.getMessage());
+      return;
+    }
+    for (JsonNode partition : result.path("partitions")) {
+      for (JsonNode replica : partition.path("replicas")) {
+        String node = replica.path("node").asText();
+        String name = "partition " + partition.path("number").asInt() + " on " + node;
+        long count = replica.path("verification").path("repairedChunks").asLong();
+        long more = count - repaired.getOrDefault(name, 0L);
+        repaired.put(name, count);
+        if (more > 0 && damaged.stream().noneMatch(number -> node.equals("node" + number))) {
+          recorder.complain(NAME, node, name + " had lost " + more + " chunks");
+        }
+      }
+    }
+    for (int number : cluster.numbers()) {
+      long count = cluster.countInLog(number, REBUILT);
+      if (count > rebuilds.getOrDefault(number, 0L)) {
+        recorder.complain(NAME, "node" + number, "a replica had to be rebuilt; see its log");
+      }
+      rebuilds.put(number, count);
+    }
+  }
+}
