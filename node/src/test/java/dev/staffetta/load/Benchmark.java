@@ -129,6 +129,31 @@ public final class Benchmark implements Callable<Integer> {
       description = "instead of the rest: only what is done with the mailbox of --messages")
   private boolean isOnlyLargeMailbox;
 
+  @Option(
+      names = "--store",
+      description =
+          "instead of the rest: fill one node with --gigabytes of realistic mail, kill it, and expunge half")
+  private boolean fillsStore;
+
+  @Option(
+      names = "--gigabytes",
+      description = "of --store (default ${DEFAULT-VALUE})",
+      defaultValue = "12")
+  private int gigabytes;
+
+  @Option(
+      names = "--release-gigabytes",
+      description =
+          "of --store: first fill the previous release with so many (default ${DEFAULT-VALUE}; 0: not at all)",
+      defaultValue = "12")
+  private int releaseGigabytes;
+
+  @Option(
+      names = "--catch-up",
+      description =
+          "instead of the rest: what a follower fetches after a pause, a long absence and the loss of its disk")
+  private boolean catchesUp;
+
   @Option(names = "--beside-postfix", description = "with --relay: the same through Postfix")
   private boolean besidePostfix;
 
@@ -192,6 +217,17 @@ public final class Benchmark implements Callable<Integer> {
   public Integer call() throws Exception {
     if (besidePostfixDovecot) {
       compare();
+      return 0;
+    }
+    if (fillsStore || catchesUp) {
+      Path data = Files.createDirectories(data().toAbsolutePath());
+      if (catchesUp) {
+        new CatchUpBenchmark(data.resolve("cluster"), javaOptions, Benchmark::print).run();
+      }
+      if (fillsStore) {
+        new StoreFillBenchmark(data, javaOptions, Benchmark::print)
+            .run(gigabytes, releaseGigabytes);
+      }
       return 0;
     }
     messages = givenMessages.orElse(relays ? 20_000 : 100_000);

@@ -40,6 +40,10 @@ final class Latencies {
         at(sorted, 1.0));
   }
 
+  double p99Millis() {
+    return at(Arrays.stream(nanos, 0, count).sorted().toArray(), 0.99);
+  }
+
   private static double at(long[] sorted, double quantile) {
     return sorted.length == 0
         ? Double.NaN
