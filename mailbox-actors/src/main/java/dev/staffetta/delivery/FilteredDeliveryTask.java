@@ -55,8 +55,7 @@ final class FilteredDeliveryTask {
         SenderListCheck.of(settings.senders(), envelope, mail.message().summary());
     if (listing == SenderLists.Listing.BLOCKED) {
       return toJunk(
-          LocalDelivery.withJunkReason(
-              mail.message(), "blocked", "the sender is on your block list"));
+          LocalDelivery.withJunkReason(mail.message(), "the sender is on your block list"));
     } else if (listing == SenderLists.Listing.ALLOWED) {
       return runScripts(settings, mail.message(), SpamStatus.CLEAN, Optional.empty());
     } else if (isJunk || !isInbound()) {

@@ -187,15 +187,16 @@ final class LocalDelivery {
             .filter(reason -> reason.chars().allMatch(c -> c >= ' ' && c <= '~'))
             .limit(MAX_REASONS)
             .collect(Collectors.joining(",\r\n "));
-    return withJunkReason(
-        message, "junk", "by what you taught" + (why.isEmpty() ? "" : ":\r\n " + why));
+    return withJunkReason(message, "by what you taught" + (why.isEmpty() ? "" : ":\r\n " + why));
   }
 
-  /** Adds the field that explains Junk; {@code kind} names this version of the content. */
-  static SpooledMessage withJunkReason(SpooledMessage message, String kind, String reason) {
+  /**
+   * Adds the field that explains Junk. Recipients share the result only if their reasons are equal.
+   */
+  static SpooledMessage withJunkReason(SpooledMessage message, String reason) {
     return new HeaderRewrittenMessage(
         message,
-        message.content().derived(kind),
+        message.content().derived("junk", reason),
         ByteString.fromString("X-Staffetta-Junk: " + reason + "\r\n", StandardCharsets.UTF_8),
         0);
   }
