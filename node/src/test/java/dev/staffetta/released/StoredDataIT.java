@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoredDataIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int IMAP = 143;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** However old the data is: what waits in it goes on waiting. */
   private static final String FOR_EVER =
@@ -29,7 +32,14 @@ class StoredDataIT {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"fec8c30-one-node", "fec8c30-three-nodes", "47eb8b7-1-nodes"})
+  @ValueSource(
+      strings = {
+        "fec8c30-one-node",
+        "fec8c30-three-nodes",
+        "47eb8b7-1-nodes",
+        "6960ab2-one-node",
+        "6960ab2-three-nodes"
+      })
   void dataOfAnEarlierReleaseOpensWhole(String archive) throws Exception {
     Path data = unpack(archive);
     Files.writeString(data.resolve("staffetta.conf"), FOR_EVER, StandardOpenOption.APPEND);
@@ -58,6 +68,40 @@ class StoredDataIT {
         }
       }
       assertThat(asked).isEqualTo(4);
+
+      awaitMigration(data, nodes);
+      for (int user = 1; user <= 4; user++) {
+        String name = "user" + user;
+        assertSameMail(
+            name,
+            MailListing.of(imap.get(user % nodes), name + "@example.com", StoredDataMaker.PASSWORD),
+            listed.get("content").get(name));
+      }
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .untilAsserted(
+              () -> assertThat(cluster.administer("", "store", "verify")).contains("verified at"));
+    }
+  }
+
+  /** Until every node has finished moving its bodies to volumes. */
+  private static void awaitMigration(Path data, int nodes) {
+    for (int node = 1; node <= nodes; node++) {
+      Path directory = data.resolve("node" + node);
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () -> {
+                List<String> log = Files.readAllLines(directory.resolve("node.log"));
+                long begun =
+                    log.stream().filter(line -> line.contains("moving message bodies")).count();
+                assertThat(log)
+                    .filteredOn(line -> line.contains("all message bodies are in volumes"))
+                    .hasSize((int) begun)
+                    .isNotEmpty();
+              });
+      assertThat(directory.resolve("store/identity")).content().contains("format=2");
     }
   }
 
