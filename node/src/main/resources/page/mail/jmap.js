@@ -17,7 +17,7 @@ export const MAIL = 'urn:ietf:params:jmap:mail';
 export const SUBMISSION = 'urn:ietf:params:jmap:submission';
 export const SIEVE = 'urn:ietf:params:jmap:sieve';
 export const VACATION = 'urn:ietf:params:jmap:vacationresponse';
-export const SENDER_LISTS = 'https://staffetta.dev/jmap/senderlists';
+export const SENDER_LISTS = 'urn:staffetta:jmap:senderlists';
 const USED = [CORE, MAIL, SUBMISSION, SIEVE, VACATION, SENDER_LISTS, 'urn:ietf:params:jmap:quota'];
 
 /** @type {any} the session object (RFC 8620 2) */

@@ -265,7 +265,7 @@ class SieveAndVacationRequestsTest {
             """
             {'using': ['urn:ietf:params:jmap:core', 'urn:ietf:params:jmap:blob',
                'urn:ietf:params:jmap:sieve', 'urn:ietf:params:jmap:vacationresponse',
-               'https://staffetta.dev/jmap/senderlists'],
+               'urn:staffetta:jmap:senderlists'],
              'methodCalls': CALLS}
             """
                 .replace("CALLS", calls.replace("'ACCOUNT'", "'" + JmapIds.of(alice) + "'")));

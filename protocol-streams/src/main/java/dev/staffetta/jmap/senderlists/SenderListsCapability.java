@@ -8,6 +8,6 @@ public enum SenderListsCapability implements JmapCapability {
 
   @Override
   public String uri() {
-    return "https://staffetta.dev/jmap/senderlists";
+    return "urn:staffetta:jmap:senderlists";
   }
 }
