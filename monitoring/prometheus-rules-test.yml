@@ -72,7 +72,7 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: 'staffetta_store_chunks_damaged{instance="n1"}'
+      - series: 'staffetta_store_replicas_damaged{instance="n1"}'
         values: 1x180
     alert_rule_test:
       - eval_time: 3h

@@ -37,7 +37,7 @@ groups:
           description: Run 'staffetta status' for the reason.
 
       - alert: StaffettaDataDamaged
-        expr: staffetta_store_chunks_damaged > 0
+        expr: staffetta_store_replicas_damaged > 0
         for: 10m
         labels:
           severity: critical

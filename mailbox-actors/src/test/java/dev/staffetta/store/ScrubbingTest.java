@@ -104,6 +104,28 @@ class ScrubbingTest {
     }
   }
 
+  @Test
+  void withoutAnotherReplicaDamageInLevelDbEndsTheVerification(@TempDir Path alone)
+      throws IOException {
+    try (Store store = TestStores.at(alone, "partitions = 1").open()) {
+      for (int i = 0; i < 10; i++) {
+        await(
+            store.write(
+                0,
+                WriteBatch.builder().put(TestStores.bytes("k" + i), TestChunks.value(i)).build()));
+      }
+    }
+    // Opening turns LevelDB's log into a table.
+    TestStores.at(alone, "partitions = 1").open().close();
+    TestChunks.flipBit(TestChunks.files(alone, ".sst").get(0), 300_000);
+    try (Store store = TestStores.at(alone, "partitions = 1").open()) {
+      assertThat(
+              TestStores.awaitVerified(store, await(store.requestVerification(0)))
+                  .isMetadataDamaged())
+          .isTrue();
+    }
+  }
+
   private static List<Verification> verifyAll() {
     long round = await(cluster.node(2).requestVerification(0));
     return cluster.all().stream().map(store -> TestStores.awaitVerified(store, round)).toList();

@@ -165,6 +165,7 @@ public record ClusterStatus(
    * @param differs whether it differed, and no majority confirmed this replica
    * @param repairedChunks replaced by another replica's copy, in the life of this one
    * @param damagedChunks that no other replica could supply so far
+   * @param metadataDamaged whether the last one ended at damage in LevelDB
    */
   public record VerificationStatus(
       long round,
@@ -173,7 +174,8 @@ public record ClusterStatus(
       boolean compared,
       boolean differs,
       long repairedChunks,
-      long damagedChunks) {}
+      long damagedChunks,
+      boolean metadataDamaged) {}
 
   /**
    * Something that is on its way.

@@ -124,7 +124,10 @@ final class StoreCommand implements Runnable {
     if (replica.verification().isEmpty()) {
       return Optional.of("not verified; the node is starting or runs an earlier release");
     }
-    if (replica.verification().get().damagedChunks() > 0) {
+    if (replica
+        .verification()
+        .filter(found -> found.damagedChunks() > 0 || found.metadataDamaged())
+        .isPresent()) {
       return Optional.of(
           "damaged, and no other replica could repair it; the node's log names the file");
     }

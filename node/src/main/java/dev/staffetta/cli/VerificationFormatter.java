@@ -59,6 +59,9 @@ final class VerificationFormatter {
                 if (found.repairedChunks() > 0) {
                   facts.add(chunks(found.repairedChunks()) + " repaired on " + replica.node());
                 }
+                if (found.metadataDamaged()) {
+                  facts.add("LevelDB DAMAGED on " + replica.node());
+                }
                 if (found.damagedChunks() > 0) {
                   facts.add(chunks(found.damagedChunks()) + " DAMAGED on " + replica.node());
                 }

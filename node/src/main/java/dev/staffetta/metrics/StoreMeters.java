@@ -133,6 +133,13 @@ public final class StoreMeters implements MeterBinder {
                 partition -> partition.verification().map(Verification::damagedChunks).orElse(0L)));
     gauge(
         registry,
+        "replicas.damaged",
+        "Replicas with damage that has not been repaired",
+        all ->
+            all.count(
+                partition -> partition.verification().filter(Verification::hasDamage).isPresent()));
+    gauge(
+        registry,
         "replicas.differing",
         "Replicas that differed from the others when they were last verified",
         all ->

@@ -218,7 +218,8 @@ record ClusterOverview(
         found.isCompared(),
         found.differs(),
         found.repairedChunks(),
-        found.damagedChunks());
+        found.damagedChunks(),
+        found.isMetadataDamaged());
   }
 
   /** Ready means that the partition could count on this replica if another one stopped now. */

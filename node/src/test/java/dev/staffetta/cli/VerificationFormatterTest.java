@@ -33,13 +33,14 @@ class VerificationFormatterTest {
     assertThat(
             line(
                 verified(EARLY, false, 0, 0),
-                new VerificationStatus(0, Optional.empty(), true, false, false, 0, 0)))
+                new VerificationStatus(0, Optional.empty(), true, false, false, 0, 0, false)))
         .isEqualTo("partition 4: not verified yet; being verified");
   }
 
   private static VerificationStatus verified(
       String time, boolean differs, int repaired, int damaged) {
-    return new VerificationStatus(1, Optional.of(time), false, true, differs, repaired, damaged);
+    return new VerificationStatus(
+        1, Optional.of(time), false, true, differs, repaired, damaged, false);
   }
 
   private static String line(VerificationStatus... reports) {

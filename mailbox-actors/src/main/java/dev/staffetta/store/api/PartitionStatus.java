@@ -69,6 +69,7 @@ public record PartitionStatus(
    * @param differs whether it differed, and no majority confirmed this replica
    * @param repairedChunks replaced by another replica's copy, in the life of this one
    * @param damagedChunks that no other replica could supply so far
+   * @param isMetadataDamaged whether the last one ended at damage in LevelDB
    */
   public record Verification(
       long round,
@@ -77,7 +78,13 @@ public record PartitionStatus(
       boolean isCompared,
       boolean differs,
       long repairedChunks,
-      long damagedChunks) {}
+      long damagedChunks,
+      boolean isMetadataDamaged) {
+    /** Whether there is damage that has not been repaired. */
+    public boolean hasDamage() {
+      return damagedChunks > 0 || isMetadataDamaged;
+    }
+  }
 
   public PartitionStatus {
     peers = List.copyOf(peers);

@@ -2,6 +2,7 @@ package dev.staffetta.store.scrub;
 
 import com.google.protobuf.ByteString;
 import dev.staffetta.store.api.PartitionStatus.Verification;
+import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.proto.DigestReply;
 import dev.staffetta.store.proto.ScrubState;
@@ -112,7 +113,18 @@ public final class ReplicaScrubber implements AutoCloseable {
       current.takeView().ifPresent(ReplicaView::close);
       return false;
     }
-    Throttle throttle = guarded(throttles.get(current.request.isUrgent()));
+    try {
+      return advance(current, guarded(throttles.get(current.request.isUrgent())));
+    } catch (DamagedReplicaException e) {
+      // The store has reported it. Without another replica it stays, and the round must still end.
+      log.debug("{}: the verification ends at damage in LevelDB", name, e);
+      save(finished(current, ScrubState.Comparison.NOT_COMPARED).setMetadataDamaged(true));
+      return true;
+    }
+  }
+
+  private boolean advance(Round current, Throttle throttle) throws IOException {
+    long number = current.request.round();
     if (number > state.getDigestRound()) {
       ByteString digest = readLevelDb(current, throttle);
       save(state.toBuilder().setDigestRound(number).setDigest(digest));
@@ -170,12 +182,15 @@ public final class ReplicaScrubber implements AutoCloseable {
     } else {
       log.info("{}: verified; {} chunks remain damaged", name, volumes.damagedChunks());
     }
-    save(
-        state.toBuilder()
-            .setFinishedRound(current.request.round())
-            .setFinishedMillis(System.currentTimeMillis())
-            .setComparison(comparison));
+    save(finished(current, comparison).setMetadataDamaged(false));
     return true;
+  }
+
+  private ScrubState.Builder finished(Round current, ScrubState.Comparison comparison) {
+    return state.toBuilder()
+        .setFinishedRound(current.request.round())
+        .setFinishedMillis(System.currentTimeMillis())
+        .setComparison(comparison);
   }
 
   private void save(ScrubState.Builder next) {
@@ -193,7 +208,9 @@ public final class ReplicaScrubber implements AutoCloseable {
     ScrubState now = state;
     return DigestReply.newBuilder()
         .setDigest(now.getDigestRound() == ofRound ? now.getDigest() : ByteString.EMPTY)
-        .setPending(now.getDigestRound() < ofRound && round.request.round() <= ofRound)
+        .setPending(
+            Math.max(now.getDigestRound(), now.getFinishedRound()) < ofRound
+                && round.request.round() <= ofRound)
         .build();
   }
 
@@ -206,7 +223,8 @@ public final class ReplicaScrubber implements AutoCloseable {
         now.getComparison() != ScrubState.Comparison.NOT_COMPARED,
         now.getComparison() == ScrubState.Comparison.DIFFERS,
         repairedChunks(),
-        volumes.damagedChunks());
+        volumes.damagedChunks(),
+        now.getMetadataDamaged());
   }
 
   /** Releases the data that waits to be read; before the store is closed. */
