@@ -33,7 +33,7 @@ public final class MaildropLease extends AbstractBehavior<Object> {
   private final ContentId lease = ContentId.random();
   private final RecipientRef<AccountCommand> account;
   private final CompletableFuture<MaildropLock> locked;
-  private final EntitySharding.Timeouts patience;
+  private final EntitySharding.Timeouts timeout;
   private final TimerScheduler<Object> timers;
   private final long giveUpAt;
   private ActorRef<AccountCommand> incarnation;
@@ -51,11 +51,11 @@ public final class MaildropLease extends AbstractBehavior<Object> {
   public static Behavior<Object> create(
       RecipientRef<AccountCommand> account,
       CompletableFuture<MaildropLock> locked,
-      EntitySharding.Timeouts patience) {
+      EntitySharding.Timeouts timeout) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new MaildropLease(context, timers, account, locked, patience)));
+                timers -> new MaildropLease(context, timers, account, locked, timeout)));
   }
 
   private MaildropLease(
@@ -63,13 +63,13 @@ public final class MaildropLease extends AbstractBehavior<Object> {
       TimerScheduler<Object> timers,
       RecipientRef<AccountCommand> account,
       CompletableFuture<MaildropLock> locked,
-      EntitySharding.Timeouts patience) {
+      EntitySharding.Timeouts timeout) {
     super(context);
     this.timers = timers;
     this.account = account;
     this.locked = locked;
-    this.patience = patience;
-    this.giveUpAt = System.nanoTime() + patience.deadline().toNanos();
+    this.timeout = timeout;
+    this.giveUpAt = System.nanoTime() + timeout.deadline().toNanos();
     this.incarnation = context.getSystem().deadLetters();
     lock();
   }
@@ -92,12 +92,12 @@ public final class MaildropLease extends AbstractBehavior<Object> {
       return Behaviors.stopped();
     }
     account.tell(new LockMaildrop(lease, self()));
-    timers.startSingleTimer(Signal.LOCK, patience.attempt());
+    timers.startSingleTimer(Signal.LOCK, timeout.attempt());
     return this;
   }
 
   private Behavior<Object> lockSoon() {
-    timers.startSingleTimer(Signal.LOCK, patience.pause());
+    timers.startSingleTimer(Signal.LOCK, timeout.pause());
     return this;
   }
 

@@ -25,16 +25,16 @@ public final class DeliveryFanOut {
 
   private final Materializer materializer;
   private final int parallel;
-  private final Duration patience;
+  private final Duration timeout;
 
   /**
    * @param parallel places that are asked at a time
-   * @param patience how long those that are not available are asked while others have it already
+   * @param timeout how long those that are not available are asked while others have it already
    */
-  public DeliveryFanOut(Materializer materializer, int parallel, Duration patience) {
+  public DeliveryFanOut(Materializer materializer, int parallel, Duration timeout) {
     this.materializer = materializer;
     this.parallel = parallel;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -59,7 +59,7 @@ public final class DeliveryFanOut {
    *     some are not available for too long
    */
   CompletionStage<List<FailedDestination>> deliverAll(List<Destination> destinations) {
-    return deliverAll(destinations, List.of(), false, System.nanoTime() + patience.toNanos());
+    return deliverAll(destinations, List.of(), false, System.nanoTime() + timeout.toNanos());
   }
 
   /** Does one thing more for a message that some have: it is tried as long as for the others. */
@@ -68,7 +68,7 @@ public final class DeliveryFanOut {
             List.of(new Destination(List.of(), attempt)),
             List.of(),
             true,
-            System.nanoTime() + patience.toNanos())
+            System.nanoTime() + timeout.toNanos())
         .thenAccept(
             refused -> {
               if (!refused.isEmpty()) {

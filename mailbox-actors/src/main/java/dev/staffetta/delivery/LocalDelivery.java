@@ -47,7 +47,7 @@ final class LocalDelivery {
   private final Timer failed;
 
   /**
-   * @param reports are looked for among what strangers send
+   * @param reports looks for DMARC reports in inbound mail
    */
   LocalDelivery(
       Mailboxes mailboxes,
@@ -143,8 +143,8 @@ final class LocalDelivery {
   }
 
   /**
-   * The way of a stranger's message to a reader: into Junk where he taught that such mail is. It is
-   * the same at each attempt, or the message could come twice.
+   * Delivers an inbound message, into Junk if the user's spam filter says so. It is the same at
+   * each attempt, or the message could come twice.
    *
    * @param reading of the message, for all its readers
    * @param good places it where it goes if it is no junk

@@ -78,7 +78,7 @@ record InboundCheckResults(
                     : spf.domain())));
   }
 
-  /** In a line of the log; holds nothing that a stranger wrote but domains that exist. */
+  /** For a log line; its only untrusted text is domains that exist. */
   @Override
   public String toString() {
     return "spf=%s dkim=%s dmarc=%s listed=%s"

@@ -52,7 +52,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   private final Mailboxes.Access access;
   private final Consumer<MailboxEvent> listener;
   private final CompletableFuture<OpenMailbox> opened;
-  private final EntitySharding.Timeouts patience;
+  private final EntitySharding.Timeouts timeout;
   private final Duration renewAfter;
   private final TimerScheduler<Object> timers;
 
@@ -90,7 +90,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
       CompletableFuture<OpenMailbox> opened,
-      EntitySharding.Timeouts patience,
+      EntitySharding.Timeouts timeout,
       Duration renewAfter) {
     return Behaviors.setup(
         context ->
@@ -104,7 +104,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
                         access,
                         listener,
                         opened,
-                        patience,
+                        timeout,
                         renewAfter)));
   }
 
@@ -116,7 +116,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
       CompletableFuture<OpenMailbox> opened,
-      EntitySharding.Timeouts patience,
+      EntitySharding.Timeouts timeout,
       Duration renewAfter) {
     super(context);
     this.timers = timers;
@@ -125,10 +125,10 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     this.access = access;
     this.listener = listener;
     this.opened = opened;
-    this.patience = patience;
+    this.timeout = timeout;
     this.renewAfter = renewAfter;
     this.teller = context.getSystem().deadLetters();
-    this.giveUpOpeningAt = System.nanoTime() + patience.deadline().toNanos();
+    this.giveUpOpeningAt = System.nanoTime() + timeout.deadline().toNanos();
     ActorRef<Object> self = context.getSelf();
     this.stopFollowingLead = lead.onLeaderChange(() -> self.tell(Signal.MOVED));
     subscribe();
@@ -170,7 +170,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> subscribeSoon() {
-    timers.startSingleTimer(Signal.SUBSCRIBE, patience.pause());
+    timers.startSingleTimer(Signal.SUBSCRIBE, timeout.pause());
     return this;
   }
 
@@ -180,7 +180,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     timers.cancel(Signal.SUBSCRIBE);
     getContext()
         .pipeToSelf(
-            ChunkedReplySender.assemble(parcel, patience.attempt(), getContext().getSystem()),
+            ChunkedReplySender.assemble(parcel, timeout.attempt(), getContext().getSystem()),
             (subscribed, failure) ->
                 failure == null ? new EntityReply.Done<>(subscribed) : new NotOpened());
     return this;

@@ -47,7 +47,7 @@ public final class ShardedMailboxes implements Mailboxes {
 
   private final ActorSystem<?> system;
   private final EntitySharding shards;
-  private final EntitySharding.Timeouts patience;
+  private final EntitySharding.Timeouts timeout;
   private final StoredContentStore contents;
   private final Duration renewAfter;
 
@@ -57,12 +57,12 @@ public final class ShardedMailboxes implements Mailboxes {
   public ShardedMailboxes(
       ActorSystem<?> system,
       EntitySharding shards,
-      EntitySharding.Timeouts patience,
+      EntitySharding.Timeouts timeout,
       StoredContentStore contents,
       Duration renewAfter) {
     this.system = system;
     this.shards = shards;
-    this.patience = patience;
+    this.timeout = timeout;
     this.contents = contents;
     this.renewAfter = renewAfter;
   }
@@ -74,7 +74,7 @@ public final class ShardedMailboxes implements Mailboxes {
     EntityRef<MailboxCommand> mailbox = entity(id);
     system.systemActorOf(
         MailboxSubscription.create(
-            mailbox, shards.leaderWatch(mailbox), access, listener, opened, patience, renewAfter),
+            mailbox, shards.leaderWatch(mailbox), access, listener, opened, timeout, renewAfter),
         "subscription-" + UUID.randomUUID(),
         Props.empty());
     return opened;

@@ -196,9 +196,9 @@ final class NodeReportTracker {
         .filter(
             p -> {
               Long since = missing.get(new ReplicaKey(report.node(), p.partition()));
-              Duration patience =
+              Duration timeout =
                   p.ailment().isPresent() ? DEGRADED_REPLICA_LOST_AFTER : REPLICA_LOST_AFTER;
-              return since != null && now - since > patience.toNanos();
+              return since != null && now - since > timeout.toNanos();
             })
         .map(PartitionStatus::partition)
         .collect(Collectors.toSet());

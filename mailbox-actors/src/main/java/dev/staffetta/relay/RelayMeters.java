@@ -24,7 +24,7 @@ final class RelayMeters {
   private static final Duration[] WRITE_LATENCY_BUCKETS =
       millis(1, 2, 5, 10, 20, 50, 100, 250, 500, 1000, 2500, 10_000);
 
-  /** From a neighbour to the patience of RFC 5321 4.5.3.2. */
+  /** From a nearby server's latency to the timeouts of RFC 5321 4.5.3.2. */
   private static final Duration[] REMOTE_LATENCY_BUCKETS =
       millis(10, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, 30_000, 60_000, 300_000);
 

@@ -69,16 +69,16 @@ public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySende
   /**
    * Puts a parcel together.
    *
-   * @param patience for each part
+   * @param timeout for each part
    * @return fails when the keeper does not answer
    */
   public static <R> CompletionStage<R> assemble(
-      EntityReply.Chunked<R> parcel, Duration patience, ActorSystem<?> system) {
+      EntityReply.Chunked<R> parcel, Duration timeout, ActorSystem<?> system) {
     if (parcel.keeper().isEmpty()) {
       return CompletableFuture.completedStage(parcel.label().assemble(parcel.parts()));
     }
     CompletableFuture<R> opened = new CompletableFuture<>();
-    fetch(parcel, parcel.keeper().get(), new ArrayList<>(), patience, system, opened);
+    fetch(parcel, parcel.keeper().get(), new ArrayList<>(), timeout, system, opened);
     return opened;
   }
 
@@ -86,11 +86,11 @@ public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySende
       EntityReply.Chunked<R> parcel,
       ActorRef<GetChunk> keeper,
       List<EntityMessage> parts,
-      Duration patience,
+      Duration timeout,
       ActorSystem<?> system,
       CompletableFuture<R> opened) {
     AskPattern.<GetChunk, EntityReply<EntityMessage>>ask(
-            keeper, replyTo -> new GetChunk(parts.size(), replyTo), patience, system.scheduler())
+            keeper, replyTo -> new GetChunk(parts.size(), replyTo), timeout, system.scheduler())
         .thenApply(EntityReply::orElseThrow)
         .whenComplete(
             (part, failure) -> {
@@ -100,7 +100,7 @@ public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySende
               }
               parts.add(part);
               if (parts.size() < parcel.count()) {
-                fetch(parcel, keeper, parts, patience, system, opened);
+                fetch(parcel, keeper, parts, timeout, system, opened);
               } else {
                 try {
                   opened.complete(parcel.label().assemble(parts));

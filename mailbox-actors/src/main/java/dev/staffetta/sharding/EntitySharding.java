@@ -28,7 +28,7 @@ public final class EntitySharding {
   private final ActorSystem<?> system;
   private final ClusterSharding sharding;
   private final PartitionAccess partitions;
-  private final Timeouts patience;
+  private final Timeouts timeout;
   private final InFlightRequestTracker attempts;
   private final RollingUpgradeGate upgrade;
 
@@ -41,11 +41,11 @@ public final class EntitySharding {
    */
   public record Timeouts(Duration attempt, Duration deadline, Duration pause) {}
 
-  public EntitySharding(ActorSystem<?> system, PartitionAccess partitions, Timeouts patience) {
+  public EntitySharding(ActorSystem<?> system, PartitionAccess partitions, Timeouts timeout) {
     this.system = system;
     this.sharding = ClusterSharding.get(system);
     this.partitions = partitions;
-    this.patience = patience;
+    this.timeout = timeout;
     this.attempts = new InFlightRequestTracker(PartitionLeaderRegistry.of(system));
     this.upgrade = new RollingUpgradeGate(system);
   }
@@ -113,7 +113,7 @@ public final class EntitySharding {
 
       @Override
       public Duration attemptTimeout() {
-        return attempts.attemptTimeout(partition, patience.attempt());
+        return attempts.attemptTimeout(partition, timeout.attempt());
       }
     };
   }
@@ -131,14 +131,14 @@ public final class EntitySharding {
             partitions.of(entity.getEntityId()),
             entity,
             command,
-            System.nanoTime() + patience.deadline().toNanos())
+            System.nanoTime() + timeout.deadline().toNanos())
         : RollingUpgradeGate.refused();
   }
 
   /** Sends a command once, for an answer that may be no. Fails when there is none. */
   public <M extends EntityMessage, R> CompletionStage<EntityReply<R>> askOnce(
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command) {
-    return opened(entity.<EntityReply<R>>ask(command::apply, patience.attempt()));
+    return opened(entity.<EntityReply<R>>ask(command::apply, timeout.attempt()));
   }
 
   private <M extends EntityMessage, R> CompletionStage<R> ask(
@@ -146,13 +146,13 @@ public final class EntitySharding {
       EntityRef<M> entity,
       Function<ActorRef<EntityReply<R>>, M> command,
       long deadline) {
-    Duration patient = attempts.attemptTimeout(partition, patience.attempt());
+    Duration patient = attempts.attemptTimeout(partition, timeout.attempt());
     return attempts
         .failOnLeaderChange(partition, opened(entity.<EntityReply<R>>ask(command::apply, patient)))
         .exceptionally(failure -> EntityReply.unavailable())
         .thenCompose(
             answer ->
-                answer.isTemporary() && System.nanoTime() + patience.pause().toNanos() < deadline
+                answer.isTemporary() && System.nanoTime() + timeout.pause().toNanos() < deadline
                     ? later(() -> ask(partition, entity, command, deadline))
                     : CompletableFuture.completedFuture(answer)
                         .thenApply(EntityReply::orElseThrow));
@@ -166,7 +166,7 @@ public final class EntitySharding {
   /** Puts a value together that came in parts. */
   private <R> CompletionStage<EntityReply<R>> open(EntityReply<R> answer) {
     return answer instanceof EntityReply.Chunked<R> parcel
-        ? ChunkedReplySender.assemble(parcel, patience.attempt(), system)
+        ? ChunkedReplySender.assemble(parcel, timeout.attempt(), system)
             .thenApply(EntityReply::done)
         : CompletableFuture.completedFuture(answer);
   }
@@ -175,7 +175,7 @@ public final class EntitySharding {
     return CompletableFuture.supplyAsync(
             attempt,
             CompletableFuture.delayedExecutor(
-                patience.pause().toMillis(),
+                timeout.pause().toMillis(),
                 TimeUnit.MILLISECONDS,
                 system.executionContext()::execute))
         .thenCompose(stage -> stage);

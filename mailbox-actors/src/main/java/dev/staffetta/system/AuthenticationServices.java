@@ -39,7 +39,7 @@ final class AuthenticationServices implements AutoCloseable {
   AuthenticationServices(
       ActorSystem<?> system,
       EntitySharding shards,
-      EntitySharding.Timeouts patience,
+      EntitySharding.Timeouts timeout,
       AccountSettings settings,
       Authenticator.AccountProvisioner newcomers,
       Clock clock,
@@ -52,7 +52,7 @@ final class AuthenticationServices implements AutoCloseable {
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
-          new ShardedAccounts(protocol, system, shards, patience, entrance, logins, clock));
+          new ShardedAccounts(protocol, system, shards, timeout, entrance, logins, clock));
     }
     this.appPasswords = new ShardedAppPasswords(logins, revocations);
     this.pageLogins =

@@ -126,12 +126,12 @@ final class MailSystemWiring implements AutoCloseable {
     OperatorScripts operatorScripts = OperatorScripts.load(settings.delivery().sieve());
     Clock clock = Clock.systemUTC();
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    EntitySharding.Timeouts patience =
+    EntitySharding.Timeouts timeout =
         new EntitySharding.Timeouts(
             settings.delivery().attempt(),
             settings.delivery().deadline(),
             settings.delivery().pause());
-    EntitySharding shards = new EntitySharding(system, new StorePartitionAccess(store), patience);
+    EntitySharding shards = new EntitySharding(system, new StorePartitionAccess(store), timeout);
     PartitionLeaderRegistry.of(system).start(system, store);
     EntityHostFactory places = new StoreEntityHostFactory(store);
     this.spool =
@@ -143,7 +143,7 @@ final class MailSystemWiring implements AutoCloseable {
     this.texts = ReplicaTextIndex.start(store, contents, spoolDirectory.resolveSibling("search"));
     this.contents = new IndexedContentStore(contents, texts);
     this.mailboxes =
-        new ShardedMailboxes(system, shards, patience, contents, settings.mailboxes().renewAfter());
+        new ShardedMailboxes(system, shards, timeout, contents, settings.mailboxes().renewAfter());
     this.folders =
         new ShardedFolders(
             shards,
@@ -156,7 +156,7 @@ final class MailSystemWiring implements AutoCloseable {
         new AuthenticationServices(
             system,
             shards,
-            patience,
+            timeout,
             settings.accounts(),
             this::addAccount,
             clock,

@@ -94,7 +94,7 @@ class ClientsOfOneAccountTest {
       isOver.set(true);
       changing.join();
       Awaitility.await()
-          .atMost(MailCluster.patience())
+          .atMost(MailCluster.timeout())
           .untilAsserted(
               () -> {
                 jmap.follow();

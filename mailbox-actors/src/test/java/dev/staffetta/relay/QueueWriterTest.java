@@ -35,7 +35,7 @@ class QueueWriterTest {
     kit.shutdownTestKit();
   }
 
-  /** On an actor's thread, which hears of the end of patience. */
+  /** On an actor's thread, which hears of the end of timeout. */
   private void with(Consumer<QueueWriter> steps) {
 
     kit.spawn(

@@ -187,7 +187,7 @@ final class RelayFixture implements AutoCloseable {
   }
 
   void eventually(Runnable check) {
-    Awaitility.await().atMost(RunningMailSystem.patience()).untilAsserted(check::run);
+    Awaitility.await().atMost(RunningMailSystem.timeout()).untilAsserted(check::run);
   }
 
   @Override

@@ -61,7 +61,7 @@ class ShardedQueueAdminTest {
   /** Those for a domain, when one has been tried and the domain rests. */
   private List<QueuedMessage> tried(String domain, int count) {
     return Awaitility.await()
-        .atMost(RunningMailSystem.patience())
+        .atMost(RunningMailSystem.timeout())
         .until(
             () -> all(Optional.of(domain), 100),
             found -> found.size() == count && found.stream().anyMatch(mail -> mail.failures() > 0));

@@ -67,7 +67,7 @@ class ShardsFollowLeadersTest {
               board, () -> leaders.values().stream().filter(l -> l.node().equals(node)).toList()),
           LeaderGossipActor.NAME,
           Props.empty());
-      EntitySharding here = new EntitySharding(system, new Fake(node), patience());
+      EntitySharding here = new EntitySharding(system, new Fake(node), timeout());
       here.start(
           TYPE,
           new Stop(),
@@ -174,7 +174,7 @@ class ShardsFollowLeadersTest {
             Refusal.class, r -> assertThat(r.code()).isEqualTo(Refusal.Code.UNAVAILABLE));
   }
 
-  private static EntitySharding.Timeouts patience() {
+  private static EntitySharding.Timeouts timeout() {
     return new EntitySharding.Timeouts(
         Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ofMillis(50));
   }

@@ -72,7 +72,7 @@ class MembershipTest {
     assertThat(cluster.node(4).status().get(0).peers()).isEqualTo(cluster.peers(4));
   }
 
-  /** The leader looks by itself for who has caught up, but not within this test's patience. */
+  /** The leader looks by itself for who has caught up, but not within this test's timeout. */
   @Test
   void aNewcomerIsTakenInAsSoonAsItHasAll() {
     cluster.close();

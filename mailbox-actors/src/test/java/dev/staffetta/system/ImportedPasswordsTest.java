@@ -95,16 +95,16 @@ class ImportedPasswordsTest {
       await(running.mail().directory().setPassword(account(1), "chosen"));
       logIn(running, account(2).address(), "secret 2");
       await()
-          .atMost(RunningMailSystem.patience())
+          .atMost(RunningMailSystem.timeout())
           .until(() -> hash(running, account(2).address()).startsWith("$argon2id$"));
       assertThat(hash(running, account(3).address())).startsWith("{SSHA512}");
       assertThat(keysWith(running.store(), "PAccount|")).hasSize(18);
     }
     try (RunningMailSystem running = new RunningMailSystem(directory, SOON)) {
       await()
-          .atMost(RunningMailSystem.patience())
+          .atMost(RunningMailSystem.timeout())
           .until(() -> keysWith(running.store(), "PAccount|").isEmpty());
-      await().atMost(RunningMailSystem.patience()).until(() -> left(running) == 0);
+      await().atMost(RunningMailSystem.timeout()).until(() -> left(running) == 0);
       assertThat(hash(running, "old@example.com")).startsWith("{ARGON2ID-SSHA}");
       assertThat(hash(running, "slow@example.com")).endsWith(BCRYPT.substring(11));
       assertThat(hash(running, account(3).address())).startsWith("{ARGON2ID-SSHA512}");

@@ -147,7 +147,7 @@ public final class MailCluster implements AutoCloseable {
   public Running leaderOf(String name) {
     int partition = all().get(0).store().partitionOf(name);
     return Awaitility.await()
-        .atMost(patience())
+        .atMost(timeout())
         .until(() -> leader(partition), Optional::isPresent)
         .orElseThrow();
   }
@@ -163,7 +163,7 @@ public final class MailCluster implements AutoCloseable {
   /** Waits until every partition has so many replicas, and replicas and leads are even. */
   public void awaitEven(int replicas) {
     Awaitility.await("even over " + nodes.keySet())
-        .atMost(patience())
+        .atMost(timeout())
         .pollInterval(Duration.ofMillis(50))
         .until(() -> isEven(Math.min(3, replicas)));
   }
@@ -195,7 +195,7 @@ public final class MailCluster implements AutoCloseable {
   }
 
   /** How long tests wait for what happens by itself. */
-  public static Duration patience() {
+  public static Duration timeout() {
     return Duration.ofMinutes(3);
   }
 

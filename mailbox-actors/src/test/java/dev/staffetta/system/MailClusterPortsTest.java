@@ -52,7 +52,7 @@ class MailClusterPortsTest
     asked = cluster.node(3);
     TestStores.await(asked.mail().nodes().change("node3", DesiredNodeState.DRAINING, false));
     Awaitility.await()
-        .atMost(MailCluster.patience())
+        .atMost(MailCluster.timeout())
         .until(() -> asked.store().status().stream().noneMatch(PartitionStatus::leads));
   }
 

@@ -109,7 +109,7 @@ class MailSystemRestartTest {
             .tell(MailboxCommand.Signal.STOP);
         Mailboxes.Appended appended = running.append(inbox, "b");
         Awaitility.await()
-            .atMost(RunningMailSystem.patience())
+            .atMost(RunningMailSystem.timeout())
             .until(() -> !events.isEmpty() && modseq(events) == appended.modseq());
       }
       assertThat(uids(open.view(), events)).containsExactly(1L, 2L, 3L, 4L);

@@ -154,7 +154,7 @@ class MailSystemTest {
             .accounts(MailProtocol.IMAP)
             .authenticate(account.address(), "pässword", CLIENT, () -> {}));
     await()
-        .atMost(RunningMailSystem.patience())
+        .atMost(RunningMailSystem.timeout())
         .untilAsserted(() -> assertThat(passwordHash(account)).startsWith("$argon2id$"));
     await(
         mail()
@@ -250,7 +250,7 @@ class MailSystemTest {
             .store(inbox, UidSet.of(1, 2), StoreMode.ADD, Set.of("\\Deleted"), Optional.empty()));
     Mailboxes.Expunged expunged =
         await(mail().mailboxes().expunge(inbox, new Mailboxes.Expunge.DeletedAmong(UidSet.of(1))));
-    await().atMost(RunningMailSystem.patience()).until(() -> one.size() == 3 && two.size() == 4);
+    await().atMost(RunningMailSystem.timeout()).until(() -> one.size() == 3 && two.size() == 4);
     assertThat(two.get(0)).isEqualTo(new MailboxEvent.RecentElsewhere(2, 2));
     assertThat(two.subList(1, 4)).isEqualTo(one);
     assertThat(one.get(2))
@@ -303,7 +303,7 @@ class MailSystemTest {
     long uidValidity = view(old).uidValidity();
     await(mail().folders().delete(account, "work"));
     await()
-        .atMost(RunningMailSystem.patience())
+        .atMost(RunningMailSystem.timeout())
         .untilAsserted(() -> assertThat(events).containsExactly(new MailboxEvent.Deleted()));
     assertRefused(mail().mailboxes().view(old), Refusal.Code.NONEXISTENT);
     MailboxId fresh = await(mail().folders().create(account, "work", Optional.empty()));
@@ -396,7 +396,7 @@ class MailSystemTest {
     lock.release();
     lock.release();
     await()
-        .atMost(RunningMailSystem.patience())
+        .atMost(RunningMailSystem.timeout())
         .untilAsserted(
             () -> await(mail().accounts(MailProtocol.IMAP).lockMaildrop(account)).release());
     assertRefused(

@@ -97,9 +97,9 @@ class MailboxRecoveryTest {
         new MailboxCommand.Subscribe(
             Mailboxes.Access.READ_ONLY, Optional.empty(), session.getRef(), asker.getRef()));
     ActorRef<MailboxCommand> incarnation =
-        asker.receiveMessage(RunningMailSystem.patience()).orElseThrow().mailbox();
+        asker.receiveMessage(RunningMailSystem.timeout()).orElseThrow().mailbox();
     incarnation.tell(MailboxCommand.Signal.STOP);
-    asker.expectTerminated(incarnation, RunningMailSystem.patience());
+    asker.expectTerminated(incarnation, RunningMailSystem.timeout());
   }
 
   private static MailboxView view(RunningMailSystem running, MailboxId mailbox) {

@@ -110,7 +110,7 @@ class OutboundChecksTest {
     }
     // Replies go in order, and local ones are not limited.
     deliver(new MailAddress("colleague", "example.com"), "away", Optional.empty());
-    Awaitility.await().atMost(RunningMailSystem.patience()).until(() -> received(colleague) == 1);
+    Awaitility.await().atMost(RunningMailSystem.timeout()).until(() -> received(colleague) == 1);
     assertThat(queues.accepted.stream().map(AcceptingQueues.Accepted::text).distinct())
         .hasSize(2)
         .allSatisfy(

@@ -55,7 +55,7 @@ class PlacementTest {
       begin = System.nanoTime();
       TestStores.handOver(before.store(), partition, next.name());
       Awaitility.await()
-          .atMost(MailCluster.patience())
+          .atMost(MailCluster.timeout())
           .pollInterval(Duration.ofMillis(20))
           .ignoreExceptions()
           .until(
@@ -68,7 +68,7 @@ class PlacementTest {
       await(cluster.node(1).mail().nodes().change("node1", DesiredNodeState.DRAINING, false));
       begin = System.nanoTime();
       Awaitility.await()
-          .atMost(MailCluster.patience())
+          .atMost(MailCluster.timeout())
           .until(
               () ->
                   leads(cluster.node(1)) == 0
@@ -84,10 +84,10 @@ class PlacementTest {
           .contains("node3");
       begin = System.nanoTime();
       Awaitility.await()
-          .atMost(MailCluster.patience())
+          .atMost(MailCluster.timeout())
           .until(() -> cluster.node(3).mail().nodes().state() == DesiredNodeState.REMOVED);
       Awaitility.await()
-          .atMost(MailCluster.patience())
+          .atMost(MailCluster.timeout())
           .until(() -> cluster.node(3).store().status().stream().noneMatch(p -> p.hasReplica()));
       report("removed", begin);
       assertThatThrownBy(
@@ -111,7 +111,7 @@ class PlacementTest {
       long begin = System.nanoTime();
       cluster.start(3);
       Awaitility.await()
-          .atMost(MailCluster.patience())
+          .atMost(MailCluster.timeout())
           .until(() -> cluster.node(3).store().status().stream().allMatch(p -> p.hasReplica()));
       cluster.awaitEven(3);
       report("whole again", begin);
@@ -137,7 +137,7 @@ class PlacementTest {
 
   private static void awaitRemoved(MailCluster cluster) {
     Awaitility.await()
-        .atMost(MailCluster.patience())
+        .atMost(MailCluster.timeout())
         .until(
             () ->
                 cluster.node(3).mail().nodes().state() == DesiredNodeState.REMOVED
@@ -158,7 +158,7 @@ class PlacementTest {
         int number = partition;
         // Each replica says what is in its own log.
         Awaitility.await()
-            .atMost(MailCluster.patience())
+            .atMost(MailCluster.timeout())
             .untilAsserted(
                 () ->
                     assertThat(cluster.all())

@@ -184,7 +184,7 @@ public final class RunningMailSystem implements AutoCloseable {
   }
 
   /** How long tests wait for what happens by itself. */
-  public static Duration patience() {
+  public static Duration timeout() {
     return Duration.ofMinutes(1);
   }
 }

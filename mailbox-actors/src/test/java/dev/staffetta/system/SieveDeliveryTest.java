@@ -328,7 +328,7 @@ class SieveDeliveryTest {
 
     // Four messages and two notifications, which are sent in order.
     Awaitility.await()
-        .atMost(RunningMailSystem.patience())
+        .atMost(RunningMailSystem.timeout())
         .until(() -> messages("notifier", "INBOX").size() >= 6);
     assertThat(queues.accepted)
         .hasSize(2)

@@ -70,7 +70,7 @@ final class SpamTrainingSamples {
   /** Delivers a message until it is judged as it should: lessons arrive a moment after the deed. */
   static void untilJudged(MailSystem mail, AccountId account, String text, boolean isJunk) {
     Awaitility.await()
-        .atMost(RunningMailSystem.patience())
+        .atMost(RunningMailSystem.timeout())
         .until(
             () -> {
               int before = count(mail, junkOf(mail, account));

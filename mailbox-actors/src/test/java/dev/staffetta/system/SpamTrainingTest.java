@@ -90,7 +90,7 @@ class SpamTrainingTest {
       }
       await(running.mail().mailboxes().move(inbox, ALL, junk, ContentId.random()));
       Awaitility.await()
-          .atMost(RunningMailSystem.patience())
+          .atMost(RunningMailSystem.timeout())
           .until(
               () -> {
                 deliver(running.mail(), alice, good(0));

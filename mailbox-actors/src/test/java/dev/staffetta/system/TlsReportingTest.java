@@ -58,11 +58,11 @@ class TlsReportingTest {
                   new Envelope(Optional.empty(), List.of(bob)),
                   running.message("Subject: a\r\n\r\nHello\r\n")));
       Awaitility.await()
-          .atMost(RunningMailSystem.patience())
+          .atMost(RunningMailSystem.timeout())
           .until(() -> sink.received().size() > before);
       // A message that is still queued would be sent, and counted, again after the restart.
       Awaitility.await()
-          .atMost(RunningMailSystem.patience())
+          .atMost(RunningMailSystem.timeout())
           .until(
               () ->
                   await(running.mail().queues().list(Optional.empty(), Optional.empty(), 1))

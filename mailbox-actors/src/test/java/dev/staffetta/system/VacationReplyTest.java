@@ -65,7 +65,7 @@ class VacationReplyTest {
 
   private static void awaitAnswer(RunningMailSystem running, AccountId account) {
     Awaitility.await()
-        .atMost(RunningMailSystem.patience())
+        .atMost(RunningMailSystem.timeout())
         .until(() -> received(running, account) == 1);
   }
 

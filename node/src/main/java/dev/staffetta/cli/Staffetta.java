@@ -103,7 +103,7 @@ public final class Staffetta implements Runnable {
   }
 
   private static int run(CommandLine.ParseResult parsed) {
-    // Help has colours; it is none of a stranger's words.
+    // Help has colours; it contains no untrusted text.
     Integer helped = CommandLine.executeHelpRequest(parsed);
     if (helped != null) {
       return helped;

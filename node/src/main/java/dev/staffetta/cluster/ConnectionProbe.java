@@ -32,10 +32,10 @@ record ConnectionProbe(Optional<PeerTls> tls) {
 
   /** Blocks, for two seconds at most, and for a look at the name. */
   JoinResponse probe(NodeAddress node) {
-    int patience = (int) MIN_CONNECTION_TIME.toMillis();
+    int timeout = (int) MIN_CONNECTION_TIME.toMillis();
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(node.host(), node.port()), patience);
-      socket.setSoTimeout(patience);
+      socket.connect(new InetSocketAddress(node.host(), node.port()), timeout);
+      socket.setSoTimeout(timeout);
       if (!isKept(socket)) {
         return new JoinResponse.Unreachable("it is not up");
       }

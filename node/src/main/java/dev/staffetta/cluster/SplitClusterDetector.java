@@ -128,7 +128,7 @@ final class SplitClusterDetector {
       lastTogether = System.nanoTime();
     }
     if (looks++ % CHECKS_PER_QUERY == 0) {
-      askStrangers(context);
+      askNonMembers(context);
     }
     Duration apart = Duration.ofNanos(System.nanoTime() - lastTogether);
     if (apart.compareTo(rejoinAfter) < 0) {
@@ -145,16 +145,16 @@ final class SplitClusterDetector {
         .anyMatch(member -> member.node().equals(node) && member.isReachable());
   }
 
-  private void askStrangers(ActorContext<Command> context) {
-    Set<NodeAddress> strangers = new LinkedHashSet<>(known);
-    ClusterMembers.present(cluster.state()).forEach(member -> strangers.remove(member.address()));
-    strangers.remove(self.address());
-    if (strangers.isEmpty()) {
+  private void askNonMembers(ActorContext<Command> context) {
+    Set<NodeAddress> nonMembers = new LinkedHashSet<>(known);
+    ClusterMembers.present(cluster.state()).forEach(member -> nonMembers.remove(member.address()));
+    nonMembers.remove(self.address());
+    if (nonMembers.isEmpty()) {
       heardOf = Optional.empty();
       return;
     }
     context.pipeToSelf(
-        enquiry.ask(self, strangers),
+        enquiry.ask(self, nonMembers),
         (answers, failure) -> new ResponsesReceived(failure == null ? answers : Map.of()));
   }
 }

@@ -52,7 +52,7 @@ final class ShutdownSteps {
     this(MIN_CLOSE_TIMEOUT);
   }
 
-  /** With another patience for what is to be closed. */
+  /** With another timeout for closing. */
   ShutdownSteps(Duration leastForClosing) {
     this.leastForClosing = leastForClosing;
   }

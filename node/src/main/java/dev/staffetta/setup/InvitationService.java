@@ -84,7 +84,7 @@ public final class InvitationService {
 
   /** Answers a machine that has an invitation; empty: it has none that is good. */
   public CompletionStage<Optional<byte[]>> redeem(String id, byte[] letter) {
-    // Strangers cost the cluster nothing.
+    // Unauthenticated clients cost the cluster nothing.
     return invitations.mayJoin(id, letter)
         ? names.all().thenComposeAsync(taken -> admit(id, letter, taken), blocking)
         : CompletableFuture.completedStage(Optional.empty());

@@ -51,7 +51,7 @@ final class HttpLayers {
           "pekko.http.server.idle-timeout", "infinite",
           "pekko.http.server.parsing.max-uri-length", "8k",
           "pekko.http.server.parsing.max-content-length", "infinite",
-          // Whatever strangers send would fill the log.
+          // Whatever clients send would fill the log.
           "pekko.http.server.parsing.error-logging-verbosity", "off",
           // What a client may send on one connection that nobody has read yet.
           "pekko.http.server.http2.incoming-connection-level-buffer-size", "1m",

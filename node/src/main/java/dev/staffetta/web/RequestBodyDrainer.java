@@ -21,9 +21,9 @@ import org.apache.pekko.util.ByteString;
  * that.
  *
  * @param mostBytes that are listened to
- * @param patience for them
+ * @param timeout for them
  */
-record RequestBodyDrainer(long mostBytes, Duration patience, Materializer materializer) {
+record RequestBodyDrainer(long mostBytes, Duration timeout, Materializer materializer) {
   /** Answers a request, and gives the response on when it can be seen. */
   CompletionStage<HttpResponse> around(
       HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> handler)
@@ -44,7 +44,7 @@ record RequestBodyDrainer(long mostBytes, Duration patience, Materializer materi
                         .entity()
                         .getDataBytes()
                         .limitWeighted(mostBytes, bytes -> (long) bytes.size())
-                        .completionTimeout(patience)
+                        .completionTimeout(timeout)
                         .runWith(Sink.ignore(), materializer)
                         .handle((heard, failure) -> response));
   }

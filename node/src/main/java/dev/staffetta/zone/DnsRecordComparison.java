@@ -24,7 +24,7 @@ final class DnsRecordComparison {
    * Judges what DNS has.
    *
    * @param found as a zone file has it; of TXT records the text
-   * @param isWhole whether all nodes are known, so that others are strangers
+   * @param isWhole whether all nodes are known, so that other hosts are not ours
    */
   static DnsRecordVerdict compare(ExpectedRecordSet wanted, List<String> found, boolean isWhole) {
     return switch (wanted.purpose()) {

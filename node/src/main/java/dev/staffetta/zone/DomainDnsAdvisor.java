@@ -10,7 +10,7 @@ public interface DomainDnsAdvisor {
   /** The records that it should have. */
   CompletionStage<DomainZone> records(String domain);
 
-  /** Whether it has them, and whether strangers reach the nodes. */
+  /** Whether it has them, and whether other servers reach the nodes. */
   CompletionStage<DomainCheckReport> check(String domain);
 
   /** The policy by which others send mail here over TLS; refused where there is none now. */

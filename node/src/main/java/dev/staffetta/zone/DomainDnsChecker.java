@@ -51,7 +51,7 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
   private final Directory directory;
   private final PublicMailHosts hosts;
   private final UncachedDnsResolver dns;
-  private final SmtpReachabilityChecker strangers;
+  private final SmtpReachabilityChecker reachability;
   private final Clock clock;
 
   /**
@@ -73,7 +73,7 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
     this.clock = Clock.systemUTC();
     RelaySettings relay = settings.relay();
     this.dns = new UncachedDnsResolver(system, relay);
-    this.strangers =
+    this.reachability =
         new SmtpReachabilityChecker(system, dns, relay.port(), lists(settings.incoming()), clock);
   }
 
@@ -128,7 +128,7 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
         .ifPresent(asked::add);
     return DnsRecordVerifier.all(asked)
         .thenCombine(
-            strangers.check(facts.hosts(), judge, look),
+            reachability.check(facts.hosts(), judge, look),
             (records, reached) -> {
               List<DomainCheckFinding> all = new ArrayList<>(records);
               all.addAll(reached);

@@ -33,7 +33,7 @@ public record ZoneInputs(
     keys = List.copyOf(keys);
   }
 
-  /** Whether all nodes are known, so that who is none of them is a stranger. */
+  /** Whether all nodes are known, so that any other host is not ours. */
   boolean hasAllNodes() {
     return silent.isEmpty();
   }

@@ -24,7 +24,7 @@ public record AuthMethodResult(
    * A fact about the message.
    *
    * @param name with its type: {@code header.d}
-   * @param value may be a stranger's; left out where it can stand in no header
+   * @param value may be untrusted; left out where it can stand in no header
    */
   public record Property(String name, String value) {}
 

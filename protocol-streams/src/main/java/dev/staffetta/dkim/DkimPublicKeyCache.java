@@ -27,7 +27,7 @@ final class DkimPublicKeyCache {
   /** Everybody has 65537. Verifying takes as long as the exponent is. */
   private static final int MAX_EXPONENT_BITS = 64;
 
-  /** Strangers choose the keys, so there may be many. */
+  /** Senders choose the keys, so there may be many. */
   private static final int MAX_CACHED_KEYS = 5_000;
 
   private final Map<String, PublicKey> parsed = new ConcurrentHashMap<>();

@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The result of verifying one DKIM signature.
  *
- * @param reason in words; holds nothing that a stranger wrote
+ * @param reason in words; contains no untrusted text
  * @param signer who is said to have signed; empty: that cannot be read
  */
 public record DkimResult(DkimVerdict verdict, String reason, Optional<Signer> signer) {

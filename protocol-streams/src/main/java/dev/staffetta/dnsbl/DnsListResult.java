@@ -14,7 +14,7 @@ public record DnsListResult(List<Entry> entries) {
    *
    * @param listed the address or the domain
    * @param answer what its entry looks like: an address in 127.0.0.0/8
-   * @param reason a stranger's words, in printable ASCII, of one line
+   * @param reason untrusted text, in printable ASCII, of one line
    */
   public record Entry(DnsList list, String listed, String answer, Optional<String> reason) {}
 

@@ -47,7 +47,7 @@ public final class JmapJson {
                           // The size of the whole request is the limit.
                           .maxStringLength(Integer.MAX_VALUE)
                           .build())
-                  // Else each stranger's names stay in a table for ever.
+                  // Else each client's names stay in a table for ever.
                   .configure(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES, false)
                   .build())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

@@ -35,7 +35,7 @@ public record SpamVerdict(double evidence, List<Reason> reasons) {
       return probability > 0.5;
     }
 
-    /** A stranger's words are in it: any characters but controls. */
+    /** Contains untrusted text: any characters but controls. */
     @Override
     public String toString() {
       return feature.describe() + " (in " + junkMails + " junk and " + goodMails + " good mails)";

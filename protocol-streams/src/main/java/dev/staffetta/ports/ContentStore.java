@@ -123,7 +123,7 @@ public interface ContentStore {
 
   /**
    * So many bytes of summaries, as they are stored, are in one answer. One summary takes some
-   * hundred; a stranger can write mail whose takes half a megabyte.
+   * hundred; a crafted message's summary can take half a megabyte.
    */
   int MAX_SUMMARY_BATCH_BYTES = 256 * 1024;
 

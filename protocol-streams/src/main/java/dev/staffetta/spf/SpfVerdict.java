@@ -8,8 +8,8 @@ import java.util.Optional;
  * @param identity by which name it was checked
  * @param domain that name, as the client said it: not to be written anywhere without care
  * @param reason in a sentence without a full stop, in printable ASCII
- * @param explanation what the domain wants a sender to be told who fails (RFC 7208 6.2): a
- *     stranger's words, in printable ASCII, of one line
+ * @param explanation what the domain wants a sender to be told who fails (RFC 7208 6.2): a remote
+ *     server's text, in printable ASCII, of one line
  */
 public record SpfVerdict(
     SpfResult result,

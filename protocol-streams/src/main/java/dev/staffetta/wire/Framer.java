@@ -38,8 +38,8 @@ public interface Framer<F> {
   void mode(Mode mode);
 
   /**
-   * Drops what is buffered: what a stranger sent in plain text must not be taken for what came by
-   * TLS (RFC 3207 6).
+   * Drops what is buffered: what a client sent in plain text must not be taken for what came by TLS
+   * (RFC 3207 6).
    */
   void reset();
 }

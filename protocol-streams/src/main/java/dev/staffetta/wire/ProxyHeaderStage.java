@@ -21,11 +21,11 @@ import org.apache.pekko.util.ByteString;
 public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final Inlet<ByteString> in = Inlet.create("ProxyHeader.in");
   private final Outlet<ByteString> out = Outlet.create("ProxyHeader.out");
-  private final Duration patience;
+  private final Duration timeout;
 
-  /** With this patience for the whole header. */
-  public ProxyHeaderStage(Duration patience) {
-    this.patience = patience;
+  /** With this timeout for the whole header. */
+  public ProxyHeaderStage(Duration timeout) {
+    this.timeout = timeout;
   }
 
   @Override
@@ -64,7 +64,7 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
 
     @Override
     public void preStart() {
-      scheduleOnce("patience", patience);
+      scheduleOnce("timeout", timeout);
     }
 
     @Override
@@ -90,7 +90,7 @@ public final class ProxyHeaderStage extends GraphStage<FlowShape<ByteString, Byt
         return;
       }
       isCut = true;
-      cancelTimer("patience");
+      cancelTimer("timeout");
       ByteString rest = begin.drop(header.get().length());
       ByteString head = begin.take(header.get().length());
       begin = ByteString.emptyByteString();

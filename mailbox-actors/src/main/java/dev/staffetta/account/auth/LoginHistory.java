@@ -30,7 +30,7 @@ final class LoginHistory {
    */
   private final Map<AccountAndClient, KnownClient> known = lruMap(MAX_KNOWN);
 
-  private final Map<AccountAndClient, DecayingCounter> strangers = lruMap(MAX_FAILED);
+  private final Map<AccountAndClient, DecayingCounter> unknownClients = lruMap(MAX_FAILED);
   private final Map<AccountId, UnknownClientFailures> byAccount = lruMap(MAX_FAILED);
 
   private record AccountAndClient(AccountId account, String client) {}
@@ -92,7 +92,7 @@ final class LoginHistory {
     AccountAndClient pair = new AccountAndClient(account, client);
     KnownClient visits = known.get(pair);
     if (visits == null) {
-      strangers.computeIfAbsent(pair, key -> new DecayingCounter()).add();
+      unknownClients.computeIfAbsent(pair, key -> new DecayingCounter()).add();
     } else {
       visits.failures.add();
     }
@@ -130,7 +130,7 @@ final class LoginHistory {
   synchronized int failures(AccountId account, String client) {
     AccountAndClient pair = new AccountAndClient(account, client);
     KnownClient visits = known.get(pair);
-    DecayingCounter failures = visits == null ? strangers.get(pair) : visits.failures;
+    DecayingCounter failures = visits == null ? unknownClients.get(pair) : visits.failures;
     return failures == null ? 0 : (int) Math.ceil(failures.now());
   }
 

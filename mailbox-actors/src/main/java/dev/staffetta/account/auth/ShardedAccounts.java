@@ -34,7 +34,7 @@ public final class ShardedAccounts implements Accounts {
   private final MailProtocol protocol;
   private final ActorSystem<?> system;
   private final EntitySharding shards;
-  private final EntitySharding.Timeouts patience;
+  private final EntitySharding.Timeouts timeout;
   private final Authenticator entrance;
   private final CredentialStore stored;
   private final Clock clock;
@@ -43,14 +43,14 @@ public final class ShardedAccounts implements Accounts {
       MailProtocol protocol,
       ActorSystem<?> system,
       EntitySharding shards,
-      EntitySharding.Timeouts patience,
+      EntitySharding.Timeouts timeout,
       Authenticator entrance,
       CredentialStore stored,
       Clock clock) {
     this.protocol = protocol;
     this.system = system;
     this.shards = shards;
-    this.patience = patience;
+    this.timeout = timeout;
     this.entrance = entrance;
     this.stored = stored;
     this.clock = clock;
@@ -131,7 +131,7 @@ public final class ShardedAccounts implements Accounts {
   public CompletionStage<MaildropLock> lockMaildrop(AccountId account) {
     CompletableFuture<MaildropLock> locked = new CompletableFuture<>();
     system.systemActorOf(
-        MaildropLease.create(entity(account), locked, patience),
+        MaildropLease.create(entity(account), locked, timeout),
         "maildrop-" + UUID.randomUUID(),
         Props.empty());
     return locked;

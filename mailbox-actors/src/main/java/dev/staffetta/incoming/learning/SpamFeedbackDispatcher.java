@@ -35,7 +35,7 @@ final class SpamFeedbackDispatcher {
   private static final CompletionStage<Done> DONE =
       CompletableFuture.completedStage(Done.getInstance());
 
-  private final Duration patience;
+  private final Duration timeout;
   private final AtomicInteger open = new AtomicInteger();
   private final Cache<AccountId, Boolean> slow =
       CacheBuilder.newBuilder()
@@ -44,10 +44,10 @@ final class SpamFeedbackDispatcher {
           .build();
 
   /**
-   * @param patience of one command
+   * @param timeout of one command
    */
-  SpamFeedbackDispatcher(Duration patience) {
-    this.patience = patience;
+  SpamFeedbackDispatcher(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /** Has something noted; done when a command of the reader may go on. Never fails. */
@@ -69,7 +69,7 @@ final class SpamFeedbackDispatcher {
     return slow.getIfPresent(reader) == null
         ? noted
             .copy()
-            .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(
                 late -> {
                   slow.put(reader, true);

@@ -28,7 +28,7 @@ final class SearchIndexBlockWriter {
   /** Different words in a block; some more when its last mail has many. */
   private static final int MAX_WORDS = 100_000;
 
-  /** Chars of its headings; a few octets that a stranger sends may fold to very many. */
+  /** Chars of its headings; a few octets that a sender chooses may fold to very many. */
   private static final long MAX_TEXT_CHARS = 8_000_000;
 
   private final List<ContentId> ids = new ArrayList<>();

@@ -60,15 +60,15 @@ final class ContentRangeScanner {
         new KeyRange(
             key.apply(Collections.min(contents)),
             KeyRange.beginningWith(key.apply(Collections.max(contents))).to());
-    int strangers = 0;
+    int unwanted = 0;
     try (KeyValueScan scan = reader.scan(range)) {
-      while (strangers < found.size() + MAX_EXCESS_KEYS && scan.hasNext()) {
+      while (unwanted < found.size() + MAX_EXCESS_KEYS && scan.hasNext()) {
         KeyValueScan.Pair pair = scan.next();
         ContentId content = StoreKeys.contentOf(pair.key());
         if (wanted.contains(content) && Arrays.equals(pair.key(), key.apply(content))) {
           found.put(content, pair.value());
         } else {
-          strangers++;
+          unwanted++;
         }
       }
       isAllFound = !scan.hasNext();

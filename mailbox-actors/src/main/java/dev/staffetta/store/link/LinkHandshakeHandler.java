@@ -16,16 +16,16 @@ import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
 // What Netty promises of a close is told to the channel's other handlers.
 @SuppressWarnings("FutureReturnValueIgnored")
 abstract class LinkHandshakeHandler extends ByteToMessageDecoder {
-  private final Duration patience;
+  private final Duration timeout;
   private Optional<Future<?>> deadline = Optional.empty();
 
   /**
    * Of one connection.
    *
-   * @param patience how long the other side may take
+   * @param timeout how long the other side may take
    */
-  LinkHandshakeHandler(Duration patience) {
-    this.patience = patience;
+  LinkHandshakeHandler(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /** The other side has greeted; this one is out of the pipeline. */
@@ -44,7 +44,7 @@ abstract class LinkHandshakeHandler extends ByteToMessageDecoder {
         Optional.of(
             context
                 .executor()
-                .schedule(() -> context.close(), patience.toMillis(), TimeUnit.MILLISECONDS));
+                .schedule(() -> context.close(), timeout.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   @Override

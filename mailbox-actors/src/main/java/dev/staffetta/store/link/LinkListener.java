@@ -72,7 +72,7 @@ final class LinkListener {
   private final PeerLinkPool links;
   private final Consumer<RaftPeerId> lost;
   private final InetSocketAddress wanted;
-  private final Duration greetingPatience;
+  private final Duration greetingTimeout;
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           0,
@@ -88,20 +88,20 @@ final class LinkListener {
   /**
    * At {@code wanted}, once started.
    *
-   * @param greetingPatience how long who connects may take to say who it is
+   * @param greetingTimeout how long who connects may take to say who it is
    * @param lost is told of each leader whose connection ends; must not block
    */
   LinkListener(
       RaftServer server,
       PeerLinkPool links,
       InetSocketAddress wanted,
-      Duration greetingPatience,
+      Duration greetingTimeout,
       Consumer<RaftPeerId> lost) {
     this.server = server;
     this.pieces = new AppendEntriesGuard(server);
     this.links = links;
     this.wanted = wanted;
-    this.greetingPatience = greetingPatience;
+    this.greetingTimeout = greetingTimeout;
     this.lost = lost;
   }
 
@@ -320,7 +320,7 @@ final class LinkListener {
   /** Says who it is when the other side has said so. */
   private final class ServerHandshake extends LinkHandshakeHandler {
     ServerHandshake() {
-      super(greetingPatience);
+      super(greetingTimeout);
     }
 
     @Override

@@ -127,7 +127,7 @@ class DmarcReportServiceTest {
                   .replace("\n", "\r\n")
               + mail);
       Awaitility.await()
-          .atMost(RunningMailSystem.patience())
+          .atMost(RunningMailSystem.timeout())
           .until(() -> !await(running.mail().reports().received("example.com")).isEmpty());
       ReceivedDmarcReport report = await(running.mail().reports().received("example.com")).get(0);
       assertThat(report.sender()).isEqualTo("far.example");

@@ -77,7 +77,7 @@ class ReplicaTextIndexTest {
   private static long known(RunningMailSystem running, MailboxId mailbox, String text) {
     MessageTable table = await(running.mail().mailboxes().view(mailbox)).messages();
     return Awaitility.await()
-        .atMost(RunningMailSystem.patience().multipliedBy(3))
+        .atMost(RunningMailSystem.timeout().multipliedBy(3))
         .until(
             () -> {
               IndexMatches found =
@@ -150,7 +150,7 @@ class ReplicaTextIndexTest {
       assertThat(files()).isPositive();
       await(running.mail().directory().removeAccount(alice));
       Awaitility.await()
-          .atMost(RunningMailSystem.patience())
+          .atMost(RunningMailSystem.timeout())
           // One may go while they are counted.
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(

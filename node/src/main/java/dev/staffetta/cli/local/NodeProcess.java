@@ -140,10 +140,10 @@ public final class NodeProcess {
   record Started(AdminClient client, ClusterStatus status) {}
 
   /** Waits a moment for the node to have started; fails when its process has ended. */
-  Optional<Started> startedWithin(Duration patience, String token) throws CommandFailedException {
+  Optional<Started> startedWithin(Duration timeout, String token) throws CommandFailedException {
     Path file = directory.resolve(NodeDirectory.ADMIN_URL);
     try {
-      if (current().waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (current().waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new CommandFailedException(name() + " did not start: " + lastWords());
       }
       if (!Files.exists(file)) {

@@ -71,12 +71,12 @@ record MailClientEndpoints(List<Server> incoming, List<Server> outgoing) {
     return servers;
   }
 
-  /** What a stranger calls a domain; empty: it is none. */
+  /** Parses a client's domain; empty if it is invalid. */
   static Optional<String> domain(String written) {
     return Optional.of(DomainName.normalize(written.strip())).filter(DomainName::isHost);
   }
 
-  /** What a stranger calls an address; empty: it is none. */
+  /** Parses a client's address; empty if it is invalid. */
   static Optional<String> address(String written) {
     int at = written.lastIndexOf('@');
     String local = written.substring(0, Math.max(0, at)).strip();

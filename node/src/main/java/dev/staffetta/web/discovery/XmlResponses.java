@@ -12,7 +12,7 @@ final class XmlResponses {
 
   private XmlResponses() {}
 
-  /** A stranger's words as text between two tags. */
+  /** Untrusted text, escaped for use between two tags. */
   static String escape(String words) {
     return words
         .replace("&", "&amp;")

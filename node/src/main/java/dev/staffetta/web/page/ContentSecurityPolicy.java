@@ -11,7 +11,7 @@ enum ContentSecurityPolicy {
           + " connect-src 'self'; frame-src 'self' blob:; manifest-src 'self'; base-uri 'none';"
           + " form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script';"
           + " trusted-types lit-html dompurify"),
-  /** What a stranger wrote: nothing is loaded, nothing runs. */
+  /** Untrusted content: nothing is loaded, nothing runs. */
   LETTER(letter("blob: data:")),
   /** The same after its reader wanted to see its pictures. */
   LETTER_WITH_PICTURES(letter("blob: data: https: http:"));

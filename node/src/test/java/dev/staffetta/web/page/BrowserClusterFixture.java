@@ -107,7 +107,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
     String origin = origin(number);
     browser().open(origin + "/page/none");
     browser().forget();
-    patience(FOR_EVER);
+    timeout(FOR_EVER);
     browser().open(origin + "/");
   }
 
@@ -116,7 +116,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
   }
 
   /** How many seconds a notice stays, and what it offers to take back can be taken back. */
-  void patience(int seconds) {
+  void timeout(int seconds) {
     browser().run("localStorage.setItem('staffetta-patience', arguments[0])", seconds);
   }
 
@@ -124,7 +124,7 @@ final class BrowserClusterFixture implements BeforeAllCallback {
   void logIn(int number, String address) {
     browser().open(origin(number) + "/page/none");
     browser().forget();
-    patience(FOR_EVER);
+    timeout(FOR_EVER);
     Object answer =
         browser()
             .runLong(

@@ -35,7 +35,7 @@ class WebmailPageTest {
     String writer = PAGES.account("writer");
     String reader = PAGES.account("reader");
     PAGES.logIn(1, writer);
-    PAGES.patience(1);
+    PAGES.timeout(1);
     PAGES.write(reader, "The wall", "The gate is open.");
     Path drawing = Files.writeString(files.resolve("drawing <of> it.txt"), "a wall");
     browser().choose("input[type=file]", drawing);

@@ -28,7 +28,7 @@ final class ImapCapabilities {
           "CONDSTORE",
           "QRESYNC");
 
-  /** Told to who asks, a stranger too: Python's imaplib asks once, before it logs in. */
+  /** Advertised before login too: Python's imaplib asks once, before it logs in. */
   private static final List<String> OMITTED_FROM_GREETING =
       List.of(
           "ESEARCH",
@@ -70,7 +70,7 @@ final class ImapCapabilities {
       capabilities.add("UNAUTHENTICATE");
     }
     if (turn.state().isAuthenticated() && !turn.state().isCompressed()) {
-      // Not for strangers: it takes memory.
+      // Only after login: it takes memory.
       capabilities.add("COMPRESS=DEFLATE");
     }
     capabilities.addAll(ofLogin(turn.state()));

@@ -96,7 +96,7 @@ public final class SmtpMessageReceiver {
 
   /**
    * Delivers the message. From here on it is not the connection's any more: a client that goes away
-   * before it has its reply has sent the message all the same. One whose patience would end before
+   * before it has its reply has sent the message all the same. One whose timeout would end before
    * the delivery does is told to come again, whatever becomes of that.
    *
    * @param id names the message in the log

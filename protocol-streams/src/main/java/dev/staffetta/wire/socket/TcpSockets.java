@@ -85,7 +85,7 @@ public final class TcpSockets implements Extension {
    *     IOException} where there is none in time
    */
   public CompletionStage<TcpConnection> connect(
-      InetSocketAddress remote, Optional<InetSocketAddress> source, Duration patience) {
+      InetSocketAddress remote, Optional<InetSocketAddress> source, Duration timeout) {
     CompletableFuture<TcpConnection> connected = new CompletableFuture<>();
     try {
       SocketChannel channel = SocketChannel.open();
@@ -104,7 +104,7 @@ public final class TcpSockets implements Extension {
     CompletableFuture<Void> inTime = connected.handle((socket, failure) -> null);
     var unused =
         inTime
-            .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
+            .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
             .exceptionally(late -> tooLate(connected));
     return connected.thenApplyAsync(socket -> socket, dispatcher);
   }
