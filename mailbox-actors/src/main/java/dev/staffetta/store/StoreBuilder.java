@@ -1,16 +1,19 @@
 package dev.staffetta.store;
 
+import com.google.common.base.Suppliers;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.api.StoreListener;
 import dev.staffetta.store.link.TransportSecurity;
 import dev.staffetta.store.replica.ReplicaManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** All that a store needs to be opened. Get one from {@link Store#at}. */
 public final class StoreBuilder {
@@ -29,7 +32,9 @@ public final class StoreBuilder {
     this.settings = settings;
     this.cluster = settings.cluster();
     this.readers = readers;
-    this.freeBytes = () -> usableSpace(directory);
+    // Finding the file system reads the table of mounts, so it is done once.
+    Supplier<FileStore> disk = Suppliers.memoize(() -> fileStore(directory));
+    this.freeBytes = () -> usableSpace(disk.get(), directory);
   }
 
   /** Names this node; the directory keeps the name for ever. */
@@ -115,9 +120,17 @@ public final class StoreBuilder {
     return readers;
   }
 
-  private static long usableSpace(Path directory) {
+  private static FileStore fileStore(Path directory) {
     try {
-      return Files.getFileStore(directory).getUsableSpace();
+      return Files.getFileStore(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot find the file system of " + directory, e);
+    }
+  }
+
+  private static long usableSpace(FileStore disk, Path directory) {
+    try {
+      return disk.getUsableSpace();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot tell how much space is free in " + directory, e);
     }
