@@ -68,7 +68,7 @@ class IncrementalTransferTest {
     TestChunks.write(cluster.leader(0), 0, 600);
     truncateLogs();
 
-    Store slow = cluster.open(away, "transfers.bytes-per-second = 8M");
+    Store slow = cluster.open(away, "transfers.bytes-per-second = 4M");
     soon().until(() -> slow.transferredBytes() > 200L * TestChunks.BYTES);
     cluster.stop(away);
     long fetched = slow.transferredBytes();

@@ -1,13 +1,16 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.ReplicaReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +21,7 @@ import org.slf4j.LoggerFactory;
 final class ChunkReader {
   private static final Logger log = LoggerFactory.getLogger(ChunkReader.class);
 
+  private final ReplicaReader level;
   private final VolumeFiles files;
   private final ChunkWriter writer;
   private final ChunkSource peers;
@@ -26,7 +30,8 @@ final class ChunkReader {
   /** Volumes in which a read has failed; the scrubber checks them first. */
   private final NavigableSet<Integer> suspects = new ConcurrentSkipListSet<>();
 
-  ChunkReader(VolumeFiles files, ChunkWriter writer, ChunkSource peers) {
+  ChunkReader(ReplicaReader level, VolumeFiles files, ChunkWriter writer, ChunkSource peers) {
+    this.level = level;
     this.files = files;
     this.writer = writer;
     this.peers = peers;
@@ -73,26 +78,45 @@ final class ChunkReader {
   /** Fetches chunks of one volume from other replicas, stores them, and returns those it got. */
   List<ChunkRecord> repair(List<ChunkPointer> damaged) {
     List<ChunkRecord> copies = peers.fetch(damaged.stream().map(ChunkPointer::chunk).toList());
-    if (copies.isEmpty()) {
-      return copies;
+    if (!copies.isEmpty()) {
+      store(damaged, copies);
+    }
+    return copies;
+  }
+
+  /** Readers and the scrubber may have fetched the same chunk; it is stored once. */
+  private synchronized void store(List<ChunkPointer> damaged, List<ChunkRecord> copies) {
+    Set<ChunkVersion> unrepaired =
+        damaged.stream()
+            .filter(this::isCurrent)
+            .map(ChunkPointer::chunk)
+            .collect(Collectors.toSet());
+    List<ChunkRecord> needed =
+        copies.stream().filter(copy -> unrepaired.contains(copy.version())).toList();
+    if (needed.isEmpty()) {
+      return;
     }
     Path file = files.path(damaged.get(0).volume());
     try {
-      writer.rewrite(copies);
-      repaired.addAndGet(copies.size());
+      writer.rewrite(needed);
+      repaired.addAndGet(needed.size());
       log.warn(
           "{}: repaired {} damaged chunks from another replica, beginning with {}",
           file,
-          copies.size(),
-          copies.get(0).version());
+          needed.size(),
+          needed.get(0).version());
     } catch (IOException e) {
       log.warn(
           "{}: cannot store the copies of {} damaged chunks: {}",
           file,
-          copies.size(),
+          needed.size(),
           e.toString());
     }
-    return copies;
+  }
+
+  /** Whether the chunk has not been moved or deleted since its pointer was read. */
+  boolean isCurrent(ChunkPointer pointer) {
+    return ChunkIndex.pointer(level, pointer.chunk().key()).equals(Optional.of(pointer));
   }
 
   NavigableSet<Integer> suspects() {

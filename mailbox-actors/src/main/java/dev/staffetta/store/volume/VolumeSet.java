@@ -35,7 +35,7 @@ record VolumeSet(
         files,
         index,
         writer,
-        new ChunkReader(files, writer, peers),
+        new ChunkReader(level, files, writer, peers),
         new VolumeReaper(files),
         new ConcurrentSkipListSet<>(Sets.difference(onDisk, index.volumes().keySet())),
         options);

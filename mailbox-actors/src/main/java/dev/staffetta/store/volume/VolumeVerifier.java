@@ -98,7 +98,7 @@ public final class VolumeVerifier {
             live.stream().filter(pointer -> parts.reader().verify(pointer).isEmpty()).toList();
         if (!damaged.isEmpty()) {
           parts.reader().repair(damaged);
-          damaged.stream().filter(this::isStillReferenced).forEach(lost::add);
+          damaged.stream().filter(parts.reader()::isCurrent).forEach(lost::add);
         }
         throttle.acquire(live.stream().mapToLong(ChunkPointer::size).sum());
         live =
@@ -114,10 +114,6 @@ public final class VolumeVerifier {
     } else {
       retryLater(volume, lost);
     }
-  }
-
-  private boolean isStillReferenced(ChunkPointer pointer) {
-    return ChunkIndex.pointer(parts.level(), pointer.chunk().key()).equals(Optional.of(pointer));
   }
 
   private void retryLater(int volume, List<ChunkPointer> lost) {
