@@ -61,10 +61,18 @@ class ReplicaRenewalTest {
   void aDamagedTableIsNoticedWhenItIsReadAndTheReplicaFetchedAnew() throws Exception {
     int node = threeAndStop();
     for (Path table : files(node, name -> name.endsWith(".sst"))) {
-      flip(table, 100, 30);
+      // Opening reads the first blocks, which have the replica's own keys.
+      if (Files.size(table) > 55_000) {
+        flip(table, Math.toIntExact(Files.size(table) - 6_000 - Files.size(table) / 100), 30);
+      }
     }
     Store store = reopen(node);
-    assertThatThrownBy(() -> store.reader(0).scan(ALL).forEachRemaining(pair -> {}))
+    assertThatThrownBy(
+            () -> {
+              try (KeyValueScan scan = store.reader(0).scan(ALL)) {
+                scan.forEachRemaining(pair -> {});
+              }
+            })
         .isInstanceOf(DamagedReplicaException.class);
     assertThat(store.status().get(0).ailment())
         .hasValueSatisfying(a -> assertThat(a).contains("damaged"));
