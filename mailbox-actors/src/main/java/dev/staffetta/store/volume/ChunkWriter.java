@@ -68,19 +68,19 @@ final class ChunkWriter implements Closeable {
         new AtomicInteger(
             Sets.union(index.volumes().keySet(), onDisk).stream().max(Integer::compare).orElse(0));
     level.beforeSync(applied::force);
-    ChunkIndex.Update update = index.update(level.newChanges());
-    index
-        .volumes()
-        .forEach(
-            (volume, stats) -> {
-              if (stats.isOpen()) {
-                update.change(volume, open -> open.withSize(files.size(volume)).sealed());
-              }
-            });
-    if (level.applied().isEmpty() && options.usesVolumes().getAsBoolean()) {
-      update.markMigrated();
+    for (Map.Entry<Integer, VolumeStats> volume : index.volumes().entrySet()) {
+      if (volume.getValue().isOpen()) {
+        sealAtFileSize(volume.getKey());
+      }
     }
-    update.commit(level::write);
+    if (level.applied().isEmpty() && options.usesVolumes().getAsBoolean()) {
+      write(ChunkIndex.Update::markMigrated);
+    }
+  }
+
+  /** What follows the last recorded chunk counts as garbage. */
+  private void sealAtFileSize(int volume) throws IOException {
+    changeStats(volume, stats -> stats.withSize(files.size(volume)).sealed());
   }
 
   Set<Integer> missingVolumes() {
@@ -212,7 +212,7 @@ final class ChunkWriter implements Closeable {
     background = new VolumeAppender(files);
     int volume = failed.tail().volume();
     failed.close();
-    changeStats(volume, stats -> stats.withSize(files.size(volume)).sealed());
+    sealAtFileSize(volume);
   }
 
   private void point(List<ChunkPointer> pointers, Optional<SourceIndexes> source)
