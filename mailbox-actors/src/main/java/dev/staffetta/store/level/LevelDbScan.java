@@ -2,8 +2,10 @@ package dev.staffetta.store.level;
 
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.UnaryOperator;
@@ -17,29 +19,42 @@ import org.slf4j.LoggerFactory;
 final class LevelDbScan implements KeyValueScan {
   private static final Logger log = LoggerFactory.getLogger(LevelDbScan.class);
 
-  private final DBIterator iterator;
+  private final Iterator<Map.Entry<byte[], byte[]>> iterator;
+  private final Closeable resource;
   private final byte[] end;
   private final CloseGuard gate;
   private final UnaryOperator<RuntimeException> judge;
   private Map.Entry<byte[], byte[]> next;
   private boolean closed;
 
-  /** With what says what a failure is. */
-  LevelDbScan(
-      DBIterator iterator, KeyRange range, CloseGuard gate, UnaryOperator<RuntimeException> judge) {
+  /**
+   * Begins at the iterator's position.
+   *
+   * @param judge says what a failure is
+   */
+  <I extends Iterator<Map.Entry<byte[], byte[]>> & Closeable> LevelDbScan(
+      I iterator, KeyRange range, CloseGuard gate, UnaryOperator<RuntimeException> judge) {
     this.judge = judge;
     this.iterator = iterator;
+    this.resource = iterator;
     this.end = range.to();
     this.gate = gate;
+  }
+
+  /** Begins at the first key of the range; closes the iterator and leaves the guard if it fails. */
+  static LevelDbScan seeking(
+      DBIterator iterator, KeyRange range, CloseGuard gate, UnaryOperator<RuntimeException> judge) {
+    LevelDbScan scan = new LevelDbScan(iterator, range, gate, judge);
     try {
       iterator.seek(range.from());
     } catch (RuntimeException e) {
-      close();
+      scan.close();
       throw judge.apply(e);
     } catch (Error e) {
-      close();
+      scan.close();
       throw e;
     }
+    return scan;
   }
 
   @Override
@@ -74,7 +89,7 @@ final class LevelDbScan implements KeyValueScan {
     }
     closed = true;
     try {
-      iterator.close();
+      resource.close();
     } catch (IOException e) {
       log.warn("Cannot close an iterator", e);
     } finally {

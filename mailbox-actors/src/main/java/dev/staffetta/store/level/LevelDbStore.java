@@ -35,6 +35,7 @@ import org.iq80.leveldb.Range;
 import org.iq80.leveldb.ReadOptions;
 import org.iq80.leveldb.WriteBatch;
 import org.iq80.leveldb.WriteOptions;
+import org.iq80.leveldb.impl.DbImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,7 +164,12 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   }
 
   private Optional<byte[]> read(byte[] key) {
-    return Optional.ofNullable(db.get(key, new ReadOptions().verifyChecksums(true)));
+    return read(key, new ReadOptions());
+  }
+
+  private Optional<byte[]> read(byte[] key, ReadOptions options) {
+    return JavaPortIterator.retrying(
+        () -> Optional.ofNullable(db.get(key, options.verifyChecksums(true))));
   }
 
   @Override
@@ -185,7 +191,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   Optional<byte[]> get(byte[] key, ReadOptions options) {
     gate.enter();
     try {
-      return Optional.ofNullable(db.get(key, options.verifyChecksums(true)));
+      return read(key, options);
     } catch (RuntimeException e) {
       throw judged(e);
     } finally {
@@ -197,12 +203,16 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     gate.enter();
     DBIterator iterator;
     try {
-      iterator = db.iterator(options.fillCache(false).verifyChecksums(true));
+      options.fillCache(false).verifyChecksums(true);
+      if (db instanceof DbImpl) {
+        return new LevelDbScan(new JavaPortIterator(db, options, range), range, gate, this::judged);
+      }
+      iterator = db.iterator(options);
     } catch (RuntimeException | Error e) {
       gate.leave();
       throw e;
     }
-    return new LevelDbScan(iterator, range, gate, this::judged);
+    return LevelDbScan.seeking(iterator, range, gate, this::judged);
   }
 
   /** What a failure of LevelDB is: damage is told, and has its own name. */
