@@ -27,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -188,6 +189,7 @@ final class LinkListener {
       case INSTALL_SNAPSHOT -> {
         InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(payload);
         requireAddressee(request.getServerRequest());
+        requireStarted(request.getServerRequest());
         yield done(pieces.installSnapshot(request));
       }
       case CLIENT ->
@@ -207,6 +209,18 @@ final class LinkListener {
                   ClientProtoUtils.toGroupInfoRequest(GroupInfoRequestProto.parseFrom(payload)))
               .thenApply(ClientProtoUtils::toGroupInfoReplyProto);
     };
+  }
+
+  /**
+   * Ratis takes a snapshot notification while it is still opening the group, and starts the group's
+   * follower state for it. Its own start then fails, and the replica never catches up. A group has
+   * no role until that moment has passed.
+   */
+  private void requireStarted(RaftRpcRequestProto head) throws IOException {
+    RaftServer.Division group = server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+    if (group.getInfo().getCurrentRole() == null) {
+      throw new ServerNotReadyException(group.getMemberId() + " is still being opened");
+    }
   }
 
   /**
