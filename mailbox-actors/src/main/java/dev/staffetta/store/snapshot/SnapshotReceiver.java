@@ -317,7 +317,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       throw new StoreException("interrupted", e);
     }
     if (result.isDone()) {
-      throw new StoreException("given up");
+      throw new StoreException("the transfer was cancelled");
     }
   }
 
