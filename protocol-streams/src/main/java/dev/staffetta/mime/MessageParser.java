@@ -200,10 +200,7 @@ public final class MessageParser {
     BodyPartBuilder part = open.get(open.size() - 1);
     boolean isBody = part.headerEnded() && line == LineKind.TEXT;
     while (true) {
-      int newline = at;
-      while (newline < to && bytes[newline] != '\n') {
-        newline++;
-      }
+      int newline = OctetSearch.first('\n', bytes, at, to);
       if (!part.headerEnded() && line == LineKind.TEXT) {
         part.fields().offer(bytes, at, Math.min(newline + 1, to));
       }

@@ -1,5 +1,7 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.mime.OctetSearch;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
@@ -11,11 +13,20 @@ import org.apache.pekko.util.ByteString;
 record NulStrippingWriter(Spool.Writer all) implements Spool.Writer {
   @Override
   public CompletionStage<Void> append(ByteString chunk) {
-    if (chunk.indexOf((byte) 0) < 0) {
+    if (!hasNul(chunk)) {
       return all.append(chunk);
     }
     ByteString left = withoutNul(chunk.toArrayUnsafe());
     return left.isEmpty() ? CompletableFuture.completedStage(null) : all.append(left);
+  }
+
+  private static boolean hasNul(ByteString chunk) {
+    for (ByteBuffer part : chunk.getByteBuffers()) {
+      if (OctetSearch.contains('\0', part)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static ByteString withoutNul(byte[] octets) {
