@@ -6,10 +6,9 @@ import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.level.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotReply;
-import dev.staffetta.store.proto.SnapshotRequest;
+import dev.staffetta.store.snapshot.TransferSpaceGuard.InsufficientSpaceException;
 import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,9 +40,6 @@ public final class SnapshotReceiver implements AutoCloseable {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  /** How long a source may be silent before another is looked for. */
-  private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(20);
-
   /** How long one waits for its turn at the source. */
   private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(10);
 
@@ -53,23 +49,12 @@ public final class SnapshotReceiver implements AutoCloseable {
   /** How long what came is kept, for the transfer to go on. */
   private static final Duration RESUME_WINDOW = Duration.ofSeconds(50);
 
-  /** Between two lines that say that there is no room. */
-  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
-
-  /** What is to come does not fit on the disk. */
-  private static final class InsufficientSpaceException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    InsufficientSpaceException(String message) {
-      super(message);
-    }
-  }
-
   private final String name;
   private final RaftGroupId group;
   private final SnapshotTransferManager transfers;
   private final LevelDbStore.OpenOptions shape;
   private final Supplier<ReplicaStore> present;
+  private final TransferSpaceGuard space;
 
   /** Guarded by this, as all below. */
   private Optional<CompletableFuture<TermIndex>> wanted = Optional.empty();
@@ -82,7 +67,6 @@ public final class SnapshotReceiver implements AutoCloseable {
   private Optional<Thread> working = Optional.empty();
   private boolean closed;
   private Optional<PartitionStatus.Transfer> progress = Optional.empty();
-  private Optional<Long> saidNoRoomNanos = Optional.empty();
 
   public SnapshotReceiver(
       String name,
@@ -95,6 +79,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     this.group = group;
     this.transfers = transfers;
     this.shape = shape;
+    this.space = new TransferSpaceGuard(name, transfers.room());
   }
 
   /** Whether it has something to do. */
@@ -216,7 +201,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     } catch (InterruptedException e) {
       tell = () -> result.completeExceptionally(new IOException("the node is stopping", e));
     } catch (InsufficientSpaceException e) {
-      sayNoRoom(source, e);
+      space.logRefusal(source, e);
       tell = () -> failLater(result, e);
     } catch (IOException | RuntimeException e) {
       if (!result.isDone()) {
@@ -228,14 +213,6 @@ public final class SnapshotReceiver implements AutoCloseable {
       end();
     }
     tell.run();
-  }
-
-  private synchronized void sayNoRoom(RaftPeer source, InsufficientSpaceException why) {
-    long now = System.nanoTime();
-    if (saidNoRoomNanos.filter(at -> now - at < LOG_INTERVAL.toNanos()).isEmpty()) {
-      saidNoRoomNanos = Optional.of(now);
-      log.warn("{}: not fetched from {}: {}", name, source, why.getMessage());
-    }
   }
 
   /** Not at once: whoever wants it would ask again at once. */
@@ -292,20 +269,25 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
     log.info("{}: fetching missing message bodies from {}", name, source);
     AtomicBoolean isFirst = new AtomicBoolean(true);
-    try (SnapshotTransferManager.Connection connection = transfers.connect(group, source)) {
+    try (SourceConnection connection = connect(result, source)) {
       ChunkPrefetcher prefetcher =
           new ChunkPrefetcher(
-              request -> ask(result, connection, request),
+              connection::ask,
               local,
               bytes -> requireWanted(result, bytes),
               done -> {
-                requireRoom(done.ofBytes() - done.bytes(), isFirst.getAndSet(false));
+                space.require(done.ofBytes() - done.bytes(), isFirst.getAndSet(false));
                 show(done);
               });
       return prefetcher.run() ? Optional.of(local) : Optional.empty();
     } finally {
-      transfers.room().release(this);
+      space.release();
     }
+  }
+
+  private SourceConnection connect(CompletableFuture<TermIndex> result, RaftPeer source)
+      throws IOException {
+    return new SourceConnection(name, transfers, transfers.connect(group, source), result::isDone);
   }
 
   /** Paces work on the local disk. */
@@ -349,20 +331,17 @@ public final class SnapshotReceiver implements AutoCloseable {
   /** Returns whether all came; otherwise the source does not know the transfer. */
   private boolean fetch(CompletableFuture<TermIndex> result, IncomingReplica into)
       throws IOException, InterruptedException {
-    try (SnapshotTransferManager.Connection connection = transfers.connect(group, into.source())) {
+    try (SourceConnection connection = connect(result, into.source())) {
       long lastChunk = System.nanoTime();
       int damaged = 0;
       boolean isFirst = true;
       while (!into.isComplete()) {
-        SnapshotReply reply = ask(result, connection, into.request());
+        SnapshotReply reply = connection.ask(into.request());
         switch (reply.getReplyCase()) {
           case CHUNK -> {
             requireRoom(connection, into, reply.getChunk(), isFirst);
             isFirst = false;
-            damaged =
-                take(into, reply.getChunk(), request -> ask(result, connection, request))
-                    ? 0
-                    : damaged + 1;
+            damaged = take(into, reply.getChunk(), connection::ask) ? 0 : damaged + 1;
             if (damaged >= MAX_DAMAGED_CHUNKS) {
               dropIncoming();
               throw new IOException(
@@ -384,11 +363,11 @@ public final class SnapshotReceiver implements AutoCloseable {
       }
       if (into.hasChecksumsOnly()) {
         // The source keeps its snapshot open for contents that may still be asked for.
-        sayFarewell(connection, into);
+        connection.cancel(into);
       }
       return true;
     } finally {
-      transfers.room().release(this);
+      space.release();
       if (!into.isComplete()) {
         keepForAWhile(into);
       }
@@ -397,78 +376,15 @@ public final class SnapshotReceiver implements AutoCloseable {
 
   /** The first chunk says how much is to come; while it comes, others fill the disk too. */
   private void requireRoom(
-      SnapshotTransferManager.Connection connection,
-      IncomingReplica into,
-      SnapshotChunk chunk,
-      boolean isFirst)
+      SourceConnection connection, IncomingReplica into, SnapshotChunk chunk, boolean isFirst)
       throws InsufficientSpaceException {
     long present = into.hasChecksumsOnly() ? chunk.getBytesSoFar() : into.progress().bytes();
     try {
-      requireRoom(chunk.getBytesInAll() - present, isFirst);
+      space.require(chunk.getBytesInAll() - present, isFirst);
     } catch (InsufficientSpaceException e) {
-      sayFarewell(connection, into);
+      connection.cancel(into);
       dropIncoming();
       throw e;
-    }
-  }
-
-  private void requireRoom(long left, boolean isFirst) throws InsufficientSpaceException {
-    Optional<String> no = Optional.empty();
-    if (isFirst) {
-      no = transfers.room().tryReserve(this, left);
-    } else if (transfers.room().isLowOnSpace()) {
-      no = Optional.of("the disk is nearly full");
-    }
-    if (no.isPresent()) {
-      throw new InsufficientSpaceException(no.get());
-    }
-    transfers.room().updateRemaining(this, left);
-  }
-
-  /** So that another gets its turn at the source. */
-  private void sayFarewell(SnapshotTransferManager.Connection connection, IncomingReplica into) {
-    try {
-      connection.ask(into.cancelRequest());
-    } catch (IOException e) {
-      log.debug("{}: the transfer will expire on {}", name, into.source(), e);
-    }
-  }
-
-  /** Asks until there is an answer, or the source is silent for too long. */
-  private SnapshotReply ask(
-      CompletableFuture<TermIndex> result,
-      SnapshotTransferManager.Connection connection,
-      SnapshotRequest request)
-      throws IOException {
-    try {
-      SnapshotReply reply = askWithRetries(result, connection, request);
-      transfers.throttleReceive(reply.getSerializedSize());
-      return reply;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the node is stopping");
-    }
-  }
-
-  private SnapshotReply askWithRetries(
-      CompletableFuture<TermIndex> result,
-      SnapshotTransferManager.Connection connection,
-      SnapshotRequest request)
-      throws IOException, InterruptedException {
-    long begun = System.nanoTime();
-    while (true) {
-      if (result.isDone()) {
-        throw new IOException("given up");
-      }
-      try {
-        return connection.ask(request);
-      } catch (IOException e) {
-        if (System.nanoTime() - begun > SOURCE_TIMEOUT.toNanos()) {
-          throw e;
-        }
-        log.debug("{}: asking the source again", name, e);
-        Thread.sleep(RETRY_DELAY.toMillis());
-      }
     }
   }
 

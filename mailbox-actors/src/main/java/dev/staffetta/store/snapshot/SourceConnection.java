@@ -1,0 +1,81 @@
+package dev.staffetta.store.snapshot;
+
+import dev.staffetta.store.proto.SnapshotReply;
+import dev.staffetta.store.proto.SnapshotRequest;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The receiver's connection to the source of a transfer, with retries and the rate limit. */
+final class SourceConnection implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(SourceConnection.class);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+  /** How long a source may be silent before another is looked for. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private final String name;
+  private final SnapshotTransferManager transfers;
+  private final SnapshotTransferManager.Connection connection;
+  private final BooleanSupplier isCancelled;
+
+  SourceConnection(
+      String name,
+      SnapshotTransferManager transfers,
+      SnapshotTransferManager.Connection connection,
+      BooleanSupplier isCancelled) {
+    this.name = name;
+    this.transfers = transfers;
+    this.connection = connection;
+    this.isCancelled = isCancelled;
+  }
+
+  /** Asks until there is an answer, or the source is silent for too long. */
+  SnapshotReply ask(SnapshotRequest request) throws IOException {
+    try {
+      SnapshotReply reply = askWithRetries(request);
+      transfers.throttleReceive(reply.getSerializedSize());
+      return reply;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the node is stopping");
+    }
+  }
+
+  /** Ends the transfer at the source, so that another receiver gets its slot. */
+  void cancel(IncomingReplica transfer) {
+    try {
+      connection.ask(transfer.cancelRequest());
+    } catch (IOException e) {
+      log.debug("{}: the transfer will expire on {}", name, transfer.source(), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+
+  private SnapshotReply askWithRetries(SnapshotRequest request)
+      throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    while (true) {
+      if (isCancelled.getAsBoolean()) {
+        throw new IOException("the transfer was cancelled");
+      }
+      try {
+        return connection.ask(request);
+      } catch (IOException e) {
+        if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+          throw e;
+        }
+        log.debug("{}: asking the source again", name, e);
+        Thread.sleep(RETRY_DELAY.toMillis());
+      }
+    }
+  }
+}
