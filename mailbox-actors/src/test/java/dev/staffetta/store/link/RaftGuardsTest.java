@@ -30,8 +30,10 @@ import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -177,6 +179,32 @@ class RaftGuardsTest {
             .build();
     assertThatThrownBy(() -> rpc(1).appendEntries(heartbeat))
         .hasMessageContaining("this is node2, not node3");
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void aGroupThatIsStillBeingOpenedRejectsASnapshotNotification() throws Exception {
+    AtomicReference<RaftPeerRole> role =
+        (AtomicReference<RaftPeerRole>) field(field(division(3), "role"), "role");
+    InstallSnapshotRequestProto notification =
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(head(1, 3))
+            .setNotification(
+                InstallSnapshotRequestProto.NotificationProto.newBuilder()
+                    .setFirstAvailableTermIndex(last(1).toProto()))
+            .build();
+    try {
+      // Repeated, because a heartbeat may give the group its role back in between.
+      soon()
+          .untilAsserted(
+              () -> {
+                role.set(null);
+                assertThatThrownBy(() -> rpc(1).installSnapshot(notification))
+                    .hasMessageContaining("is still being opened");
+              });
+    } finally {
+      role.set(RaftPeerRole.FOLLOWER);
+    }
   }
 
   @Test
