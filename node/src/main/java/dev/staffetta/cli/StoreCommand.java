@@ -8,6 +8,7 @@ import dev.staffetta.admin.VerificationRounds;
 import dev.staffetta.cli.client.CommandFailedException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,11 +72,16 @@ final class StoreCommand implements Runnable {
                 Collectors.toMap(
                     VerificationRounds.Started::number, VerificationRounds.Started::round));
     Set<Integer> printed = new HashSet<>();
+    StalledReplicaDetector stalls = new StalledReplicaDetector();
     while (true) {
       ClusterStatus status = access.client().status();
+      status.partitions().forEach(p -> stalls.observe(p, Instant.now()));
       List<PartitionStatus> finished =
           status.partitions().stream()
-              .filter(p -> rounds.containsKey(p.number()) && isFinished(p, rounds.get(p.number())))
+              .filter(
+                  p ->
+                      rounds.containsKey(p.number())
+                          && isFinished(p, rounds.get(p.number()), stalls))
               .toList();
       if (!isJson) {
         finished.stream()
@@ -88,24 +94,27 @@ final class StoreCommand implements Runnable {
           out.println(AdminJson.write(Map.of("partitions", finished)));
           out.flush();
         }
-        return report(problems(status, finished));
+        return report(problems(status, finished, stalls));
       }
       pause();
     }
   }
 
-  private static boolean isFinished(PartitionStatus partition, long round) {
+  private static boolean isFinished(
+      PartitionStatus partition, long round, StalledReplicaDetector stalls) {
     return partition.replicas().stream()
         .filter(replica -> VERIFYING_STATES.contains(replica.state()))
+        .filter(replica -> !stalls.isStalled(partition, replica))
         .flatMap(replica -> replica.verification().stream())
         .allMatch(found -> found.round() >= round);
   }
 
-  private static List<String> problems(ClusterStatus status, List<PartitionStatus> verified) {
+  private static List<String> problems(
+      ClusterStatus status, List<PartitionStatus> verified, StalledReplicaDetector stalls) {
     List<String> problems = new ArrayList<>();
     for (PartitionStatus partition : verified) {
       for (ReplicaStatus replica : partition.replicas()) {
-        problem(replica)
+        problem(replica, stalls.isStalled(partition, replica))
             .ifPresent(
                 text ->
                     problems.add(
@@ -117,7 +126,10 @@ final class StoreCommand implements Runnable {
     return problems;
   }
 
-  private static Optional<String> problem(ReplicaStatus replica) {
+  private static Optional<String> problem(ReplicaStatus replica, boolean isStalled) {
+    if (isStalled) {
+      return Optional.of("not verified; it is behind and is not catching up, see the node's log");
+    }
     if (!VERIFYING_STATES.contains(replica.state())) {
       return Optional.of("not verified (" + replica.state() + "); verify again when it is ready");
     }
