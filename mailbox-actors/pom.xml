@@ -60,5 +60,13 @@
         <dependency><groupId>dev.staffetta</groupId><artifactId>protocol-streams</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- This module's slow tests mostly wait for elections. The longest are in the packages store and system, so those go first. -->
+      <id>full</id>
+      <properties>
+        <test.forks>3</test.forks>
+        <surefire.runOrder>reversealphabetical</surefire.runOrder>
+      </properties>
+    </profile>
   </profiles>
 </project>
