@@ -103,7 +103,7 @@ public final class Account
 
   /** What an account's events are filed under. */
   static String persistenceId(AccountId id) {
-    return "Account|" + id;
+    return "Account|" + id.key();
   }
 
   @Override

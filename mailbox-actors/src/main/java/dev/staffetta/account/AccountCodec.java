@@ -112,7 +112,7 @@ final class AccountCodec {
   static Snapshot snapshot(AccountState state) {
     Snapshot.Builder result =
         Snapshot.newBuilder()
-            .setAddress(state.id().address())
+            .setAddress(state.id().key())
             .setStage(Snapshot.Stage.valueOf(state.stage().name()))
             .setPasswordHash(state.passwordHash())
             .addAllSubscriptions(state.subscriptions())
@@ -181,7 +181,7 @@ final class AccountCodec {
               folder.hasSortOrder() ? OptionalInt.of(folder.getSortOrder()) : OptionalInt.empty()));
     }
     return new AccountState(
-        new AccountId(snapshot.getAddress()),
+        AccountId.ofKey(snapshot.getAddress()),
         Stage.valueOf(snapshot.getStage().name()),
         snapshot.getPasswordHash(),
         folders,

@@ -51,7 +51,7 @@ public final class BulkAccountCreator {
                 isWritten
                     ? CompletableFuture.completedStage(true)
                     : shards.ask(
-                        shards.entity(Account.TYPE, account.address()),
+                        shards.entity(Account.TYPE, account.key()),
                         replyTo -> new Create(operation, hash.toString(), replyTo)));
   }
 }

@@ -41,7 +41,7 @@ public final class CredentialStore {
   public static CompletionStage<Optional<LastLogin>> last(
       EntitySharding shards, AccountId account) {
     return shards
-        .ask(shards.entity(Account.TYPE, account.address()), GetCredentials::new)
+        .ask(shards.entity(Account.TYPE, account.key()), GetCredentials::new)
         .thenApply(known -> known.logins().last());
   }
 
@@ -114,6 +114,6 @@ public final class CredentialStore {
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {
-    return shards.entity(Account.TYPE, account.address());
+    return shards.entity(Account.TYPE, account.key());
   }
 }

@@ -156,7 +156,7 @@ public final class ShardedFolders implements Folders {
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {
-    return shards.entity(Account.TYPE, account.address());
+    return shards.entity(Account.TYPE, account.key());
   }
 
   private static CompletionStage<Void> done(CompletionStage<Done> stage) {

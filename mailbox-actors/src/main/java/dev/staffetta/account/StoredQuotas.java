@@ -44,11 +44,11 @@ public final class StoredQuotas implements Quotas {
 
   @Override
   public CompletionStage<Quota> quota(AccountId account) {
-    String address = account.address();
+    String key = account.key();
     return store
         .getAtLeader(
-            EntityPartitioner.ofEntity(store, address),
-            List.of(StoreKeys.used(address), StoreKeys.quota(address)))
+            EntityPartitioner.ofEntity(store, key),
+            List.of(StoreKeys.used(key), StoreKeys.quota(key)))
         .thenApply(
             values ->
                 new Quota(number(values.get(0)).orElse(0L), number(values.get(1)).orElse(usual)));
@@ -77,7 +77,7 @@ public final class StoredQuotas implements Quotas {
   public CompletionStage<Void> setQuota(AccountId account, OptionalLong octets) {
     return shards
         .<AccountCommand, Done>ask(
-            shards.entity(Account.TYPE, account.address()),
+            shards.entity(Account.TYPE, account.key()),
             replyTo -> new AccountCommand.SetQuota(octets, replyTo))
         .thenAccept(done -> unlimited.invalidate(account));
   }

@@ -4,10 +4,20 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import java.util.List;
+import java.util.Optional;
 
 /** The result of looking up a local part in a domain. */
 @JsonTypeName("Resolution")
 public sealed interface AddressResolution {
+
+  /** The account that has the address, whether or not it forwards its mail. */
+  default Optional<AccountId> owner() {
+    if (this instanceof Forwarded forwarded) {
+      return Optional.of(forwarded.account());
+    }
+    return this instanceof Account found ? Optional.of(found.account()) : Optional.empty();
+  }
+
   /**
    * An account.
    *

@@ -219,6 +219,19 @@ public final class ShardedDirectory implements Directory {
   }
 
   @Override
+  public CompletionStage<Optional<AccountId>> findAccount(MailAddress address) {
+    String localPart = AccountId.fold(address.localPart());
+    return recipients
+        .resolve(address)
+        .thenApply(found -> found.owner().filter(account -> account.localPart().equals(localPart)));
+  }
+
+  @Override
+  public CompletionStage<AccountId> withCurrentAddress(AccountId account) {
+    return CompletableFuture.completedStage(account);
+  }
+
+  @Override
   public CompletionStage<Void> setPassword(AccountId account, String password) {
     return checked(
             () -> {
@@ -232,7 +245,7 @@ public final class ShardedDirectory implements Directory {
 
   private CompletionStage<Done> changePassword(AccountId account, PasswordHash hash) {
     return shards.ask(
-        shards.entity(Account.TYPE, account.address()),
+        shards.entity(Account.TYPE, account.key()),
         replyTo -> new AccountCommand.ChangePassword(hash.toString(), Optional.empty(), replyTo));
   }
 
@@ -413,7 +426,7 @@ public final class ShardedDirectory implements Directory {
 
   private CompletionStage<Boolean> account(
       AccountId account, Function<ActorRef<EntityReply<Boolean>>, AccountCommand> command) {
-    return shards.ask(shards.entity(Account.TYPE, account.address()), command);
+    return shards.ask(shards.entity(Account.TYPE, account.key()), command);
   }
 
   private static String requirePassword(String password) {

@@ -32,7 +32,7 @@ final class MailboxSnapshotCodec {
     MailboxState state = root.state();
     Head.Builder head =
         Head.newBuilder()
-            .setAccount(state.id().account().address())
+            .setAccount(state.id().account().key())
             .setNumber(state.id().number())
             .setStage(Head.Stage.valueOf(state.stage().name()))
             .setUidValidity(state.uidValidity())
@@ -104,7 +104,7 @@ final class MailboxSnapshotCodec {
     }
     return new MailboxSnapshotRoot(
         new MailboxState(
-            new MailboxId(new AccountId(head.getAccount()), head.getNumber()),
+            new MailboxId(AccountId.ofKey(head.getAccount()), head.getNumber()),
             Stage.valueOf(head.getStage().name()),
             head.getUidValidity(),
             head.getUidNext(),

@@ -36,7 +36,7 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
   private static final int WRITE_BATCH_SIZE = 2000;
 
   private int partition() {
-    return store.partitionOf(account.address());
+    return store.partitionOf(account.key());
   }
 
   /** Numbers of events: whatever is changed writes one. */
@@ -57,7 +57,8 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
               reader, ShardedMailboxes.TYPE.name() + "|" + new MailboxId(account, number)));
     }
     return new Versions(
-        StoreJournal.highestSequenceNumber(reader, Account.TYPE.name() + "|" + account), versions);
+        StoreJournal.highestSequenceNumber(reader, Account.TYPE.name() + "|" + account.key()),
+        versions);
   }
 
   @Override
@@ -65,7 +66,7 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
     return store.read(
         partition(),
         reader -> {
-          try (KeyValueScan scan = reader.scan(StoreKeys.threads(account.address()))) {
+          try (KeyValueScan scan = reader.scan(StoreKeys.threads(account.key()))) {
             scan.forEachRemaining(
                 pair -> known.accept(threaded(StoreKeys.threadedMail(pair.key()), pair.value())));
           }
@@ -84,7 +85,7 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
                     .map(
                         mail ->
                             reader
-                                .get(StoreKeys.thread(account.address(), mail))
+                                .get(StoreKeys.thread(account.key(), mail))
                                 .map(value -> threaded(mail, value)))
                     .toList());
   }
@@ -112,7 +113,7 @@ record PersistentEmailMetadataStore(Store store, AccountId account) implements E
       ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + one.links().size()));
       value.putLong(one.thread());
       one.links().forEach(value::putLong);
-      batch.put(StoreKeys.thread(account.address(), one.mail()), value.array());
+      batch.put(StoreKeys.thread(account.key(), one.mail()), value.array());
     }
     return store
         .write(partition(), batch.build())

@@ -57,11 +57,11 @@ public final class ShardedEmailIndex implements EmailIndex {
         TYPE,
         EmailIndexCommand.Signal.STOP,
         entity -> {
-          AccountId account = new AccountId(entity.getEntityId());
+          AccountId account = AccountId.ofKey(entity.getEntityId());
           // Who looks at his mails so will search in them.
           around.contents().texts().warmUp(account);
           return EmailIndexEntity.create(
-              account.address(),
+              account.key(),
               new AccountEmailIndex(
                   account, new PersistentEmailMetadataStore(store, account), around),
               places.of(entity),
@@ -73,12 +73,12 @@ public final class ShardedEmailIndex implements EmailIndex {
 
   private <R> CompletionStage<R> ask(
       AccountId account, Function<ActorRef<EntityReply<R>>, EmailIndexCommand> question) {
-    return shards.ask(shards.entity(TYPE, account.address()), question);
+    return shards.ask(shards.entity(TYPE, account.key()), question);
   }
 
   @Override
   public Runnable subscribe(AccountId account, Consumer<AccountStates> listener) {
-    EntityRef<EmailIndexCommand> index = shards.entity(TYPE, account.address());
+    EntityRef<EmailIndexCommand> index = shards.entity(TYPE, account.key());
     ActorRef<Object> follower =
         system.systemActorOf(
             AccountStateSubscription.create(

@@ -66,7 +66,7 @@ final class QueueItemCodec {
             .addAllPutOffBy(item.putOffBy());
     mail.reversePath().ifPresent(path -> to.setReversePath(address(path)));
     options.envelopeId().ifPresent(to::setEnvelopeId);
-    options.submitter().ifPresent(submitter -> to.setSubmitter(submitter.address()));
+    options.submitter().ifPresent(submitter -> to.setSubmitter(submitter.key()));
     item.recipients().forEach(r -> to.addRecipients(recipient(r, options.recipients())));
     item.attempts()
         .forEach(
@@ -138,7 +138,7 @@ final class QueueItemCodec {
                     : Optional.of(RETURNED.get(from.getReturned() - 1)),
                 from.hasEnvelopeId() ? Optional.of(from.getEnvelopeId()) : Optional.empty(),
                 from.hasSubmitter()
-                    ? Optional.of(new AccountId(from.getSubmitter()))
+                    ? Optional.of(AccountId.ofKey(from.getSubmitter()))
                     : Optional.empty(),
                 asked),
             from.getIsTlsOptional(),

@@ -87,7 +87,7 @@ sealed interface RelayQueueCommand extends EntityMessage {
               .mail()
               .options()
               .submitter()
-              .filter(account -> account.address().equalsIgnoreCase(submitter))
+              .filter(account -> account.key().equalsIgnoreCase(submitter))
               .isPresent();
     }
   }

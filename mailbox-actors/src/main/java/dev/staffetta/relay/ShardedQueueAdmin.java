@@ -192,7 +192,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
         walk(
             which instanceof Selection.OfDomain one ? Optional.of(one.domain()) : Optional.empty(),
             after);
-    String submitter = which instanceof Selection.OfSubmitter one ? one.account().address() : "";
+    String submitter = which instanceof Selection.OfSubmitter one ? one.account().key() : "";
     return change(
         new RequestedOperation(change, submitter),
         walk,

@@ -54,7 +54,7 @@ record NotificationComposer(VacationReplyComposer authors) {
         mail.input()
             .message()
             .content()
-            .derived("notify", account.address(), notify.recipient().toString());
+            .derived("notify", account.key(), notify.recipient().toString());
     String subject =
         notify
             .subject()

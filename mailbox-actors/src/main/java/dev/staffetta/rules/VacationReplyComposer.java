@@ -111,7 +111,7 @@ public final class VacationReplyComposer {
                                         wanted.get(),
                                         author,
                                         mail,
-                                        content.derived("answer", account.address()))))
+                                        content.derived("answer", account.key()))))
                     : NOTHING);
   }
 

@@ -52,7 +52,7 @@ record MailEntityStarter(
         AccountCommand.Signal.STOP,
         entity ->
             Account.create(
-                new AccountId(entity.getEntityId()),
+                AccountId.ofKey(entity.getEntityId()),
                 settings.accounts(),
                 new ShardedCollaborators.ForAccount(shards, mailboxes, memories, places.of(entity)),
                 clock));
@@ -72,6 +72,7 @@ record MailEntityStarter(
   private static MailboxId mailboxId(String entityId) {
     int slash = entityId.lastIndexOf('/');
     return new MailboxId(
-        new AccountId(entityId.substring(0, slash)), Long.parseLong(entityId.substring(slash + 1)));
+        AccountId.ofKey(entityId.substring(0, slash)),
+        Long.parseLong(entityId.substring(slash + 1)));
   }
 }

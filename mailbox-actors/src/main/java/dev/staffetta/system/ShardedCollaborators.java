@@ -77,7 +77,7 @@ final class ShardedCollaborators {
     @Override
     public CompletionStage<OptionalLong> uidValidity(MailboxId mailbox) {
       return shards.ask(
-          shards.entity(Account.TYPE, mailbox.account().address()),
+          shards.entity(Account.TYPE, mailbox.account().key()),
           replyTo -> new AccountCommand.FindMailbox(mailbox.number(), replyTo));
     }
 
@@ -85,7 +85,7 @@ final class ShardedCollaborators {
     public CompletionStage<Done> notifyDeleted(MailboxId mailbox) {
       ContentId operation = ContentId.random();
       return shards.ask(
-          shards.entity(Account.TYPE, mailbox.account().address()),
+          shards.entity(Account.TYPE, mailbox.account().key()),
           replyTo ->
               new AccountCommand.DestroyFolder(
                   operation, OptionalLong.of(mailbox.number()), "", replyTo));

@@ -26,7 +26,7 @@ public final class JmapIds {
 
   /** Of an account: the same on every node, for ever. */
   public static String of(AccountId account) {
-    byte[] hash = Hashing.sha256().hashString(account.address(), StandardCharsets.UTF_8).asBytes();
+    byte[] hash = Hashing.sha256().hashString(account.key(), StandardCharsets.UTF_8).asBytes();
     return "A" + BaseEncoding.base64Url().omitPadding().encode(hash, 0, HASH_IN_BYTES);
   }
 }

@@ -18,6 +18,6 @@ public record MailboxId(AccountId account, long number) {
 
   @Override
   public String toString() {
-    return account + "/" + number;
+    return account.key() + "/" + number;
   }
 }

@@ -1,6 +1,7 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import java.time.LocalDate;
@@ -43,6 +44,21 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
   }
 
   CompletionStage<List<AccountId>> accounts(String domain);
+
+  /** The account that has exactly this address now; empty for an alias or a subaddress too. */
+  CompletionStage<Optional<AccountId>> findAccount(MailAddress address);
+
+  /** As {@link #findAccount}; refused with {@link Refusal.Code#NONEXISTENT} if there is none. */
+  default CompletionStage<AccountId> requireAccount(MailAddress address) {
+    return findAccount(address)
+        .thenApply(
+            found ->
+                found.orElseThrow(
+                    () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + address)));
+  }
+
+  /** The same account with the address that it has now; unchanged if it does not exist. */
+  CompletionStage<AccountId> withCurrentAddress(AccountId account);
 
   CompletionStage<Void> setPassword(AccountId account, String password);
 

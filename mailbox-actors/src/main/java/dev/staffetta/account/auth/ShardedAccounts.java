@@ -146,6 +146,6 @@ public final class ShardedAccounts implements Accounts {
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {
-    return shards.entity(Account.TYPE, account.address());
+    return shards.entity(Account.TYPE, account.key());
   }
 }

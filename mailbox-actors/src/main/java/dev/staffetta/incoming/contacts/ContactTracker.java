@@ -153,7 +153,7 @@ public final class ContactTracker {
   private CompletionStage<Done> tell(
       AccountId owner, Function<ActorRef<EntityReply<Done>>, ContactsCommand> command) {
     return shards
-        .<ContactsCommand, Done>ask(shards.entity(TYPE, owner.address()), command)
+        .<ContactsCommand, Done>ask(shards.entity(TYPE, owner.key()), command)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -165,7 +165,7 @@ public final class ContactTracker {
   /** As {@link #knows}, for what is not refused by it: the answer may be some seconds old. */
   public CompletionStage<Boolean> knowsCached(AccountId owner, ContactLookupKeys mail) {
     return atHand
-        .of(owner.address())
+        .of(owner.key())
         .map(contacts -> contacts.knows(mail.authors(), mail.answered(), trusted(mail)))
         .map(CompletableFuture::completedStage)
         .orElseGet(() -> knows(owner, mail));
@@ -181,7 +181,7 @@ public final class ContactTracker {
     }
     return shards
         .<ContactsCommand, Boolean>ask(
-            shards.entity(TYPE, owner.address()),
+            shards.entity(TYPE, owner.key()),
             replyTo -> new ContainsAny(mail.authors(), mail.answered(), trusted(mail), replyTo))
         .toCompletableFuture()
         .copy()

@@ -169,7 +169,7 @@ public final class SpamFilterService {
   public CompletionStage<SpamClassification> classify(
       AccountId reader, LazyMessageFeatures message) {
     boolean isNothingKnown =
-        isEmpty(reader.address()) && (!isShared(reader) || isEmpty(reader.domain()));
+        isEmpty(reader.key()) && (!isShared(reader) || isEmpty(reader.domain()));
     if (!settings.isOn() || isNothingKnown) {
       return CompletableFuture.completedStage(SpamClassification.UNKNOWN);
     }
@@ -189,7 +189,7 @@ public final class SpamFilterService {
                   "{}: message not scored by the trained spam filter: {}",
                   reader,
                   failure.toString());
-              knownEmpty.put(reader.address(), true);
+              knownEmpty.put(reader.key(), true);
               knownEmpty.put(reader.domain(), true);
               return SpamClassification.UNKNOWN;
             });
@@ -212,7 +212,7 @@ public final class SpamFilterService {
         .features()
         .thenCompose(
             features ->
-                recall(reader.address(), features)
+                recall(reader.key(), features)
                     .thenCombine(
                         isShared(reader)
                             ? recall(reader.domain(), features)
@@ -223,7 +223,7 @@ public final class SpamFilterService {
   /** An inbound message was delivered; the filter may train on it in the background. */
   public void onDelivered(
       AccountId reader, ContentId content, SpamClassification heard, LazyMessageFeatures message) {
-    heard.lesson().ifPresent(isJunk -> learn(reader, reader.address(), content, message, isJunk));
+    heard.lesson().ifPresent(isJunk -> learn(reader, reader.key(), content, message, isJunk));
     if (heard.isExample()) {
       learn(reader, reader.domain(), content, message, false);
     }
@@ -300,11 +300,11 @@ public final class SpamFilterService {
   private CompletionStage<Done> write(AccountId reader, List<ContentId> messages, boolean isJunk) {
     return shards
         .<SpamTrainingCommand, Done>ask(
-            shards.entity(TYPE, reader.address()),
+            shards.entity(TYPE, reader.key()),
             replyTo -> new LabelMessages(messages, isJunk, LocalDate.now(clock), replyTo))
         .thenApply(
             done -> {
-              knownEmpty.invalidate(reader.address());
+              knownEmpty.invalidate(reader.key());
               return done;
             });
   }
@@ -351,7 +351,7 @@ public final class SpamFilterService {
   /** What a judged message is like. Others of the domain learn of it, too. */
   private CompletionStage<Optional<SpamFeatureSet>> read(
       String account, ContentId content, boolean isJunk) {
-    AccountId reader = new AccountId(account);
+    AccountId reader = AccountId.ofKey(account);
     return contents
         .summariesOfExisting(reader, List.of(content))
         .thenCompose(
@@ -399,7 +399,7 @@ public final class SpamFilterService {
 
   /** Nobody of this address teaches any more; who gets it next begins anew. May be repeated. */
   public CompletionStage<Done> forget(AccountId reader) {
-    return forget(reader.address()).thenCombine(contacts.forget(reader), (done, too) -> done);
+    return forget(reader.key()).thenCombine(contacts.forget(reader), (done, too) -> done);
   }
 
   /** The same for a domain, which has no accounts any more. */

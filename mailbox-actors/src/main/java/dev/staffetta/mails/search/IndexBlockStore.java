@@ -79,11 +79,11 @@ final class IndexBlockStore {
 
   /** An address may have characters that no file may. */
   private static String name(AccountId account) {
-    return Hashing.sha256().hashString(account.address(), StandardCharsets.UTF_8).toString();
+    return Hashing.sha256().hashString(account.key(), StandardCharsets.UTF_8).toString();
   }
 
   private Path folder(AccountId account) {
-    return folder(partitionOf.applyAsInt(account.address())).resolve(name(account));
+    return folder(partitionOf.applyAsInt(account.key())).resolve(name(account));
   }
 
   private Object lock(AccountId account) {
@@ -121,7 +121,7 @@ final class IndexBlockStore {
         } catch (DamagedBlockException e) {
           // All are, once, after another Java or another release was installed.
           complaints.report(file + " will be rebuilt", e);
-          robbed.add(partitionOf.applyAsInt(account.address()));
+          robbed.add(partitionOf.applyAsInt(account.key()));
           delete(file);
         }
       }
@@ -177,7 +177,7 @@ final class IndexBlockStore {
     if (Files.exists(block.file())) {
       complaints.report(block.file() + " will be rebuilt", why);
     }
-    robbed.add(partitionOf.applyAsInt(account.address()));
+    robbed.add(partitionOf.applyAsInt(account.key()));
     remove(account, List.of(block));
   }
 

@@ -178,7 +178,7 @@ final class IndexingScheduler implements AutoCloseable {
     Set<AccountId> accounts = new HashSet<>();
     try (KeyValueScan scan = replica.scan(StoreKeys.accountsWithNote(ReplicaTextIndex.NOTE))) {
       scan.forEachRemaining(
-          pair -> accounts.add(new AccountId(StoreKeys.accountWithNote(pair.key()))));
+          pair -> accounts.add(AccountId.ofKey(StoreKeys.accountWithNote(pair.key()))));
     }
     return accounts;
   }

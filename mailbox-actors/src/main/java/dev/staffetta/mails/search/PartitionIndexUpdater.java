@@ -176,7 +176,7 @@ final class PartitionIndexUpdater {
     private ContentId lastMail = new ContentId(0, 0);
 
     Pass(Set<AccountId> wanted) {
-      wanted.forEach(account -> accounts.put(account.address(), account));
+      wanted.forEach(account -> accounts.put(account.key(), account));
     }
 
     void scanAll(ContentId first) throws InterruptedException {

@@ -76,8 +76,8 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
       return;
     }
     noted.put(account, true);
-    int partition = store.partitionOf(account.address());
-    byte[] key = StoreKeys.accountWithNote(NOTE, account.address());
+    int partition = store.partitionOf(account.key());
+    byte[] key = StoreKeys.accountWithNote(NOTE, account.key());
     CompletionStage<Optional<byte[]>> note =
         store.hasReplica(partition)
             ? store.read(partition, reader -> reader.get(key))
@@ -117,7 +117,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
       Function<AccountSearchIndex, T> question,
       Supplier<CompletionStage<T>> otherwise) {
     warmUp(account);
-    if (!store.hasReplica(store.partitionOf(account.address()))) {
+    if (!store.hasReplica(store.partitionOf(account.key()))) {
       return otherwise.get();
     }
     try {

@@ -42,8 +42,8 @@ final class ContentOwnershipChecker {
     // In this order: an expunge replaces the first key with the second.
     List<byte[]> prefixes =
         List.of(
-            StoreKeys.references(content, MAILBOX + account.address() + "/"),
-            StoreKeys.holder(content, account.address()));
+            StoreKeys.references(content, MAILBOX + account.key() + "/"),
+            StoreKeys.holder(content, account.key()));
     return values
         .readLocal(partition, reader -> firstKeys(reader, prefixes))
         .thenCompose(
@@ -81,6 +81,6 @@ final class ContentOwnershipChecker {
         keys.get(0)
             .map(StoreKeys::referringPersistenceId)
             .flatMap(ContentOwnershipChecker::accountOf);
-    return referrer.equals(Optional.of(account.address())) || keys.get(1).isPresent();
+    return referrer.equals(Optional.of(account.key())) || keys.get(1).isPresent();
   }
 }

@@ -129,7 +129,7 @@ final class ContentUpload {
   }
 
   private CompletionStage<Void> commit(WriteBatch.Builder batch) {
-    holder.ifPresent(account -> changes(batch).hold(message.content(), account.address()));
+    holder.ifPresent(account -> changes(batch).hold(message.content(), account.key()));
     return store.writeAtLeader(partition, batch.build());
   }
 

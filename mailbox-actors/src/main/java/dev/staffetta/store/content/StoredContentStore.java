@@ -130,7 +130,7 @@ public final class StoredContentStore implements ContentStore {
     WriteBatch.Builder batch = WriteBatch.builder();
     ContentBatchWriter changes = new ContentBatchWriter(batch, Instant.now(), grace);
     changes.scheduleSweep(upload.content());
-    changes.hold(upload.content(), account.address());
+    changes.hold(upload.content(), account.key());
     changes.write(new SmallContent(upload.content(), upload.summary(), bytes.compact()));
     return store.writeAtLeader(partition(account), batch.build());
   }
@@ -373,6 +373,6 @@ public final class StoredContentStore implements ContentStore {
     String domain = account.domain();
     return domain.startsWith("#")
         ? Integer.parseInt(domain.substring(1))
-        : store.partitionOf(account.address());
+        : store.partitionOf(account.key());
   }
 }

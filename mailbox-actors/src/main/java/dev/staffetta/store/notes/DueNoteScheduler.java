@@ -100,7 +100,7 @@ final class DueNoteScheduler {
       // Nobody here knows such notes; a newer node may.
       return CompletableFuture.completedStage(null);
     }
-    return look.apply(new AccountId(note[0]))
+    return look.apply(AccountId.ofKey(note[0]))
         .thenCompose(
             done ->
                 store.write(

@@ -74,7 +74,7 @@ final class NoteTaskSupervisor {
     Set<AccountId> accounts = new HashSet<>();
     try (KeyValueScan scan = reader.scan(StoreKeys.accountsWithNote(name))) {
       scan.forEachRemaining(
-          pair -> accounts.add(new AccountId(StoreKeys.accountWithNote(pair.key()))));
+          pair -> accounts.add(AccountId.ofKey(StoreKeys.accountWithNote(pair.key()))));
     }
     return accounts;
   }
@@ -85,7 +85,7 @@ final class NoteTaskSupervisor {
         .forEach(
             one -> {
               if (one.name().equals(name)
-                  && store.partitionOf(one.account().address()) == partition
+                  && store.partitionOf(one.account().key()) == partition
                   && !there.contains(one.account())) {
                 running.remove(one).run();
               }

@@ -49,18 +49,18 @@ public final class StoredAccountNoteStore {
   public static CompletionStage<Done> deleteAll(Store store, AccountId account) {
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
     for (String name : AccountNoteStore.NAMES) {
-      batch.delete(StoreKeys.note(account.address(), name));
-      batch.delete(StoreKeys.accountWithNote(name, account.address()));
+      batch.delete(StoreKeys.note(account.key(), name));
+      batch.delete(StoreKeys.accountWithNote(name, account.key()));
     }
     return store
-        .writeAtLeader(store.partitionOf(account.address()), batch.build())
+        .writeAtLeader(store.partitionOf(account.key()), batch.build())
         .thenApply(written -> Done.getInstance());
   }
 
   /** See {@link AccountNoteStore#read}. */
   public CompletionStage<Optional<ByteString>> read(AccountId account, String name) {
     return store
-        .getAtLeader(partition(account), List.of(StoreKeys.note(account.address(), name)))
+        .getAtLeader(partition(account), List.of(StoreKeys.note(account.key(), name)))
         .thenApply(values -> values.get(0).map(ByteString::fromArrayUnsafe));
   }
 
@@ -100,7 +100,7 @@ public final class StoredAccountNoteStore {
       String name,
       Optional<ByteString> before,
       AccountNoteStore.Change<?> wanted) {
-    byte[] key = StoreKeys.note(account.address(), name);
+    byte[] key = StoreKeys.note(account.key(), name);
     WriteBatch.Builder batch = WriteBatch.builder();
     before.ifPresentOrElse(
         bytes -> batch.requireEquals(key, bytes.toArray()), () -> batch.requireAbsent(key));
@@ -108,15 +108,13 @@ public final class StoredAccountNoteStore {
         .note()
         .ifPresentOrElse(
             bytes -> batch.put(key, checked(bytes).toArray()), () -> batch.delete(key));
-    byte[] there = StoreKeys.accountWithNote(name, account.address());
+    byte[] there = StoreKeys.accountWithNote(name, account.key());
     if (before.isEmpty() && wanted.note().isPresent()) {
       batch.put(there, new byte[0]);
     } else if (wanted.note().isEmpty()) {
       batch.delete(there);
     }
-    wanted
-        .due()
-        .ifPresent(due -> batch.put(StoreKeys.dueNote(due, account.address(), name), unique()));
+    wanted.due().ifPresent(due -> batch.put(StoreKeys.dueNote(due, account.key(), name), unique()));
     return batch.build();
   }
 
@@ -147,6 +145,6 @@ public final class StoredAccountNoteStore {
   }
 
   private int partition(AccountId account) {
-    return store.partitionOf(account.address());
+    return store.partitionOf(account.key());
   }
 }

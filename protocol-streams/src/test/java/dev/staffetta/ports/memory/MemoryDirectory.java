@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -198,5 +199,18 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
       throw new Refusal(Refusal.Code.NONEXISTENT, "there is no key " + selector);
     }
     return key;
+  }
+
+  @Override
+  public CompletionStage<Optional<AccountId>> findAccount(MailAddress address) {
+    AccountId wanted = new AccountId(address.localPart() + "@" + address.domain());
+    return accounts(address.domain())
+        .thenApply(all -> all.stream().filter(wanted::equals).findAny())
+        .exceptionally(noDomain -> Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<AccountId> withCurrentAddress(AccountId account) {
+    return CompletableFuture.completedStage(account);
   }
 }
