@@ -1,6 +1,7 @@
 package dev.staffetta.domain;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.StateChange;
 import java.util.List;
@@ -10,11 +11,15 @@ import java.util.List;
  * readable forever.
  */
 public sealed interface DomainChange extends StateChange<DomainState> {
-  /** The domain is there, without accounts. */
-  record Created() implements DomainChange {
+  /**
+   * The domain is there, without accounts.
+   *
+   * @param needsDkimKey whether it gets a DKIM key when one is first needed
+   */
+  record Created(boolean needsDkimKey) implements DomainChange {
     @Override
     public DomainState applyTo(DomainState state) {
-      return state.emptied(true);
+      return state.emptied(true).withNeedForDkimKey(needsDkimKey);
     }
   }
 
@@ -114,6 +119,20 @@ public sealed interface DomainChange extends StateChange<DomainState> {
       return state.withoutAlias(localPart);
     }
 
+    @Override
+    public boolean freesSpace() {
+      return true;
+    }
+  }
+
+  /** Replaces all settings. */
+  record SettingsChanged(DomainSettings settings) implements DomainChange {
+    @Override
+    public DomainState applyTo(DomainState state) {
+      return state.withSettings(settings);
+    }
+
+    /** A limit must be changeable when the disk is nearly full. */
     @Override
     public boolean freesSpace() {
       return true;

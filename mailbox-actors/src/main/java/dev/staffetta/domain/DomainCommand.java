@@ -14,6 +14,7 @@ import dev.staffetta.sharding.StoredEntity;
 import dev.staffetta.sharding.TextChunkedReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -169,6 +170,30 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
+  /** Changes settings; see {@link dev.staffetta.model.DomainSettings#with}. */
+  record ChangeSettings(Map<String, String> changes, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return SettingsDecisions.change(state, changes);
+    }
+
+    /** Without the values, which may be secret. */
+    @Override
+    public String toString() {
+      return "ChangeSettings" + changes.keySet();
+    }
+  }
+
+  /** Gives a new domain its first DKIM key, unless it has got one meanwhile. */
+  record AddInitialDkimKey(DomainDkimKey key, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return state.needsDkimKey() ? DkimDecisions.add(state, key) : CommandDecision.answer(false);
+    }
+  }
+
   /** Takes a key to sign with. */
   record AddDkimKey(ContentId operation, DomainDkimKey key, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated {
@@ -209,7 +234,9 @@ public sealed interface DomainCommand extends EntityMessage {
     @Override
     public ResolveReply answer(DomainState state, DomainContext context) {
       return new ResolveReply(
-          DomainDecisions.resolve(state, localPart, context.postmaster()), context.lastChange());
+          DomainDecisions.resolve(state, localPart, context.postmaster()),
+          context.lastChange(),
+          state.settings().values());
     }
   }
 
@@ -269,7 +296,7 @@ public sealed interface DomainCommand extends EntityMessage {
     @Override
     public DomainDkimKeys answer(DomainState state, DomainContext context) {
       DomainDecisions.requireExists(state);
-      return new DomainDkimKeys(List.copyOf(state.dkimKeys().values()));
+      return new DomainDkimKeys(List.copyOf(state.dkimKeys().values()), state.needsDkimKey());
     }
   }
 

@@ -24,7 +24,7 @@ final class DomainDecisions {
   static CommandDecision<DomainChange, Boolean> create(DomainState state) {
     return state.exists()
         ? CommandDecision.answer(false)
-        : CommandDecision.answer(true, List.of(new DomainChange.Created()));
+        : CommandDecision.answer(true, List.of(new DomainChange.Created(true)));
   }
 
   static CommandDecision<DomainChange, Boolean> remove(DomainState state) {
@@ -46,6 +46,9 @@ final class DomainDecisions {
     if (state.aliases().containsKey(localPart)) {
       throw new Refusal(
           Refusal.Code.ALREADYEXISTS, localPart + "@" + state.name() + " is an alias");
+    }
+    if (!state.accounts().has(localPart)) {
+      SettingsDecisions.requireRoomForAccount(state);
     }
     return state.accounts().has(localPart)
         ? CommandDecision.answer(false)

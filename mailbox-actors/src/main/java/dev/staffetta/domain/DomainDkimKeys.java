@@ -6,9 +6,11 @@ import java.util.List;
 
 /**
  * All DKIM keys of a domain, by selector. There are few, so they fit in one message between nodes.
+ *
+ * @param needsInitialKey whether the domain is new and its first key is yet to be generated
  */
 @JsonTypeName("DomainKeys")
-record DomainDkimKeys(List<DomainDkimKey> keys) implements EntityMessage {
+record DomainDkimKeys(List<DomainDkimKey> keys, boolean needsInitialKey) implements EntityMessage {
   DomainDkimKeys {
     keys = List.copyOf(keys);
   }

@@ -3,10 +3,12 @@ package dev.staffetta.domain;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.domain.proto.DomainProto;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.IdempotencyLog;
 import dev.staffetta.sharding.VersionedSerializer;
 import java.util.List;
+import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
 /**
@@ -22,9 +24,9 @@ public final class DomainSerializer extends VersionedSerializer {
     registerCodec(
         "created.1",
         DomainChange.Created.class,
-        change -> DomainProto.Created.getDefaultInstance(),
+        change -> DomainProto.Created.newBuilder().setNeedsDkimKey(change.needsDkimKey()).build(),
         DomainProto.Created.parser(),
-        change -> new DomainChange.Created());
+        change -> new DomainChange.Created(change.getNeedsDkimKey()));
     registerCodec(
         "removed.1",
         DomainChange.Removed.class,
@@ -97,6 +99,15 @@ public final class DomainSerializer extends VersionedSerializer {
         change -> DomainProto.DkimKeyRemoved.newBuilder().setSelector(change.selector()).build(),
         DomainProto.DkimKeyRemoved.parser(),
         change -> new DomainChange.DkimKeyRemoved(change.getSelector()));
+    registerCodec(
+        "settings-changed.1",
+        DomainChange.SettingsChanged.class,
+        change ->
+            DomainProto.SettingsChanged.newBuilder()
+                .putAllSettings(new TreeMap<>(change.settings().values()))
+                .build(),
+        DomainProto.SettingsChanged.parser(),
+        change -> new DomainChange.SettingsChanged(new DomainSettings(change.getSettingsMap())));
     registerCodec(
         "operation-done.1",
         DomainChange.OperationDone.class,
@@ -178,6 +189,8 @@ public final class DomainSerializer extends VersionedSerializer {
         DomainProto.Snapshot.newBuilder()
             .setName(state.name())
             .setExists(state.exists())
+            .setNeedsDkimKey(state.needsDkimKey())
+            .putAllSettings(new TreeMap<>(state.settings().values()))
             .addAllAccounts(state.accounts().oldestFirst());
     state
         .accounts()
@@ -219,7 +232,14 @@ public final class DomainSerializer extends VersionedSerializer {
       keys = keys.plus(key.getSelector(), key(key));
     }
     return new DomainState(
-        snapshot.getName(), snapshot.getExists(), accounts, aliases, keys, operations);
+        snapshot.getName(),
+        snapshot.getExists(),
+        accounts,
+        aliases,
+        keys,
+        snapshot.getNeedsDkimKey(),
+        new DomainSettings(snapshot.getSettingsMap()),
+        operations);
   }
 
   static DomainProto.DkimKey key(DomainDkimKey key) {

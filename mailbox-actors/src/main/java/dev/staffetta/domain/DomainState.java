@@ -1,6 +1,7 @@
 package dev.staffetta.domain;
 
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.IdempotencyLog;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.pcollections.TreePMap;
  * @param name lower-case
  * @param aliases local parts, lower-case, and where they lead
  * @param dkimKeys by selector
+ * @param needsDkimKey whether its first DKIM key is yet to be generated
  * @param operations changes of late that must not be made twice
  */
 record DomainState(
@@ -22,6 +24,8 @@ record DomainState(
     DomainAccounts accounts,
     TreePMap<String, List<MailAddress>> aliases,
     TreePMap<String, DomainDkimKey> dkimKeys,
+    boolean needsDkimKey,
+    DomainSettings settings,
     IdempotencyLog<Boolean> operations) {
   /** Before the first change. */
   static DomainState absent(String name) {
@@ -31,6 +35,8 @@ record DomainState(
         DomainAccounts.NONE,
         TreePMap.empty(),
         TreePMap.empty(),
+        false,
+        DomainSettings.NONE,
         IdempotencyLog.none(IdempotencyLog.SMALL_CAPACITY));
   }
 
@@ -80,6 +86,8 @@ record DomainState(
           copy.accounts = DomainAccounts.NONE;
           copy.aliases = TreePMap.empty();
           copy.dkimKeys = TreePMap.empty();
+          copy.needsDkimKey = false;
+          copy.settings = DomainSettings.NONE;
         });
   }
 
@@ -88,7 +96,15 @@ record DomainState(
   }
 
   DomainState withDkimKey(DomainDkimKey key) {
-    return withDkimKeys(dkimKeys.plus(key.selector(), key));
+    return withDkimKeys(dkimKeys.plus(key.selector(), key)).withNeedForDkimKey(false);
+  }
+
+  DomainState withNeedForDkimKey(boolean needsKey) {
+    return copy(copy -> copy.needsDkimKey = needsKey);
+  }
+
+  DomainState withSettings(DomainSettings newSettings) {
+    return copy(copy -> copy.settings = newSettings);
   }
 
   DomainState withoutDkimKey(String selector) {
@@ -131,6 +147,8 @@ record DomainState(
     private DomainAccounts accounts;
     private TreePMap<String, List<MailAddress>> aliases;
     private TreePMap<String, DomainDkimKey> dkimKeys;
+    private boolean needsDkimKey;
+    private DomainSettings settings;
     private IdempotencyLog<Boolean> operations;
 
     Builder(DomainState from) {
@@ -139,11 +157,14 @@ record DomainState(
       accounts = from.accounts;
       aliases = from.aliases;
       dkimKeys = from.dkimKeys;
+      needsDkimKey = from.needsDkimKey;
+      settings = from.settings;
       operations = from.operations;
     }
 
     DomainState build() {
-      return new DomainState(name, exists, accounts, aliases, dkimKeys, operations);
+      return new DomainState(
+          name, exists, accounts, aliases, dkimKeys, needsDkimKey, settings, operations);
     }
   }
 }

@@ -23,6 +23,9 @@ final class ForwardDecisions {
     List<MailAddress> targets =
         AccountForward.union(command.replaces() ? List.of() : before, command.targets());
     requireCount("an alias leads", targets, context);
+    if (before.isEmpty()) {
+      SettingsDecisions.requireRoomForAlias(state);
+    }
     return targets.equals(before)
         ? CommandDecision.answer(false)
         : CommandDecision.answer(true, List.of(new DomainChange.AliasAdded(localPart, targets)));

@@ -29,9 +29,15 @@ public final class RecipientResolver {
 
   private final EntitySharding shards;
   private final AccountLookupCache known = new AccountLookupCache(System::nanoTime);
+  private final DomainSettingsCache settings = new DomainSettingsCache(System::nanoTime);
 
   public RecipientResolver(EntitySharding shards) {
     this.shards = shards;
+  }
+
+  /** The settings that came with the answers of domains. */
+  DomainSettingsCache settingsCache() {
+    return settings;
   }
 
   /** What the address's domain says of it. */
@@ -52,6 +58,7 @@ public final class RecipientResolver {
             replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
         .thenApply(
             resolved -> {
+              settings.put(domain, resolved.domainSettings(), asked);
               known.renewLease(domain, resolved.version(), asked);
               // Only what is said of the address itself: of a plus-address or postmaster it changes
               // with additions too.

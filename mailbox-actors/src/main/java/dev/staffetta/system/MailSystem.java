@@ -21,6 +21,7 @@ import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
@@ -213,6 +214,10 @@ public final class MailSystem implements AutoCloseable {
 
   public Directory directory() {
     return parts.directory;
+  }
+
+  public DomainSettingsStore domainSettings() {
+    return parts.domainSettings;
   }
 
   public Spool spool() {

@@ -14,6 +14,7 @@ import dev.staffetta.domain.AddressResolution;
 import dev.staffetta.domain.RecipientResolver;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.domain.ShardedDkimSigningService;
+import dev.staffetta.domain.ShardedDomainSettings;
 import dev.staffetta.domain.SieveFlagUpdater;
 import dev.staffetta.incoming.KnownSenderLookup;
 import dev.staffetta.incoming.StandardInboundChecker;
@@ -39,6 +40,7 @@ import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
@@ -102,6 +104,7 @@ final class MailSystemWiring implements AutoCloseable {
   final ReplicaTextIndex texts;
   final ClusterDeliveryService deliveries;
   final Directory directory;
+  final DomainSettingsStore domainSettings;
   final Spool spool;
   final DkimSigningService signatures;
   final QueueAdmin queues;
@@ -162,6 +165,8 @@ final class MailSystemWiring implements AutoCloseable {
             clock,
             metering.registry());
     RecipientResolver recipients = new RecipientResolver(shards);
+    this.domainSettings =
+        new ShardedDomainSettings(shards, recipients, new RollingUpgradeGate(system));
     Quotas quotas = new StoredQuotas(store, shards, settings.accounts().quota());
     this.readers =
         SpamFilterService.start(

@@ -38,7 +38,7 @@ class DkimDecisionsTest {
   @Test
   void aDomainThatIsRemovedForgetsItsKeys() {
     add("one", DkimAlgorithm.RSA_SHA256);
-    apply(List.of(new DomainChange.Removed(), new DomainChange.Created()));
+    apply(List.of(new DomainChange.Removed(), new DomainChange.Created(true)));
     assertThat(state.dkimKeys()).isEmpty();
   }
 

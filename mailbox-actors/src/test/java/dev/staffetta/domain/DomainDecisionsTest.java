@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DomainDecisionsTest {
   private static final MailAddress ALICE = new MailAddress("alice", "example.com");
   private static final DomainState DOMAIN =
-      new DomainChange.Created()
+      new DomainChange.Created(true)
           .applyTo(DomainState.absent("example.com"))
           .withAccount("alice")
           .withAccount("bob")

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.GoldenFiles;
 import java.io.NotSerializableException;
@@ -21,7 +22,10 @@ class DomainSerializerTest {
 
   private static final Map<String, Object> VALUES =
       Map.ofEntries(
-          Map.entry("created.1", new DomainChange.Created()),
+          Map.entry("created.1", new DomainChange.Created(false)),
+          Map.entry(
+              "settings-changed.1",
+              new DomainChange.SettingsChanged(new DomainSettings(Map.of("a", "1")))),
           Map.entry("removed.1", new DomainChange.Removed()),
           Map.entry("account-added.1", new DomainChange.AccountAdded("alice")),
           Map.entry("account-removed.1", new DomainChange.AccountRemoved("bob")),
@@ -84,6 +88,18 @@ class DomainSerializerTest {
             .withRules("zoe", 2);
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
     assertThat(state.accounts().first()).contains("zoe");
+  }
+
+  @Test
+  void snapshotHasTheSettingsAndTheNeedForAKey() throws NotSerializableException {
+    DomainState state =
+        new DomainChange.Created(true)
+            .applyTo(DomainState.absent("example.com"))
+            .withSettings(
+                DomainSettings.NONE.with(Map.of("relay-user", "u", "relay-password", "hunter2")));
+
+    assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
+    assertThat(state.toString()).doesNotContain("hunter2");
   }
 
   @Test

@@ -1,0 +1,93 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * {@link DomainSettingsStore} over the domain entities. Settings are read by an address lookup,
+ * which a node of the previous release answers too, without any.
+ */
+public final class ShardedDomainSettings implements DomainSettingsStore {
+  private final EntitySharding shards;
+  private final DomainSettingsCache cache;
+  private final RollingUpgradeGate upgrade;
+
+  /**
+   * @param recipients fills the cache as it resolves addresses
+   */
+  public ShardedDomainSettings(
+      EntitySharding shards, RecipientResolver recipients, RollingUpgradeGate upgrade) {
+    this.shards = shards;
+    this.cache = recipients.settingsCache();
+    this.upgrade = upgrade;
+  }
+
+  @Override
+  public CompletionStage<DomainSettings> cached(String domain) {
+    String name = domain.toLowerCase(Locale.ROOT);
+    return cache
+        .find(name)
+        .map(CompletableFuture::completedStage)
+        .orElseGet(
+            () ->
+                AccountAddressValidator.isDomain(name)
+                    ? lookUp(name).thenApply(ResolveReply::domainSettings)
+                    : CompletableFuture.completedStage(DomainSettings.NONE));
+  }
+
+  @Override
+  public CompletionStage<DomainSettings> current(String domain) {
+    return CompletableFuture.completedStage(domain)
+        .thenApply(AccountAddressValidator::domain)
+        .thenCompose(this::lookUp)
+        .thenApply(
+            reply -> {
+              if (reply.resolution() instanceof AddressResolution.NoSuchDomain) {
+                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + domain);
+              }
+              return reply.domainSettings();
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> change(String domain, Map<String, String> changes) {
+    return current(domain)
+        .thenCompose(
+            before ->
+                // Also validates, so that oversized input is never sent to another node.
+                before.with(changes).equals(before)
+                    ? CompletableFuture.completedStage(false)
+                    : upgrade.orRefuse(
+                        () -> write(AccountAddressValidator.domain(domain), changes)));
+  }
+
+  private CompletionStage<Boolean> write(String name, Map<String, String> changes) {
+    return shards
+        .<DomainCommand, Boolean>ask(
+            shards.entity(ShardedDirectory.DOMAINS, name),
+            replyTo -> new DomainCommand.ChangeSettings(changes, replyTo))
+        .thenCompose(changed -> lookUp(name))
+        .thenApply(refreshed -> true);
+  }
+
+  private CompletionStage<ResolveReply> lookUp(String name) {
+    long asked = System.nanoTime();
+    return shards
+        .<DomainCommand, ResolveReply>ask(
+            shards.entity(ShardedDirectory.DOMAINS, name),
+            replyTo -> new DomainCommand.Resolve(DomainDecisions.POSTMASTER, replyTo))
+        .thenApply(
+            reply -> {
+              cache.put(name, reply.domainSettings(), asked);
+              return reply;
+            });
+  }
+}

@@ -1,0 +1,245 @@
+package dev.staffetta.model;
+
+import static dev.staffetta.model.DomainSetting.Access.DOMAIN_ADMIN;
+import static dev.staffetta.model.DomainSetting.Access.INTERNAL;
+import static dev.staffetta.model.DomainSetting.Access.OPERATOR;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The settings of one domain, and the table of all settings that a domain can have.
+ *
+ * <p>To add a setting, add a constant. {@code staffetta domain set} and {@code show}, the admin API
+ * and the console follow from the table.
+ *
+ * @param values canonical text by name, of the settings that are set; includes secrets
+ */
+public record DomainSettings(Map<String, String> values) {
+  /** Filled only while the class is initialized. */
+  private static final List<DomainSetting<?>> TABLE = new ArrayList<>();
+
+  /** Nothing is set. */
+  public static final DomainSettings NONE = new DomainSettings(Map.of());
+
+  /** Shown in place of a secret. */
+  public static final String HIDDEN = "(hidden)";
+
+  public static final DomainSetting<Integer> MAX_ACCOUNTS =
+      define(
+          "max-accounts",
+          SettingType.COUNT,
+          OPERATOR,
+          "Maximum number of accounts. Default: no limit.");
+  public static final DomainSetting<Integer> MAX_ALIASES =
+      define(
+          "max-aliases",
+          SettingType.COUNT,
+          OPERATOR,
+          "Maximum number of aliases. Default: no limit.");
+  public static final DomainSetting<Long> MAX_STORAGE =
+      define(
+          "max-storage",
+          SettingType.SIZE,
+          OPERATOR,
+          "Maximum size of the mail of all accounts together. Default: no limit.");
+  public static final DomainSetting<Integer> RECIPIENTS_PER_HOUR =
+      define(
+          "recipients-per-hour",
+          SettingType.COUNT,
+          OPERATOR,
+          "Remote recipients that all accounts together may send to per hour. Default: no limit.");
+  public static final DomainSetting<Integer> RECIPIENTS_PER_DAY =
+      define(
+          "recipients-per-day",
+          SettingType.COUNT,
+          OPERATOR,
+          "Remote recipients that all accounts together may send to per day. Default: no limit.");
+  public static final DomainSetting<Integer> ACCOUNT_RECIPIENTS_PER_HOUR =
+      define(
+          "account-recipients-per-hour",
+          SettingType.COUNT,
+          OPERATOR,
+          "Remote recipients that one account may send to per hour. Default: the cluster's limit.");
+  public static final DomainSetting<Integer> ACCOUNT_RECIPIENTS_PER_DAY =
+      define(
+          "account-recipients-per-day",
+          SettingType.COUNT,
+          OPERATOR,
+          "Remote recipients that one account may send to per day. Default: the cluster's limit.");
+  public static final DomainSetting<Integer> QUOTA_WARNING_PERCENT =
+      define(
+          "quota-warning-percent",
+          SettingType.COUNT,
+          DOMAIN_ADMIN,
+          "Percentage of its quota at which an account gets a warning; 0: never. Default: 90.");
+
+  public static final DomainSetting<SettingType.Host> RELAY_HOST =
+      define(
+          "relay-host",
+          SettingType.HOST,
+          OPERATOR,
+          "Relay host for the domain's outbound mail. Default: relay.routes, then MX records.");
+  public static final DomainSetting<String> RELAY_TLS =
+      define(
+          "relay-tls",
+          SettingType.choice("required", "implicit", "unverified", "opportunistic", "none"),
+          OPERATOR,
+          "TLS to the relay host; unverified is STARTTLS with any certificate. Default: implicit on port 465, otherwise required.");
+  public static final DomainSetting<String> RELAY_USER =
+      define(
+          "relay-user",
+          SettingType.TEXT,
+          OPERATOR,
+          "User name at the relay host. Default: no authentication.");
+  public static final DomainSetting<String> RELAY_PASSWORD =
+      define(
+          "relay-password",
+          SettingType.SECRET,
+          OPERATOR,
+          "Password at the relay host. It is never shown.");
+
+  public static final DomainSetting<Duration> DKIM_ROTATION =
+      define(
+          "dkim-rotation",
+          SettingType.DURATION,
+          DOMAIN_ADMIN,
+          "Time after which a DKIM key rotation starts by itself. Default: off.");
+  public static final DomainSetting<String> DKIM_STATE =
+      define("dkim-state", SettingType.TEXT, INTERNAL, "Progress of the DKIM key rotation.");
+
+  public static final DomainSetting<Duration> UNDELETE_RETENTION =
+      define(
+          "undelete-retention",
+          SettingType.DURATION,
+          OPERATOR,
+          "How long deleted mail can be restored. Default: the cluster's setting.");
+  public static final DomainSetting<Duration> TRASH_EXPIRY =
+      define(
+          "trash-expiry",
+          SettingType.DURATION,
+          DOMAIN_ADMIN,
+          "Time after which messages in Trash are deleted. Default: off.");
+  public static final DomainSetting<Duration> JUNK_EXPIRY =
+      define(
+          "junk-expiry",
+          SettingType.DURATION,
+          DOMAIN_ADMIN,
+          "Time after which messages in Junk are deleted. Default: off.");
+
+  public static final DomainSetting<SettingType.Host> SPLIT_DELIVERY_HOST =
+      define(
+          "split-delivery-host",
+          SettingType.HOST,
+          OPERATOR,
+          "Server that gets the mail for addresses that do not exist here. Default: it is refused.");
+
+  public DomainSettings {
+    values = Map.copyOf(values);
+  }
+
+  /** The settings that people can see and change, in the order in which they are shown. */
+  public static List<DomainSetting<?>> table() {
+    return TABLE.stream().filter(setting -> setting.access() != INTERNAL).toList();
+  }
+
+  /**
+   * A setting of {@link #table}.
+   *
+   * @throws Refusal with {@link Refusal.Code#CANNOT} if there is none of this name
+   */
+  public static DomainSetting<?> named(String name) {
+    return find(name).filter(s -> s.access() != INTERNAL).orElseThrow(() -> unknown(name));
+  }
+
+  /** Empty: it is not set. */
+  public <T> Optional<T> get(DomainSetting<T> setting) {
+    return Optional.ofNullable(values.get(setting.name())).flatMap(setting.type().parser());
+  }
+
+  /** The values of {@link #table} that are set, with {@link #HIDDEN} in place of secrets. */
+  public Map<String, String> shown() {
+    Map<String, String> shown = new TreeMap<>();
+    for (DomainSetting<?> setting : table()) {
+      if (values.containsKey(setting.name())) {
+        shown.put(setting.name(), setting.type().isSecret() ? HIDDEN : values.get(setting.name()));
+      }
+    }
+    return shown;
+  }
+
+  /**
+   * These settings after changes.
+   *
+   * @param changes text by name; empty text unsets, and {@link #HIDDEN} keeps a secret
+   * @throws Refusal with {@link Refusal.Code#CANNOT} for an unknown name, an invalid value, or
+   *     values that contradict each other
+   */
+  public DomainSettings with(Map<String, String> changes) {
+    Map<String, String> changed = new HashMap<>(values);
+    changes.forEach(
+        (name, text) -> {
+          DomainSetting<?> setting = find(name).orElseThrow(() -> unknown(name));
+          if (text.isEmpty() || (text.isBlank() && !setting.type().isSecret())) {
+            changed.remove(name);
+          } else if (!(setting.type().isSecret() && text.equals(HIDDEN))) {
+            changed.put(name, setting.canonical(text));
+          }
+        });
+    DomainSettings result = new DomainSettings(changed);
+    result.requireConsistent();
+    return result;
+  }
+
+  /** Without secrets. */
+  @Override
+  public String toString() {
+    return "DomainSettings" + shown();
+  }
+
+  private void requireConsistent() {
+    require(
+        get(QUOTA_WARNING_PERCENT).orElse(0) <= 100, "quota-warning-percent must be at most 100");
+    require(
+        get(RELAY_USER).isPresent() == get(RELAY_PASSWORD).isPresent(),
+        "relay-user and relay-password must be set, or unset, together");
+    require(
+        get(RELAY_USER).isEmpty()
+            || get(RELAY_TLS).filter(List.of("opportunistic", "none")::contains).isEmpty(),
+        "a relay password is sent only over TLS: relay-tls must be required, implicit or unverified");
+    require(
+        get(DKIM_ROTATION).filter(time -> !time.isZero() && time.toDays() < 1).isEmpty(),
+        "dkim-rotation must be at least 1d, or off");
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new Refusal(Refusal.Code.CANNOT, otherwise);
+    }
+  }
+
+  private static Optional<DomainSetting<?>> find(String name) {
+    return TABLE.stream().filter(setting -> setting.name().equals(name)).findFirst();
+  }
+
+  private static Refusal unknown(String name) {
+    return new Refusal(
+        Refusal.Code.CANNOT,
+        "there is no domain setting %s; the settings are %s"
+            .formatted(
+                DomainSetting.quoted(name),
+                String.join(", ", table().stream().map(DomainSetting::name).toList())));
+  }
+
+  private static <T> DomainSetting<T> define(
+      String name, SettingType<T> type, DomainSetting.Access access, String description) {
+    DomainSetting<T> setting = new DomainSetting<>(name, type, access, description);
+    TABLE.add(setting);
+    return setting;
+  }
+}
