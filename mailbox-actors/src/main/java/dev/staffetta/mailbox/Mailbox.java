@@ -184,7 +184,7 @@ public final class Mailbox
 
   @Override
   protected void written(MailboxState state) {
-    subscribers.publish(news, state.uidValidity());
+    subscribers.publish(news, state.visibleUidValidity());
     news.clear();
     if (state.stage() == Stage.DELETED) {
       subscribers.publishDeleted();

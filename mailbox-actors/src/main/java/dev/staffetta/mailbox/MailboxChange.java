@@ -11,6 +11,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.model.VisibilityChange;
+import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.sharding.StateChange;
 import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.SmallContent;
@@ -163,7 +164,8 @@ public sealed interface MailboxChange
     @Override
     public MailboxState applyTo(MailboxState state) {
       TransferResult transfer =
-          new TransferResult(source, state.uidValidity(), state.uidNext(), sourceModseq, modseq);
+          new TransferResult(
+              source, state.visibleUidValidity(), state.uidNext(), sourceModseq, modseq);
       return state
           .appended(messages, modseq)
           .withRecordedResults(state.placed(), state.transfers().plus(operation, transfer));
@@ -188,6 +190,82 @@ public sealed interface MailboxChange
     @Override
     public long sizeDeltaInBytes() {
       return messages.stream().mapToLong(Message::size).sum();
+    }
+  }
+
+  /**
+   * An import added messages or changed the mailbox's counters.
+   *
+   * @param records stored as the batch before {@code imports.position()}; not read back
+   * @param deletedBatches how many batches of records are deleted; not read back
+   */
+  record Imported(
+      ImportState imports,
+      long uidNext,
+      long modseq,
+      List<Message> messages,
+      List<SmallContent> contents,
+      List<MailboxImports.ImportRecord> records,
+      int deletedBatches)
+      implements MailboxChange {
+    public Imported {
+      messages = List.copyOf(messages);
+      contents = List.copyOf(contents);
+      records = List.copyOf(records);
+    }
+
+    static Imported counters(ImportState imports, long uidNext, long modseq) {
+      return new Imported(imports, uidNext, modseq, List.of(), List.of(), List.of(), 0);
+    }
+
+    static Imported recordsDeleted(MailboxState state) {
+      return new Imported(
+          ImportState.NONE,
+          state.uidNext(),
+          state.highestModseq(),
+          List.of(),
+          List.of(),
+          List.of(),
+          state.imports().position());
+    }
+
+    @Override
+    public MailboxState applyTo(MailboxState state) {
+      return state.imported(imports, messages, uidNext, modseq);
+    }
+
+    /** Sessions miss a change of UIDVALIDITY, so they subscribe again at the next one and end. */
+    @Override
+    public Optional<MailboxEvent.Changed> sessionEvent(MailboxState before, MailboxState after) {
+      return modseq == before.highestModseq()
+              || before.visibleUidValidity() != after.visibleUidValidity()
+          ? Optional.empty()
+          : MailboxEventFactory.of(before, after, messages, List.of(), UidSet.EMPTY);
+    }
+
+    @Override
+    public List<ContentReference> starts() {
+      return messages.stream().map(MailboxChange::reference).toList();
+    }
+
+    @Override
+    public long sizeDeltaInBytes() {
+      return messages.stream().mapToLong(Message::size).sum();
+    }
+
+    @Override
+    public List<KeyChange> keys(String persistenceId) {
+      List<KeyChange> keys = new ArrayList<>(MailboxChange.super.keys(persistenceId));
+      if (!records.isEmpty()) {
+        keys.add(
+            KeyChange.put(
+                StoreKeys.importRecords(persistenceId, imports.position() - 1),
+                ImportCodec.records(records)));
+      }
+      for (int batch = 0; batch < deletedBatches; batch++) {
+        keys.add(KeyChange.delete(StoreKeys.importRecords(persistenceId, batch)));
+      }
+      return keys;
     }
   }
 

@@ -6,9 +6,11 @@ import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageOriginal;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.ChunkedReply;
 import dev.staffetta.sharding.CommandDecision;
@@ -226,6 +228,68 @@ public sealed interface MailboxCommand extends EntityMessage {
     boolean needsRetry() {
       return answer instanceof EntityReply.Refused<TransferResult> refused
           && refused.code() == Refusal.Code.UNAVAILABLE;
+    }
+  }
+
+  /** See {@link MailboxImports#begin}. */
+  record BeginImport(
+      MailboxImports.SourceFolder source,
+      Instant now,
+      ActorRef<EntityReply<MailboxImports.Status>> replyTo)
+      implements Change<MailboxImports.Status> {
+    @Override
+    public CommandDecision<MailboxChange, MailboxImports.Status> decide(
+        MailboxState state, MailboxLimits limits) {
+      return ImportDecisions.begin(state, source, now);
+    }
+  }
+
+  /**
+   * Adds imported messages, all or none.
+   *
+   * @param operation makes a repeated command the same write
+   * @param position of the mailbox's imports that the batch builds on
+   * @param records of messages that the mailbox has already
+   */
+  record ImportBatch(
+      ContentId operation,
+      int position,
+      List<ImportedMessage> messages,
+      List<MailboxImports.ImportRecord> records,
+      ActorRef<EntityReply<MailboxImports.Status>> replyTo)
+      implements Change<MailboxImports.Status> {
+    @Override
+    public CommandDecision<MailboxChange, MailboxImports.Status> decide(
+        MailboxState state, MailboxLimits limits) {
+      return ImportDecisions.append(state, this, limits);
+    }
+
+    @Override
+    public int weightInBytes() {
+      return 200 * (1 + messages.size() + records.size())
+          + messages.stream()
+              .flatMap(message -> message.small().stream())
+              .mapToInt(small -> small.bytes().size())
+              .sum();
+    }
+  }
+
+  /**
+   * A message of an {@link ImportBatch}.
+   *
+   * @param small the content itself, where it is not stored yet
+   */
+  record ImportedMessage(
+      MessageOriginal original, ContentId content, long size, Optional<SmallContent> small) {}
+
+  /** See {@link MailboxImports#finish}. */
+  record FinishImport(
+      MailboxImports.SourceFolder source, ActorRef<EntityReply<MailboxImports.Status>> replyTo)
+      implements Change<MailboxImports.Status> {
+    @Override
+    public CommandDecision<MailboxChange, MailboxImports.Status> decide(
+        MailboxState state, MailboxLimits limits) {
+      return ImportDecisions.finish(state, source);
     }
   }
 

@@ -35,7 +35,8 @@ final class MailboxDecisions {
   static <R> CommandDecision<MailboxChange, R> decide(
       MailboxState state, MailboxCommand.Change<R> command, MailboxContext context) {
     MailboxState open = state.opened(context.newUidValidity());
-    CommandDecision<MailboxChange, R> decision = command.decide(open, context.limits());
+    CommandDecision<MailboxChange, R> decision =
+        ImportDecisions.decide(open, now -> command.decide(now, context.limits()));
     boolean isNew = open.stage() != state.stage();
     boolean isRenewed = state.epoch() < context.epoch() && context.newUidValidity() > 0;
     if (!(isNew || isRenewed) || decision.changes().isEmpty()) {
@@ -59,7 +60,8 @@ final class MailboxDecisions {
     OptionalLong before = state.placed().uid(command.content());
     if (before.isPresent()) {
       return CommandDecision.answer(
-          new Mailboxes.Appended(state.uidValidity(), before.getAsLong(), state.highestModseq()));
+          new Mailboxes.Appended(
+              state.visibleUidValidity(), before.getAsLong(), state.highestModseq()));
     }
     requireRoom(state, 1, limits);
     FlagNameResolver.AssignedFlags given = FlagNameResolver.forNewMessage(state, command.flags());
@@ -83,7 +85,8 @@ final class MailboxDecisions {
     boolean lacksKeywords =
         flags.keywords().names().size() < FlagSet.of(command.flags()).keywords().names().size();
     return CommandDecision.answer(
-        new Mailboxes.Appended(state.uidValidity(), message.uid(), modseq, lacksKeywords), changes);
+        new Mailboxes.Appended(state.visibleUidValidity(), message.uid(), modseq, lacksKeywords),
+        changes);
   }
 
   /** The target's side of RFC 9051 6.4.7 and 6.4.8: COPY and MOVE. */
@@ -105,7 +108,7 @@ final class MailboxDecisions {
       return CommandDecision.answer(
           new TransferResult(
               source,
-              state.uidValidity(),
+              state.visibleUidValidity(),
               state.uidNext(),
               command.sourceModseq(),
               state.highestModseq()));
@@ -135,7 +138,7 @@ final class MailboxDecisions {
             messages));
     return CommandDecision.answer(
         new TransferResult(
-            source, state.uidValidity(), state.uidNext(), command.sourceModseq(), modseq),
+            source, state.visibleUidValidity(), state.uidNext(), command.sourceModseq(), modseq),
         changes);
   }
 
@@ -357,13 +360,13 @@ final class MailboxDecisions {
     return "at most " + limits.copied() + " messages can be copied at a time";
   }
 
-  private static void requireOpen(MailboxState state) {
+  static void requireOpen(MailboxState state) {
     if (state.stage() != Stage.OPEN) {
       throw new Refusal(Refusal.Code.NONEXISTENT, "the mailbox does not exist");
     }
   }
 
-  private static void requireRoom(MailboxState state, int more, MailboxLimits limits) {
+  static void requireRoom(MailboxState state, int more, MailboxLimits limits) {
     if (state.messages().size() + more > limits.messages()) {
       throw new Refusal(
           Refusal.Code.LIMIT, "a mailbox has at most " + limits.messages() + " messages");

@@ -93,6 +93,12 @@ public final class MailboxSerializer extends VersionedSerializer {
         MailboxProto.RecentTaken.parser(),
         MailboxChangeCodec::recentTaken);
     registerCodec(
+        "imported.1",
+        MailboxChange.Imported.class,
+        ImportCodec::imported,
+        MailboxProto.Imported.parser(),
+        ImportCodec::imported);
+    registerCodec(
         "deleted.1",
         MailboxChange.Deleted.class,
         change -> MailboxProto.Deleted.getDefaultInstance(),

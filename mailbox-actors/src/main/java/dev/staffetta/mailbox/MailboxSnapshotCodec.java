@@ -76,6 +76,9 @@ final class MailboxSnapshotCodec {
             entry ->
                 head.addStores(
                     MailboxChangeCodec.storeRemembered(entry.operation(), entry.answer())));
+    if (!state.imports().equals(ImportState.NONE)) {
+      head.setImports(ImportCodec.state(state.imports()));
+    }
     return head.build();
   }
 
@@ -124,7 +127,8 @@ final class MailboxSnapshotCodec {
                                 MailboxChangeCodec.id(store.getOperation()),
                                 MailboxChangeCodec.stored(store)))
                     .toList()),
-            head.getEpoch()));
+            head.getEpoch(),
+            ImportCodec.state(head.getImports())));
   }
 
   static Segment segment(MessageSegment segment) {

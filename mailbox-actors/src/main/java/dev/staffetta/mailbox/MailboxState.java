@@ -31,6 +31,7 @@ import java.util.function.Consumer;
  * @param moves under way from here
  * @param stores conditional ones of late
  * @param epoch the last rollback of the store that it has been renewed for; 0: none
+ * @param imports what imports have changed
  */
 record MailboxState(
     MailboxId id,
@@ -45,7 +46,8 @@ record MailboxState(
     IdempotencyLog<TransferResult> transfers,
     Map<ContentId, Move> moves,
     IdempotencyLog<Stored> stores,
-    long epoch)
+    long epoch,
+    ImportState imports)
     implements SegmentedSnapshot {
   /** A client may have many copies and moves under way, each of which may be asked for again. */
   static final IdempotencyLog<TransferResult> NO_TRANSFERS = IdempotencyLog.none(1024);
@@ -95,7 +97,8 @@ record MailboxState(
         NO_TRANSFERS,
         Map.of(),
         NO_STORES,
-        0);
+        0,
+        ImportState.NONE);
   }
 
   @Override
@@ -110,7 +113,32 @@ record MailboxState(
 
   /** As a session sees it. */
   MailboxView view() {
-    return new MailboxView(id, uidValidity, uidNext, highestModseq, keywords, messages);
+    return new MailboxView(
+        id,
+        visibleUidValidity(),
+        uidNext,
+        highestModseq,
+        keywords,
+        messages,
+        uidValidity,
+        imports.hasUidls());
+  }
+
+  /** The UIDVALIDITY that clients see: that of an import's source, else the account's. */
+  long visibleUidValidity() {
+    return imports.uidValidity() != 0 ? imports.uidValidity() : uidValidity;
+  }
+
+  /** Imported messages are not \\Recent. */
+  MailboxState imported(ImportState newImports, List<Message> added, long newUidNext, long modseq) {
+    return copy(
+        copy -> {
+          copy.imports = newImports;
+          copy.uidNext = newUidNext;
+          copy.highestModseq = modseq;
+          copy.messages = messages.append(added);
+          copy.recentFrom = recentFrom == uidNext ? newUidNext : recentFrom;
+        });
   }
 
   /** Whether any of these messages is on its way to another mailbox. */
@@ -153,14 +181,16 @@ record MailboxState(
       return created(newUidValidity);
     }
     // Some clients keep UIDs in signed 32 bits.
-    boolean hasRoom = uidNext + UID_GAP < Integer.MAX_VALUE;
-    return renewed(epoch, newUidValidity, hasRoom ? uidNext + UID_GAP : uidNext);
+    long next = Math.max(uidNext, imports.reservedBelow());
+    boolean hasRoom = next + UID_GAP < Integer.MAX_VALUE;
+    return renewed(epoch, newUidValidity, hasRoom ? next + UID_GAP : next);
   }
 
   MailboxState renewed(long newEpoch, long newUidValidity, long newUidNext) {
     return copy(
         copy -> {
           copy.epoch = newEpoch;
+          copy.imports = newUidValidity == uidValidity ? imports : imports.withSource(0, 0);
           copy.uidValidity = newUidValidity;
           copy.uidNext = newUidNext;
         });
@@ -180,6 +210,7 @@ record MailboxState(
           copy.transfers = NO_TRANSFERS;
           copy.moves = Map.of();
           copy.stores = NO_STORES;
+          copy.imports = ImportState.NONE;
         });
   }
 
@@ -271,6 +302,7 @@ record MailboxState(
     private Map<ContentId, Move> moves;
     private IdempotencyLog<Stored> stores;
     private long epoch;
+    private ImportState imports;
 
     Builder(MailboxState from) {
       id = from.id;
@@ -286,6 +318,7 @@ record MailboxState(
       moves = from.moves;
       stores = from.stores;
       epoch = from.epoch;
+      imports = from.imports;
     }
 
     MailboxState build() {
@@ -302,7 +335,8 @@ record MailboxState(
           transfers,
           moves,
           stores,
-          epoch);
+          epoch,
+          imports);
     }
   }
 }

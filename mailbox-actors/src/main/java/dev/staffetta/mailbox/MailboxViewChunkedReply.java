@@ -52,7 +52,9 @@ record MailboxViewChunkedReply(MailboxView value) implements ChunkedReply<Mailbo
         head.uidNext(),
         head.highestModseq(),
         head.keywords(),
-        messages);
+        messages,
+        head.incarnation(),
+        head.hasImportedUidls());
   }
 
   static MailboxView open(MailboxView head, List<EntityMessage> parts) {

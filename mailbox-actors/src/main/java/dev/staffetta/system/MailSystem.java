@@ -25,6 +25,7 @@ import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SenderListStore;
@@ -177,6 +178,11 @@ public final class MailSystem implements AutoCloseable {
   /** Those of people, who teach by what they do with their mail. */
   public Mailboxes mailboxes() {
     return new SpamTrainingMailboxes(parts.mailboxes, parts.folders, parts.readers);
+  }
+
+  /** Adds messages from other servers to mailboxes, with their UIDs. */
+  public MailboxImports imports() {
+    return parts.imports;
   }
 
   /** The mails of an account, over all its mailboxes. */

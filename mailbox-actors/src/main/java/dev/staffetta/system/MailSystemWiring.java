@@ -27,6 +27,7 @@ import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
 import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
 import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.ShardedMailboxImports;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mails.BroadcastingAccountNoteStore;
 import dev.staffetta.mails.ShardedEmailIndex;
@@ -44,6 +45,7 @@ import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.Quotas;
@@ -97,6 +99,7 @@ final class MailSystemWiring implements AutoCloseable {
   final AuthenticationServices logins;
   final Folders folders;
   final Mailboxes mailboxes;
+  final MailboxImports imports;
   final EmailIndex mails;
   final ContentStore contents;
   final AccountNoteStore notes;
@@ -168,6 +171,7 @@ final class MailSystemWiring implements AutoCloseable {
     this.domainSettings =
         new ShardedDomainSettings(shards, recipients, new RollingUpgradeGate(system));
     Quotas quotas = new StoredQuotas(store, shards, settings.accounts().quota());
+    this.imports = new ShardedMailboxImports(system, shards, store, contents, mailboxes, quotas);
     this.readers =
         SpamFilterService.start(
             shards,

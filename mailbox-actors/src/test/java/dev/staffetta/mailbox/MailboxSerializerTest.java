@@ -87,6 +87,16 @@ class MailboxSerializerTest {
           Map.entry("move-abandoned.1", new MailboxChange.MoveAbandoned(OPERATION)),
           Map.entry("recent-taken.1", new MailboxChange.RecentTaken(12)),
           Map.entry("renewed.1", new MailboxChange.Renewed(1, 2, 3)),
+          Map.entry(
+              "imported.1",
+              new MailboxChange.Imported(
+                  new ImportState(7, 100_009, 2, OPERATION, true),
+                  9,
+                  99,
+                  List.of(message(2), message(8)),
+                  List.of(),
+                  List.of(),
+                  0)),
           Map.entry("deleted.1", new MailboxChange.Deleted()),
           Map.entry(
               "segment.1", MessageSegment.of(List.of(message(1), message(5), message(70_000)))),
@@ -106,7 +116,8 @@ class MailboxSerializerTest {
         MailboxState.NO_TRANSFERS.plus(OPERATION, new TransferResult(UidSet.of(1, 2), 5, 6, 7, 8)),
         Map.of(CONTENT, new Move(UidSet.of(3, 4), 2)),
         MailboxState.NO_STORES,
-        0);
+        0,
+        ImportState.NONE);
   }
 
   @Test

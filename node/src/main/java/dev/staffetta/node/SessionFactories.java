@@ -62,7 +62,12 @@ final class SessionFactories {
         factory(
             "-ERR [SYS/TEMP] no more connections now, try again later\r\n",
             connection ->
-                new Pop3Protocol(settings.pop3(), pop3Accounts, mail.mailboxes(), mail.contents()));
+                new Pop3Protocol(
+                    settings.pop3(),
+                    pop3Accounts,
+                    mail.mailboxes(),
+                    mail.contents(),
+                    mail.imports()::uidls));
     ImapPorts imapPorts =
         new ImapPorts(
             new MeteredAccounts(mail.accounts(MailProtocol.IMAP), "imap", meters),

@@ -12,6 +12,9 @@ import java.util.stream.LongStream;
  * @param highestModseq RFC 7162 3.1.2.1; rises with every change, an expunge included
  * @param keywords names of all that its messages have, and perhaps of some that they had
  * @param messages ascending by UID
+ * @param incarnation tells the mailbox from earlier ones of its id; the UIDVALIDITY, unless that
+ *     was imported
+ * @param hasImportedUidls whether messages may have POP3 unique-ids of another server
  */
 public record MailboxView(
     MailboxId id,
@@ -19,9 +22,24 @@ public record MailboxView(
     long uidNext,
     long highestModseq,
     List<String> keywords,
-    MessageTable messages) {
+    MessageTable messages,
+    long incarnation,
+    boolean hasImportedUidls) {
   public MailboxView {
     keywords = List.copyOf(keywords);
+    // The previous release sends none.
+    incarnation = incarnation == 0 ? uidValidity : incarnation;
+  }
+
+  /** Of a mailbox without imports. */
+  public MailboxView(
+      MailboxId id,
+      long uidValidity,
+      long uidNext,
+      long highestModseq,
+      List<String> keywords,
+      MessageTable messages) {
+    this(id, uidValidity, uidNext, highestModseq, keywords, messages, uidValidity, false);
   }
 
   /**
@@ -43,7 +61,9 @@ public record MailboxView(
             event.uidNext(),
             event.modseq(),
             event.keywords(),
-            messages.append(event.added()).withFlags(event.changed()).without(event.expunged())));
+            messages.append(event.added()).withFlags(event.changed()).without(event.expunged()),
+            incarnation,
+            hasImportedUidls));
   }
 
   /**
@@ -76,7 +96,9 @@ public record MailboxView(
             event.uidNext(),
             event.modseq(),
             event.keywords(),
-            kept.withFlags(rows.subList(0, known)).append(rows.subList(known, rows.size()))));
+            kept.withFlags(rows.subList(0, known)).append(rows.subList(known, rows.size())),
+            incarnation,
+            hasImportedUidls));
   }
 
   /** The messages with lower UIDs that are not left. */

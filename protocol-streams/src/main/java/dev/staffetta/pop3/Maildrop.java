@@ -6,6 +6,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.ConnectionLogin;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
  * @param uidValidity of the INBOX
  * @param messages all, the marked ones too
  * @param octets of all messages, in bytes
+ * @param importedUidls unique-ids that another server gave, by UID
  */
 record Maildrop(
     ConnectionLogin login,
@@ -26,9 +28,10 @@ record Maildrop(
     MessageTable messages,
     long octets,
     DeletionMarks deletions,
-    Pop3ReadAheadCache ahead) {
+    Pop3ReadAheadCache ahead,
+    Map<Long, String> importedUidls) {
 
-  static Maildrop of(ConnectionLogin login, MailboxView inbox) {
+  static Maildrop of(ConnectionLogin login, MailboxView inbox, Map<Long, String> importedUidls) {
     return new Maildrop(
         login,
         inbox.id(),
@@ -36,7 +39,8 @@ record Maildrop(
         inbox.messages(),
         inbox.messages().stream().mapToLong(Message::size).sum(),
         DeletionMarks.NONE,
-        Pop3ReadAheadCache.NONE);
+        Pop3ReadAheadCache.NONE,
+        importedUidls);
   }
 
   /** How many messages are not marked. */
@@ -75,11 +79,13 @@ record Maildrop(
   }
 
   private Maildrop withDeletions(DeletionMarks marked) {
-    return new Maildrop(login, mailbox, uidValidity, messages, octets, marked, ahead);
+    return new Maildrop(
+        login, mailbox, uidValidity, messages, octets, marked, ahead, importedUidls);
   }
 
   Maildrop with(Pop3ReadAheadCache read) {
-    return new Maildrop(login, mailbox, uidValidity, messages, octets, deletions, read);
+    return new Maildrop(
+        login, mailbox, uidValidity, messages, octets, deletions, read, importedUidls);
   }
 
   /** The UIDs of marked messages. */
@@ -94,10 +100,13 @@ record Maildrop(
 
   /**
    * A message's unique-id: the INBOX's UIDVALIDITY and the message's UID, which name it for ever
-   * (RFC 1939 7, UIDL: 1 to 70 characters from 0x21 to 0x7E).
+   * (RFC 1939 7, UIDL: 1 to 70 characters from 0x21 to 0x7E). An imported message keeps the one it
+   * had.
    */
   String uniqueId(int number) {
-    return uidValidity + "." + messages.uid(number);
+    long uid = messages.uid(number);
+    String imported = importedUidls.get(uid);
+    return imported != null ? imported : uidValidity + "." + uid;
   }
 
   /** {@code 2 messages (320 octets)}. */

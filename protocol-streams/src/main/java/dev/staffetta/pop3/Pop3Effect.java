@@ -44,7 +44,11 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
     private static CompletionStage<Maildrop> open(ConnectionLogin login, Pop3Environment with) {
       return with.mailboxes()
           .view(MailboxId.inboxOf(login.account()))
-          .thenApply(inbox -> Maildrop.of(login, inbox));
+          .thenCompose(
+              inbox ->
+                  with.importedUidls()
+                      .apply(inbox)
+                      .thenApply(uidls -> Maildrop.of(login, inbox, uidls)));
     }
 
     /** Without the password: this may end in a log. */

@@ -1,10 +1,18 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.wire.SessionBackchannel;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The dependencies with which a {@link Pop3Effect} is executed. */
 record Pop3Environment(
-    Accounts accounts, Mailboxes mailboxes, ContentStore contents, SessionBackchannel<?> session) {}
+    Accounts accounts,
+    Mailboxes mailboxes,
+    ContentStore contents,
+    Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls,
+    SessionBackchannel<?> session) {}

@@ -1,6 +1,7 @@
 package dev.staffetta.pop3;
 
 import dev.staffetta.config.Pop3Settings;
+import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
@@ -10,7 +11,11 @@ import dev.staffetta.wire.SessionInput;
 import dev.staffetta.wire.SessionOutput;
 import dev.staffetta.wire.StepProtocol;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** One POP3 connection: its session bound to the ports. */
 public final class Pop3Protocol
@@ -19,11 +24,32 @@ public final class Pop3Protocol
   private final Accounts accounts;
   private final Mailboxes mailboxes;
   private final ContentStore contents;
+  private final Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls;
   private final Pop3ReplyRenderer rendering;
 
-  /** Binds a new connection. */
+  /** Binds a new connection to mailboxes without imported messages. */
   public Pop3Protocol(
       Pop3Settings settings, Accounts accounts, Mailboxes mailboxes, ContentStore contents) {
+    this(
+        settings,
+        accounts,
+        mailboxes,
+        contents,
+        view -> CompletableFuture.completedStage(Map.of()));
+  }
+
+  /**
+   * Binds a new connection.
+   *
+   * @param importedUidls the unique-ids that another server gave a mailbox's messages, by UID
+   */
+  public Pop3Protocol(
+      Pop3Settings settings,
+      Accounts accounts,
+      Mailboxes mailboxes,
+      ContentStore contents,
+      Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls) {
+    this.importedUidls = importedUidls;
     this.settings = settings;
     this.accounts = accounts;
     this.mailboxes = mailboxes;
@@ -79,7 +105,7 @@ public final class Pop3Protocol
 
   @Override
   public Pop3Environment environment(SessionBackchannel<SessionInput<Pop3StepBuilder>> session) {
-    return new Pop3Environment(accounts, mailboxes, contents, session);
+    return new Pop3Environment(accounts, mailboxes, contents, importedUidls, session);
   }
 
   @Override

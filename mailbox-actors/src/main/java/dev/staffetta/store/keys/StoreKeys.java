@@ -69,6 +69,8 @@ public final class StoreKeys {
   private static final byte DUE_NOTE = (byte) 0x81;
   private static final byte WITH_NOTE = (byte) 0x82;
 
+  private static final byte IMPORT_RECORDS = (byte) 0x98;
+
   private static final int CONTENT_ID_BYTES = 2 * Long.BYTES;
 
   private StoreKeys() {}
@@ -327,6 +329,11 @@ public final class StoreKeys {
   public static long[] visibilityChangeNumbers(byte[] key) {
     ByteBuffer numbers = ByteBuffer.wrap(key, key.length - Long.BYTES - Integer.BYTES, 12);
     return new long[] {numbers.getLong(), Integer.toUnsignedLong(numbers.getInt())};
+  }
+
+  /** The records of one write of an import into a mailbox, from 0. */
+  public static byte[] importRecords(String persistenceId, int position) {
+    return number(IMPORT_RECORDS, persistenceId, position);
   }
 
   /** Where it is said which thread a mail of an account is in. */

@@ -73,7 +73,7 @@ final class AccountEmailSnapshot {
           }
         });
     MailboxEntry inbox = mailboxes.get(MailboxId.INBOX);
-    this.moment = new AccountPosition(inbox == null ? 0 : inbox.view().uidValidity(), standings);
+    this.moment = new AccountPosition(inbox == null ? 0 : inbox.view().incarnation(), standings);
   }
 
   Versions versions() {

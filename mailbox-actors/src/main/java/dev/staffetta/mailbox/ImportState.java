@@ -1,0 +1,27 @@
+package dev.staffetta.mailbox;
+
+import dev.staffetta.model.ContentId;
+
+/**
+ * What imports have changed in a mailbox apart from its messages (decision 0105).
+ *
+ * @param uidValidity taken from a source, and shown to clients in place of the mailbox's own; 0:
+ *     none
+ * @param reservedBelow lower UIDs are left to that source, which may still be assigning them
+ * @param position the number of record batches in the store
+ * @param lastOperation wrote the last of them
+ * @param hasUidls whether any record has a POP3 unique-id
+ */
+record ImportState(
+    long uidValidity, long reservedBelow, int position, ContentId lastOperation, boolean hasUidls) {
+  static final ImportState NONE = new ImportState(0, 0, 0, new ContentId(0, 0), false);
+
+  ImportState withSource(long newUidValidity, long newReservedBelow) {
+    return new ImportState(newUidValidity, newReservedBelow, position, lastOperation, hasUidls);
+  }
+
+  ImportState withBatch(ContentId operation, boolean batchHasUidls) {
+    return new ImportState(
+        uidValidity, reservedBelow, position + 1, operation, hasUidls || batchHasUidls);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.staffetta.ports;
+
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.MessageOriginal;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Adds messages from another server to a mailbox, keeping UIDVALIDITY and UIDs where that is safe
+ * (decision 0105). An acknowledged change is durable.
+ *
+ * <p>An import calls {@link #begin}, reads the {@link #records} of earlier imports, calls {@link
+ * #append} for what is missing, and then {@link #finish}. Each write names the position it builds
+ * on, and is refused with {@link Refusal.Code#INUSE} if another import has written since. So no
+ * message is imported twice, whatever is retried or interrupted.
+ */
+public interface MailboxImports {
+  /**
+   * The counters of the source's folder; 0 where it has none.
+   *
+   * @param highestModseq RFC 7162 3.1.2.1
+   */
+  record SourceFolder(long uidValidity, long uidNext, long highestModseq) {}
+
+  /**
+   * The state of a mailbox, for an import.
+   *
+   * @param keepsUids whether the mailbox has taken its UIDVALIDITY from a source; a message from
+   *     that source then keeps its UID if that is at least {@code uidNext}
+   * @param position the number of writes by imports so far
+   * @param lacksKeywords whether the mailbox had no room for keywords of the last write
+   */
+  record Status(
+      long uidValidity, long uidNext, boolean keepsUids, int position, boolean lacksKeywords) {}
+
+  /** A message to import. {@link #append} releases it. */
+  record Incoming(MessageOriginal original, SpooledMessage message) {}
+
+  /**
+   * Says that a message was imported. It stays when the message is expunged.
+   *
+   * @param uid in the mailbox here
+   */
+  record ImportRecord(long uid, MessageOriginal original) {}
+
+  /** Takes over the source's UIDVALIDITY if the mailbox is empty and was never imported into. */
+  CompletionStage<Status> begin(MailboxId id, SourceFolder source);
+
+  /**
+   * Appends messages in their order, many in each write. After a failure the first ones may be
+   * there. A message that the mailbox itself exported, and still has, is not added again.
+   *
+   * @param from what the last call answered
+   */
+  CompletionStage<Status> append(MailboxId id, Status from, Source<Incoming, ?> messages);
+
+  /** Replaces the records of these UIDs, at most 500. Changes no message. */
+  CompletionStage<Status> amend(MailboxId id, Status from, List<ImportRecord> records);
+
+  /** Raises UIDNEXT to the source's, if the mailbox has that source's UIDVALIDITY. */
+  CompletionStage<Status> finish(MailboxId id, SourceFolder source);
+
+  /** The records of all imports, oldest first; a later one replaces one of the same UID. */
+  Source<ImportRecord, NotUsed> records(MailboxId id);
+
+  /** The imported POP3 unique-ids of a view's messages, by UID. No two are equal. */
+  CompletionStage<Map<Long, String>> uidls(MailboxView view);
+}
