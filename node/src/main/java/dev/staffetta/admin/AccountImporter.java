@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -34,6 +35,7 @@ public final class AccountImporter {
 
   private final Directory directory;
   private final boolean makesDomains;
+  private final Consumer<String> domainCheck;
 
   /** The accounts of the domains where an address was taken, asked for once. */
   private final Map<String, CompletionStage<Set<AccountId>>> present = new ConcurrentHashMap<>();
@@ -42,10 +44,12 @@ public final class AccountImporter {
    * The import of a request's lines.
    *
    * @param makesDomains whether a domain that is missing is made
+   * @param domainCheck throws a {@link Refusal} for a domain that the caller does not administer
    */
-  AccountImporter(Directory directory, boolean makesDomains) {
+  AccountImporter(Directory directory, boolean makesDomains, Consumer<String> domainCheck) {
     this.directory = directory;
     this.makesDomains = makesDomains;
+    this.domainCheck = domainCheck;
   }
 
   /**
@@ -102,7 +106,7 @@ public final class AccountImporter {
         .thenApply(AccountImporter::result);
   }
 
-  private static Optional<Entry> entry(long line, AccountCsvParser.Row row) {
+  private Optional<Entry> entry(long line, AccountCsvParser.Row row) {
     if (row instanceof AccountCsvParser.Row.Unreadable unreadable) {
       return Optional.of(
           new Entry.Unreadable(new Failure(line, unreadable.address(), unreadable.error())));
@@ -111,12 +115,10 @@ public final class AccountImporter {
       return Optional.empty();
     }
     try {
-      return Optional.of(
-          new Entry.Account(
-              line,
-              AddressValidator.account(account.address()),
-              ImportedPassword.of(account.password())));
-    } catch (IllegalArgumentException e) {
+      AccountId id = AddressValidator.account(account.address());
+      domainCheck.accept(id.domain());
+      return Optional.of(new Entry.Account(line, id, ImportedPassword.of(account.password())));
+    } catch (IllegalArgumentException | Refusal e) {
       return Optional.of(
           new Entry.Unreadable(new Failure(line, account.address(), e.getMessage())));
     }

@@ -13,11 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /** Admin API routes for an account's app passwords and two-factor authentication. */
-final class AccountLoginRoutes extends AdminDirectives {
+final class AccountLoginRoutes {
   private final AppPasswords appPasswords;
   private final TwoFactorAuth secondFactors;
 
@@ -26,63 +24,48 @@ final class AccountLoginRoutes extends AdminDirectives {
     this.secondFactors = secondFactors;
   }
 
-  Route route() {
-    return concat(
-        pathPrefix("accounts", () -> pathPrefix(this::appPasswords)),
-        pathPrefix("accounts", () -> pathPrefix(this::secondFactor)));
+  List<Endpoint> endpoints() {
+    String passwords = "/v1/accounts/{account}/app-passwords";
+    String twoFactor = "/v1/accounts/{account}/two-factor";
+    return List.of(
+        Endpoint.get(passwords, "listAppPasswords", "List an account's app passwords")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsList(AppPasswordResponse.class, request -> list(request.account())),
+        Endpoint.post(
+                passwords, "addAppPassword", "Create an app password, by default for all protocols")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(AppPasswordBody.class, "name", "opens")
+            .returns(
+                NewAppPassword.class,
+                request -> add(request.account(), request.body(AppPasswordBody.class))),
+        Endpoint.delete(passwords, "removeAppPasswords", "Remove all app passwords of an account")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> appPasswords.removeAll(request.account())),
+        Endpoint.delete(passwords + "/{name}", "removeAppPassword", "Remove an app password")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(
+                request -> appPasswords.remove(request.account(), request.path("name"))),
+        Endpoint.get(twoFactor, "getTwoFactor", "Show whether an account uses TOTP")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                TwoFactorResponse.class,
+                request ->
+                    secondFactors.isEnabled(request.account()).thenApply(TwoFactorResponse::new)),
+        Endpoint.delete(twoFactor, "disableTwoFactor", "Disable TOTP for an account")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> secondFactors.disable(request.account())));
   }
 
-  private Route appPasswords(String account) {
-    return pathPrefix(
-        "app-passwords",
-        () ->
-            concat(
-                path(name -> delete(() -> change(() -> remove(account, name)))),
-                pathEnd(
-                    () ->
-                        concat(
-                            get(() -> respond(() -> list(account))),
-                            post(() -> adding(account)),
-                            delete(() -> change(() -> removeAll(account)))))));
-  }
-
-  private CompletionStage<List<AppPasswordResponse>> list(String account) {
+  private CompletionStage<List<AppPasswordResponse>> list(AccountId account) {
     return appPasswords
-        .list(AddressValidator.account(account))
+        .list(account)
         .thenApply(all -> all.stream().map(AppPasswordResponse::of).toList());
   }
 
-  private Route adding(String account) {
-    return entity(
-        Unmarshaller.entityToString(),
-        json -> respond(() -> add(account, AdminJson.read(json, AppPasswordBody.class))));
-  }
-
-  private CompletionStage<NewAppPassword> add(String account, AppPasswordBody body) {
+  private CompletionStage<NewAppPassword> add(AccountId account, AppPasswordBody body) {
     return appPasswords
-        .add(AddressValidator.account(account), body.required(), body.protocols())
+        .add(account, body.required(), body.protocols())
         .thenApply(NewAppPassword::new);
-  }
-
-  private CompletionStage<Void> remove(String account, String name) {
-    return appPasswords.remove(AddressValidator.account(account), name);
-  }
-
-  private CompletionStage<Void> removeAll(String account) {
-    return appPasswords.removeAll(AddressValidator.account(account));
-  }
-
-  private Route secondFactor(String name) {
-    return path(
-        "two-factor",
-        () ->
-            concat(
-                get(() -> respond(() -> twoFactor(AddressValidator.account(name)))),
-                delete(() -> change(() -> secondFactors.disable(AddressValidator.account(name))))));
-  }
-
-  private CompletionStage<TwoFactorResponse> twoFactor(AccountId account) {
-    return secondFactors.isEnabled(account).thenApply(TwoFactorResponse::new);
   }
 
   /**

@@ -1,123 +1,96 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Quotas;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /** Admin API routes for accounts. */
-final class AccountRoutes extends AdminDirectives {
+final class AccountRoutes {
   private final Directory directory;
 
   AccountRoutes(Directory directory) {
     this.directory = directory;
   }
 
-  Route route() {
-    return concat(
-        path("accounts", () -> get(() -> parameterOptional("domain", this::listAccounts))),
-        pathPrefix("accounts", () -> path("import", () -> post(this::importing))),
-        pathPrefix("accounts", () -> path(this::account)),
-        pathPrefix("accounts", () -> pathPrefix(this::password)),
-        pathPrefix("accounts", () -> pathPrefix(this::quota)),
-        pathPrefix("accounts", () -> pathPrefix(this::lastLogin)));
+  List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get("/v1/accounts", "listAccounts", "List accounts")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(PerDomainLister.DOMAIN)
+            .returnsList(String.class, this::list),
+        Endpoint.post(
+                "/v1/accounts/import", "importAccounts", "Add accounts from up to 100 lines of CSV")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(
+                Parameter.number("first-line", "The number of the first line in its file"),
+                Parameter.flag("make-domains", "Add missing domains; for operators only"))
+            .textBody("text/csv")
+            .returns(AccountImporter.Result.class, this::importAccounts),
+        Endpoint.put("/v1/accounts/{address}", "addAccount", "Add an account")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(PasswordBody.class)
+            .returnsNothing(
+                request ->
+                    directory.addAccount(
+                        new AccountId(request.address().toString()), password(request))),
+        Endpoint.delete(
+                "/v1/accounts/{account}", "removeAccount", "Remove an account with all its mail")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> directory.removeAccount(request.account())),
+        Endpoint.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(PasswordBody.class)
+            .returnsNothing(request -> directory.setPassword(request.account(), password(request))),
+        Endpoint.get(
+                "/v1/accounts/{account}/quota",
+                "getQuota",
+                "Show an account's quota in bytes; a limit of 0 is unlimited")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                QuotaResponse.class,
+                request -> directory.quota(request.account()).thenApply(QuotaResponse::of)),
+        Endpoint.put(
+                "/v1/accounts/{account}/quota",
+                "setQuota",
+                "Set an account's quota in bytes: 0 for unlimited, none for the default")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(QuotaBody.class, "limit")
+            .returnsNothing(
+                request ->
+                    directory.setQuota(request.account(), request.body(QuotaBody.class).octets())),
+        Endpoint.get(
+                "/v1/accounts/{account}/last-login",
+                "getLastLogin",
+                "Show the day (UTC) of an account's last login")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                LastLoginResponse.class,
+                request ->
+                    directory.lastLogin(request.account()).thenApply(LastLoginResponse::of)));
   }
 
-  private Route listAccounts(Optional<String> domain) {
-    return respond(
-        () ->
-            new PerDomainLister(directory)
-                .list(domain, directory::accounts)
-                .thenApply(all -> all.stream().map(AccountId::address).toList()));
+  private CompletionStage<List<String>> list(AdminRequest request) {
+    return new PerDomainLister(directory)
+        .list(request, directory::accounts)
+        .thenApply(all -> all.stream().map(AccountId::address).toList());
   }
 
-  private Route account(String name) {
-    return concat(
-        put(() -> body(PasswordBody.class, body -> add(name, body))),
-        delete(() -> change(() -> directory.removeAccount(AddressValidator.account(name)))));
+  private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {
+    boolean makesDomains = request.flag("make-domains");
+    if (makesDomains) {
+      request.requireOperator("add domains");
+    }
+    return new AccountImporter(directory, makesDomains, request::requireDomain)
+        .run(request.text(), request.number("first-line").orElse(1L), request.materializer());
   }
 
-  private CompletionStage<Void> add(String name, PasswordBody body) {
-    return directory.addAccount(AddressValidator.account(name), body.required());
-  }
-
-  private Route password(String name) {
-    return path(
-        "password", () -> put(() -> body(PasswordBody.class, body -> setPassword(name, body))));
-  }
-
-  private CompletionStage<Void> setPassword(String name, PasswordBody body) {
-    return directory.setPassword(AddressValidator.account(name), body.required());
-  }
-
-  private Route quota(String name) {
-    return path(
-        "quota",
-        () ->
-            concat(
-                get(() -> respond(() -> quotaOf(AddressValidator.account(name)))),
-                put(() -> body(QuotaBody.class, body -> setQuota(name, body)))));
-  }
-
-  private CompletionStage<QuotaResponse> quotaOf(AccountId account) {
-    return directory
-        .accounts(account.domain())
-        .thenCompose(
-            all -> {
-              if (!all.contains(account)) {
-                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + account);
-              }
-              return directory.quota(account);
-            })
-        .thenApply(QuotaResponse::of);
-  }
-
-  private CompletionStage<Void> setQuota(String name, QuotaBody body) {
-    return directory.setQuota(AddressValidator.account(name), body.octets());
-  }
-
-  private Route lastLogin(String name) {
-    return path(
-        "last-login",
-        () ->
-            get(
-                () ->
-                    respond(
-                        () ->
-                            directory
-                                .lastLogin(AddressValidator.account(name))
-                                .thenApply(LastLoginResponse::of))));
-  }
-
-  /** {@code first-line} numbers the lines of a file that comes in several requests. */
-  private Route importing() {
-    return parameterOptional(
-        StringUnmarshallers.LONG,
-        "first-line",
-        firstLine ->
-            parameterOptional(
-                StringUnmarshallers.BOOLEAN,
-                "make-domains",
-                makesDomains -> importing(firstLine.orElse(1L), makesDomains.orElse(false))));
-  }
-
-  private Route importing(long firstLine, boolean makesDomains) {
-    return extractMaterializer(
-        materializer ->
-            entity(
-                Unmarshaller.entityToString(),
-                csv ->
-                    respond(
-                        () ->
-                            new AccountImporter(directory, makesDomains)
-                                .run(csv, firstLine, materializer))));
+  private static String password(AdminRequest request) {
+    return request.body(PasswordBody.class).required();
   }
 
   /**

@@ -24,7 +24,7 @@ public final class AddressValidator {
   private AddressValidator() {}
 
   /** The domain as it is kept: lower-case, ASCII. */
-  static String domain(String written) {
+  public static String domain(String written) {
     String ascii = DomainName.normalize(written.strip());
     boolean isHostName =
         ascii.length() <= MAX_DOMAIN_LENGTH
@@ -41,7 +41,7 @@ public final class AddressValidator {
   }
 
   /** An address that may be an account's or an alias's. */
-  static MailAddress address(String written) {
+  public static MailAddress address(String written) {
     String trimmed = written.strip();
     int at = trimmed.lastIndexOf('@');
     if (at < 1 || at == trimmed.length() - 1) {
@@ -66,7 +66,7 @@ public final class AddressValidator {
   }
 
   /** A password that people can type and protocols can carry. */
-  static String password(String written) {
+  public static String password(String written) {
     if (written.isEmpty()) {
       throw new IllegalArgumentException("the password is empty");
     }

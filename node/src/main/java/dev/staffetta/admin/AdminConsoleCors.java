@@ -20,7 +20,8 @@ final class AdminConsoleCors extends AllDirectives {
   private static final HttpResponse PREFLIGHT =
       HttpResponse.create()
           .withStatus(StatusCodes.NO_CONTENT)
-          .addHeader(RawHeader.create("Access-Control-Allow-Methods", "GET, POST, PUT, DELETE"))
+          .addHeader(
+              RawHeader.create("Access-Control-Allow-Methods", "GET, POST, PUT, PATCH, DELETE"))
           .addHeader(
               RawHeader.create("Access-Control-Allow-Headers", "Authorization, Content-Type"))
           .addHeader(RawHeader.create("Access-Control-Max-Age", "600"));

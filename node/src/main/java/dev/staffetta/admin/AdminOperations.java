@@ -10,6 +10,9 @@ import java.util.concurrent.CompletionStage;
 
 /** The operations that the admin API needs from the node it runs in. */
 public interface AdminOperations {
+  /** The services that are bound once the node has joined its cluster. */
+  AdminServices services();
+
   /** How the cluster stands. */
   CompletionStage<ClusterStatus> status();
 

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
@@ -72,18 +73,17 @@ public final class AdminServer {
                 "pekko.http.server.max-connections", settings.maxConnections(),
                 "pekko.http.server.idle-timeout", settings.idleTimeout().toMillis() + "ms",
                 "pekko.http.server.parsing.max-content-length", settings.maxRequestSizeInBytes()));
+    RouteTable table =
+        AdminRoutes.table(
+            directory,
+            queues,
+            operations,
+            () -> CompletableFuture.supplyAsync(metrics.text(), blocking(system)));
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
         Directives.concat(
                 page.route(),
                 new AdminConsoleCors(page.neighbours())
-                    .around(
-                        new AdminRoutes(
-                                directory,
-                                queues,
-                                operations,
-                                token,
-                                new MetricsRoute(metrics, token, blocking(system)))
-                            .route()))
+                    .around(new AdminDispatcher(table, directory, token, metrics.token()).route()))
             .handler(system);
     ServerSettings http = ServerSettings.create(limits.withFallback(system.settings().config()));
     IntFunction<CompletionStage<ServerBinding>> bind =

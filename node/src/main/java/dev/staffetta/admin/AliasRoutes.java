@@ -6,15 +6,12 @@ import dev.staffetta.ports.Directory;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /**
  * Admin API routes for aliases, account forwarding and postmasters. PUT replaces the targets; POST
  * adds to them.
  */
-final class AliasRoutes extends AdminDirectives {
+final class AliasRoutes {
   private final Directory directory;
   private final PerDomainLister domains;
   private final PostmasterLookup postmasters;
@@ -25,71 +22,84 @@ final class AliasRoutes extends AdminDirectives {
     this.postmasters = new PostmasterLookup(directory);
   }
 
-  Route route() {
-    return concat(
-        path("aliases", () -> get(() -> parameterOptional("domain", this::listAliases))),
-        pathPrefix("aliases", () -> path(this::alias)),
-        path("forwards", () -> get(() -> parameterOptional("domain", this::listForwards))),
-        pathPrefix("forwards", () -> path(this::forward)),
-        path("postmasters", () -> get(() -> respond(postmasters::list))),
-        pathPrefix("postmasters", () -> path(name -> get(() -> respond(() -> postmaster(name))))));
+  List<Endpoint> endpoints() {
+    String alias = "/v1/aliases/{address}";
+    String forward = "/v1/forwards/{account}";
+    return List.of(
+        Endpoint.get("/v1/aliases", "listAliases", "List aliases")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(PerDomainLister.DOMAIN)
+            .returnsList(AliasBody.class, this::listAliases),
+        Endpoint.put(alias, "setAlias", "Create an alias, or replace its targets")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets")
+            .returnsNothing(request -> directory.addAlias(request.address(), targets(request))),
+        Endpoint.post(alias, "extendAlias", "Add targets to an alias")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets")
+            .returns(
+                AliasBody.class,
+                request ->
+                    directory
+                        .extendAlias(request.address(), targets(request))
+                        .thenApply(AliasBody::of)),
+        Endpoint.delete(alias, "removeAlias", "Remove an alias")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> directory.removeAlias(request.address())),
+        Endpoint.get("/v1/forwards", "listForwards", "List the accounts whose mail is forwarded")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(PerDomainLister.DOMAIN)
+            .returnsList(ForwardBody.class, this::listForwards),
+        Endpoint.put(forward, "setForward", "Forward an account's mail, replacing any targets")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets", "keep")
+            .returnsNothing(request -> directory.forward(forward(request))),
+        Endpoint.post(forward, "extendForward", "Add targets to an account's forwarding")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(TargetsBody.class, "targets", "keep")
+            .returns(
+                ForwardBody.class,
+                request -> directory.extendForward(forward(request)).thenApply(ForwardBody::of)),
+        Endpoint.delete(forward, "removeForward", "Stop forwarding an account's mail")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> directory.removeForward(request.account())),
+        Endpoint.get(
+                "/v1/postmasters",
+                "listPostmasters",
+                "List the postmaster recipients of the first 20 domains")
+            .returns(PostmasterLookup.PostmasterList.class, request -> postmasters.list()),
+        Endpoint.get(
+                "/v1/postmasters/{domain}",
+                "getPostmaster",
+                "Show a domain's postmaster recipients")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                PostmasterLookup.PostmasterBody.class,
+                request ->
+                    directory
+                        .postmaster(request.domain())
+                        .thenApply(PostmasterLookup.PostmasterBody::of)));
   }
 
-  private Route listAliases(Optional<String> domain) {
-    return respond(
-        () ->
-            domains
-                .list(domain, directory::aliases)
-                .thenApply(all -> all.stream().map(AliasBody::of).toList()));
+  private CompletionStage<List<AliasBody>> listAliases(AdminRequest request) {
+    return domains
+        .list(request, directory::aliases)
+        .thenApply(all -> all.stream().map(AliasBody::of).toList());
   }
 
-  private Route alias(String name) {
-    return concat(
-        put(() -> body(TargetsBody.class, body -> lead(name, body))),
-        post(() -> asked(TargetsBody.class, body -> leadToo(name, body))),
-        delete(() -> change(() -> directory.removeAlias(AddressValidator.address(name)))));
+  private CompletionStage<List<ForwardBody>> listForwards(AdminRequest request) {
+    return domains
+        .list(request, directory::forwards)
+        .thenApply(all -> all.stream().map(ForwardBody::of).toList());
   }
 
-  private CompletionStage<Void> lead(String name, TargetsBody body) {
-    return directory.addAlias(AddressValidator.address(name), body.required());
+  private static List<MailAddress> targets(AdminRequest request) {
+    return request.body(TargetsBody.class).required();
   }
 
-  private CompletionStage<AliasBody> leadToo(String name, TargetsBody body) {
-    return directory
-        .extendAlias(AddressValidator.address(name), body.required())
-        .thenApply(AliasBody::of);
-  }
-
-  private Route listForwards(Optional<String> domain) {
-    return respond(
-        () ->
-            domains
-                .list(domain, directory::forwards)
-                .thenApply(all -> all.stream().map(ForwardBody::of).toList()));
-  }
-
-  private Route forward(String name) {
-    return concat(
-        put(() -> body(TargetsBody.class, body -> directory.forward(body.forward(name)))),
-        post(
-            () ->
-                asked(
-                    TargetsBody.class,
-                    body ->
-                        directory.extendForward(body.forward(name)).thenApply(ForwardBody::of))),
-        delete(() -> change(() -> directory.removeForward(AddressValidator.account(name)))));
-  }
-
-  private CompletionStage<PostmasterLookup.PostmasterBody> postmaster(String domain) {
-    return directory
-        .postmaster(AddressValidator.domain(domain))
-        .thenApply(PostmasterLookup.PostmasterBody::of);
-  }
-
-  private <B, T> Route asked(Class<B> type, Function<B, CompletionStage<T>> change) {
-    return entity(
-        Unmarshaller.entityToString(),
-        json -> respond(() -> change.apply(AdminJson.read(json, type))));
+  private static Aliases.Forward forward(AdminRequest request) {
+    TargetsBody body = request.body(TargetsBody.class);
+    return new Aliases.Forward(request.account(), body.required(), body.keep().orElse(false));
   }
 
   /**
@@ -104,10 +114,6 @@ final class AliasRoutes extends AdminDirectives {
         throw new IllegalArgumentException("'targets' names no address");
       }
       return named.stream().map(ForwardTargetParser::address).toList();
-    }
-
-    Aliases.Forward forward(String account) {
-      return new Aliases.Forward(AddressValidator.account(account), required(), keep.orElse(false));
     }
   }
 

@@ -3,17 +3,17 @@ package dev.staffetta.admin;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimKeys;
+import dev.staffetta.zone.DomainCheckReport;
 import dev.staffetta.zone.DomainDnsAdvisor;
+import dev.staffetta.zone.DomainZone;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /** Admin API routes for domains and their DKIM keys. */
-final class DomainRoutes extends AdminDirectives {
+final class DomainRoutes {
   private final Directory directory;
   private final Supplier<DomainDnsAdvisor> advice;
 
@@ -22,78 +22,59 @@ final class DomainRoutes extends AdminDirectives {
     this.advice = advice;
   }
 
-  Route route() {
-    return concat(
-        path("domains", () -> get(() -> respond(directory::domains))),
-        pathPrefix("domains", () -> path(this::domain)),
-        pathPrefix("domains", () -> pathPrefix(this::dkim)),
-        pathPrefix("domains", () -> pathPrefix(this::advice)));
-  }
-
-  private Route advice(String domain) {
-    return concat(
-        path(
-            "records",
-            () -> get(() -> respond(() -> advice.get().records(AddressValidator.domain(domain))))),
-        path(
-            "check",
-            () -> get(() -> respond(() -> advice.get().check(AddressValidator.domain(domain))))));
-  }
-
-  private Route domain(String name) {
-    return concat(
-        put(() -> change(() -> directory.addDomain(AddressValidator.domain(name)))),
-        delete(() -> change(() -> directory.removeDomain(AddressValidator.domain(name)))));
-  }
-
-  private Route dkim(String domain) {
-    Supplier<Route> keys =
-        () ->
-            concat(
-                pathEnd(() -> get(() -> respond(() -> dkimKeys(domain)))),
-                pathEnd(
-                    () ->
-                        post(
-                            () ->
-                                entity(
-                                    Unmarshaller.entityToString(),
-                                    json ->
-                                        respond(
-                                            () ->
-                                                addDkimKey(
-                                                    domain,
-                                                    AdminJson.read(json, DkimBody.class)))))),
-                path(
-                    selector ->
-                        delete(
-                            () ->
-                                change(
-                                    () ->
-                                        directory.removeDkimKey(
-                                            AddressValidator.domain(domain), selector)))),
-                pathPrefix(
-                    selector ->
-                        path(
-                            "activate",
-                            () ->
-                                post(
-                                    () ->
-                                        change(
-                                            () ->
-                                                directory.activateDkimKey(
-                                                    AddressValidator.domain(domain), selector))))));
-    return pathPrefix("dkim", keys);
+  List<Endpoint> endpoints() {
+    String domain = "/v1/domains/{domain}";
+    return List.of(
+        Endpoint.get("/v1/domains", "listDomains", "List the caller's domains")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returnsList(
+                String.class, request -> new PerDomainLister(directory).domains(request.caller())),
+        Endpoint.put(domain, "addDomain", "Add a domain")
+            .returnsNothing(request -> directory.addDomain(request.domain())),
+        Endpoint.delete(domain, "removeDomain", "Remove a domain that has no accounts")
+            .returnsNothing(request -> directory.removeDomain(request.domain())),
+        Endpoint.get(
+                domain + "/records",
+                "getDnsRecords",
+                "Show the DNS records that a domain should have")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(DomainZone.class, request -> advice.get().records(request.domain())),
+        Endpoint.get(
+                domain + "/check", "checkDns", "Check a domain's DNS records; takes some seconds")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(DomainCheckReport.class, request -> advice.get().check(request.domain())),
+        Endpoint.get(
+                domain + "/dkim",
+                "listDkimKeys",
+                "List a domain's DKIM keys with their DNS records")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsList(DkimKeyBody.class, request -> dkimKeys(request.domain())),
+        Endpoint.post(domain + "/dkim", "addDkimKey", "Create a DKIM key: rsa (default) or ed25519")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(DkimBody.class, "selector", "algorithm")
+            .returns(
+                DkimKeyBody.class,
+                request -> addDkimKey(request.domain(), request.body(DkimBody.class))),
+        Endpoint.delete(domain + "/dkim/{selector}", "removeDkimKey", "Remove a DKIM key")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(
+                request -> directory.removeDkimKey(request.domain(), request.path("selector"))),
+        Endpoint.post(
+                domain + "/dkim/{selector}/activate", "activateDkimKey", "Sign with a DKIM key")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(
+                request -> directory.activateDkimKey(request.domain(), request.path("selector"))));
   }
 
   private CompletionStage<List<DkimKeyBody>> dkimKeys(String domain) {
     return directory
-        .dkimKeys(AddressValidator.domain(domain))
+        .dkimKeys(domain)
         .thenApply(keys -> keys.stream().map(DkimKeyBody::of).toList());
   }
 
   private CompletionStage<DkimKeyBody> addDkimKey(String domain, DkimBody body) {
     return directory
-        .addDkimKey(AddressValidator.domain(domain), body.selector(), body.required())
+        .addDkimKey(domain, body.selector(), body.required())
         .thenApply(DkimKeyBody::of);
   }
 

@@ -3,45 +3,43 @@ package dev.staffetta.admin;
 import dev.staffetta.dmarc.report.DmarcReportRow;
 import dev.staffetta.incoming.learning.SpamVerdictExplainer;
 import dev.staffetta.incoming.reports.ReceivedDmarcReport;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.server.Route;
 
 /** Admin API routes for inbound mail. */
-final class InboundMailRoutes extends AdminDirectives {
+final class InboundMailRoutes {
   private final InboundMailQueries incoming;
 
   InboundMailRoutes(InboundMailQueries incoming) {
     this.incoming = incoming;
   }
 
-  Route route() {
-    return concat(
-        pathPrefix(
-            "accounts",
-            () ->
-                pathPrefix(
-                    account ->
-                        path(
-                            "junk",
-                            () ->
-                                get(
-                                    () ->
-                                        parameter(
-                                            "message-id",
-                                            id -> respond(() -> explain(account, id))))))),
-        pathPrefix(
-            "domains",
-            () ->
-                pathPrefix(
-                    domain -> path("reports", () -> get(() -> respond(() -> reports(domain)))))));
+  List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get(
+                "/v1/accounts/{account}/junk",
+                "explainSpamVerdict",
+                "Explain a message's spam verdict")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .sensitive()
+            .query(Parameter.text("message-id", "The message's Message-ID").required())
+            .returns(
+                SpamVerdictExplainer.VerdictExplanation.class,
+                request -> explain(request.account(), request.query("message-id").orElseThrow())),
+        Endpoint.get(
+                "/v1/domains/{domain}/reports",
+                "listDmarcReports",
+                "List received DMARC reports, newest first")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsList(ReportBody.class, request -> reports(request.domain())));
   }
 
   private CompletionStage<SpamVerdictExplainer.VerdictExplanation> explain(
-      String account, String messageId) {
+      AccountId account, String messageId) {
     return incoming
-        .explain(AddressValidator.account(account), messageId)
+        .explain(account, messageId)
         .thenApply(
             found ->
                 found.orElseThrow(
@@ -55,9 +53,7 @@ final class InboundMailRoutes extends AdminDirectives {
   }
 
   private CompletionStage<List<ReportBody>> reports(String domain) {
-    return incoming
-        .reports(AddressValidator.domain(domain))
-        .thenApply(all -> all.stream().map(ReportBody::of).toList());
+    return incoming.reports(domain).thenApply(all -> all.stream().map(ReportBody::of).toList());
   }
 
   /**

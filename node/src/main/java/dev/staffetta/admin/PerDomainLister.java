@@ -10,19 +10,31 @@ import java.util.stream.Stream;
 
 /** Lists the items of one domain, or of all domains one after another. */
 final class PerDomainLister {
+  static final Parameter DOMAIN =
+      Parameter.text("domain", "Only this domain; by default all of the caller's");
+
   private final Directory directory;
 
   PerDomainLister(Directory directory) {
     this.directory = directory;
   }
 
-  /** One domain's, or all domains' in turn. */
+  /** The items of the domain that a request names, or of all the caller's domains in turn. */
   <T> CompletionStage<List<T>> list(
-      Optional<String> domain, Function<String, CompletionStage<List<T>>> list) {
+      AdminRequest request, Function<String, CompletionStage<List<T>>> list) {
+    Optional<String> domain = request.queryDomain();
     if (domain.isPresent()) {
-      return list.apply(AddressValidator.domain(domain.get()));
+      request.requireDomain(domain.get());
+      return list.apply(domain.get());
     }
-    return directory.domains().thenCompose(names -> inTurn(names, list));
+    return domains(request.caller()).thenCompose(names -> inTurn(names, list));
+  }
+
+  /** The domains that a caller administers. */
+  CompletionStage<List<String>> domains(Caller caller) {
+    return caller.isOperator()
+        ? directory.domains()
+        : CompletableFuture.completedStage(caller.domains());
   }
 
   private static <T> CompletionStage<List<T>> inTurn(

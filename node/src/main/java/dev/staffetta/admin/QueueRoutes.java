@@ -5,14 +5,13 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.QueueAdmin.Change;
 import dev.staffetta.ports.QueueAdmin.Selection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 
 /** Admin API routes for the outbound queue. */
-final class QueueRoutes extends AdminDirectives {
+final class QueueRoutes {
   private static final int PAGE_SIZE = 100;
 
   private final QueueAdmin queues;
@@ -21,59 +20,65 @@ final class QueueRoutes extends AdminDirectives {
     this.queues = queues;
   }
 
-  Route route() {
-    return concat(
-        path("queue", () -> get(this::list)),
-        pathPrefix("queue", () -> pathPrefix(this::ofQueue)),
-        path("trace", () -> get(() -> parameter("message", this::trace))));
+  List<Endpoint> endpoints() {
+    Parameter destination = Parameter.text("domain", "Only messages for this destination");
+    Parameter after = Parameter.text("after", "The 'next' of the previous response");
+    return List.of(
+        Endpoint.get("/v1/queue", "listQueue", "List queued outbound messages")
+            .query(destination, after, Parameter.number("limit", "100 by default, at most 500"))
+            .returns(QueueMessage.Page.class, this::list),
+        Endpoint.get(
+                "/v1/queue/{name}",
+                "getQueuedMessage",
+                "Show a message by its queue ID, even after it has left the queue")
+            .returns(
+                QueueMessage.class,
+                request -> queues.show(id(request.path("name"))).thenApply(QueueMessage::of)),
+        Endpoint.post(
+                "/v1/queue/{name}",
+                "changeQueue",
+                "Change a batch of messages; the name is retry, hold, release, cancel or bounce")
+            .query(destination, Parameter.text("submitter", "Only this account's messages"), after)
+            .returns(
+                QueueAdmin.Changed.class,
+                request ->
+                    changeMany(
+                        change(request.path("name")),
+                        request.query("domain"),
+                        request.query("submitter"),
+                        request.query("after"))),
+        Endpoint.post(
+                "/v1/queue/{name}/{change}",
+                "changeQueuedMessage",
+                "Change a message by its queue ID: retry, hold, release, cancel or bounce")
+            .returns(
+                QueueAdmin.Changed.class,
+                request -> changeOne(request.path("name"), request.path("change"))),
+        Endpoint.get(
+                "/v1/trace", "traceOutbound", "Show the delivery history of an outbound message")
+            .query(
+                Parameter.text(
+                        "message", "A Message-ID, the id returned to the sender, or a queue ID")
+                    .required())
+            .returns(
+                QueueMessage.Page.class,
+                request ->
+                    queues
+                        .trace(request.query("message").orElseThrow())
+                        .thenApply(QueueMessage.Page::of)));
   }
 
-  private Route list() {
-    return parameterOptional(
-        "domain",
-        domain ->
-            parameterOptional(
-                "after",
-                after ->
-                    parameterOptional(
-                        StringUnmarshallers.INTEGER,
-                        "limit",
-                        limit -> respond(() -> list(domain, after, limit.orElse(PAGE_SIZE))))));
-  }
-
-  private CompletionStage<QueueMessage.Page> list(
-      Optional<String> domain, Optional<String> after, int limit) {
+  private CompletionStage<QueueMessage.Page> list(AdminRequest request) {
     return queues
-        .list(domain.map(QueueRoutes::destination), after, limit)
+        .list(
+            request.query("domain").map(QueueRoutes::destination),
+            request.query("after"),
+            request.integer("limit").orElse(PAGE_SIZE))
         .thenApply(QueueMessage.Page::of);
-  }
-
-  /** {@code name} is a message's id, or a change that is made to many. */
-  private Route ofQueue(String name) {
-    return concat(
-        pathEnd(
-            () ->
-                concat(
-                    get(() -> respond(() -> queues.show(id(name)).thenApply(QueueMessage::of))),
-                    post(() -> changeMany(name)))),
-        path(change -> post(() -> respond(() -> changeOne(name, change)))));
   }
 
   private CompletionStage<QueueAdmin.Changed> changeOne(String id, String change) {
     return queues.change(change(change), new Selection.Single(id(id)), Optional.empty());
-  }
-
-  private Route changeMany(String change) {
-    return parameterOptional(
-        "domain",
-        domain ->
-            parameterOptional(
-                "submitter",
-                submitter ->
-                    parameterOptional(
-                        "after",
-                        after ->
-                            respond(() -> changeMany(change(change), domain, submitter, after)))));
   }
 
   private CompletionStage<QueueAdmin.Changed> changeMany(
@@ -93,10 +98,6 @@ final class QueueRoutes extends AdminDirectives {
           "'domain' is missing, or 'submitter'; only retry is for all messages");
     }
     return queues.flush(after);
-  }
-
-  private Route trace(String message) {
-    return respond(() -> queues.trace(message).thenApply(QueueMessage.Page::of));
   }
 
   private static Change change(String word) {

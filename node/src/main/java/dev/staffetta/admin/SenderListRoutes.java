@@ -3,49 +3,53 @@ package dev.staffetta.admin;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SenderLists;
-import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.SenderListStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.server.Route;
 
 /** Admin API routes for accounts' allow and block lists. */
-final class SenderListRoutes extends AdminDirectives {
-  private final Directory directory;
+final class SenderListRoutes {
   private final SenderListStore store;
 
-  SenderListRoutes(Directory directory, SenderListStore store) {
-    this.directory = directory;
+  SenderListRoutes(SenderListStore store) {
     this.store = store;
   }
 
-  Route route() {
-    return pathPrefix(
-        "accounts", () -> pathPrefix(account -> pathPrefix("senders", () -> senders(account))));
+  List<Endpoint> endpoints() {
+    String senders = "/v1/accounts/{account}/senders";
+    return List.of(
+        Endpoint.get(senders, "getSenderLists", "Show an account's allow and block lists")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(Lists.class, request -> show(request.account())),
+        Endpoint.put(
+                senders + "/{sender}",
+                "listSender",
+                "Put an address or domain on the list 'allowed' or 'blocked'")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(ListBody.class, "list")
+            .returnsNothing(
+                request ->
+                    set(
+                        request.account(),
+                        request.path("sender"),
+                        request.body(ListBody.class).listing())),
+        Endpoint.delete(
+                senders + "/{sender}",
+                "unlistSender",
+                "Remove an address or domain from both lists")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(
+                request ->
+                    set(request.account(), request.path("sender"), SenderLists.Listing.UNLISTED)));
   }
 
-  private Route senders(String account) {
-    return concat(
-        pathEnd(() -> get(() -> respond(() -> show(account)))),
-        path(
-            entry ->
-                concat(
-                    put(() -> body(ListBody.class, body -> set(account, entry, body.listing()))),
-                    delete(
-                        () -> change(() -> set(account, entry, SenderLists.Listing.UNLISTED))))));
+  private CompletionStage<Lists> show(AccountId account) {
+    return store.lists(account).thenApply(lists -> new Lists(lists.allowed(), lists.blocked()));
   }
 
-  private CompletionStage<Lists> show(String account) {
-    return existing(account)
-        .thenCompose(store::lists)
-        .thenApply(lists -> new Lists(lists.allowed(), lists.blocked()));
-  }
-
-  private CompletionStage<Void> set(String account, String entry, SenderLists.Listing listing) {
-    return existing(account)
-        .thenCompose(id -> store.change(id, lists -> with(lists, entry, listing)))
-        .thenAccept(lists -> {});
+  private CompletionStage<Void> set(AccountId account, String entry, SenderLists.Listing listing) {
+    return store.change(account, lists -> with(lists, entry, listing)).thenAccept(lists -> {});
   }
 
   private static SenderLists with(SenderLists lists, String entry, SenderLists.Listing listing) {
@@ -54,12 +58,6 @@ final class SenderListRoutes extends AdminDirectives {
       throw new Refusal(Refusal.Code.NONEXISTENT, "'" + entry + "' is on neither list");
     }
     return changed;
-  }
-
-  /** The store does not know which accounts exist; the quota lookup fails for one that does not. */
-  private CompletionStage<AccountId> existing(String written) {
-    AccountId account = AddressValidator.account(written);
-    return directory.quota(account).thenApply(quota -> account);
   }
 
   /** The request body that names the list for an entry. */

@@ -4,69 +4,67 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SieveScript;
 import dev.staffetta.model.SieveScripts;
-import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.SieveScriptStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.http.javadsl.server.Route;
 
 /** Admin API routes for accounts' Sieve scripts. */
-final class SieveScriptRoutes extends AdminDirectives {
-  private final Directory directory;
+final class SieveScriptRoutes {
   private final SieveScriptStore scripts;
 
-  SieveScriptRoutes(Directory directory, SieveScriptStore scripts) {
-    this.directory = directory;
+  SieveScriptRoutes(SieveScriptStore scripts) {
     this.scripts = scripts;
   }
 
-  Route route() {
-    return pathPrefix(
-        "accounts",
-        () ->
-            pathPrefix(
-                account ->
-                    concat(
-                        pathPrefix("rules", () -> rules(account)),
-                        path("active-rules", () -> active(account)))));
+  List<Endpoint> endpoints() {
+    String script = "/v1/accounts/{account}/rules/{name}";
+    String active = "/v1/accounts/{account}/active-rules";
+    return List.of(
+        Endpoint.get(
+                "/v1/accounts/{account}/rules", "listScripts", "List an account's Sieve scripts")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsList(ScriptSummary.class, request -> list(request.account())),
+        Endpoint.get(script, "getScript", "Show a Sieve script")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(ScriptDetails.class, request -> show(request.account(), request.path("name"))),
+        Endpoint.put(script, "putScript", "Create or replace a Sieve script")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(ScriptBody.class)
+            .returnsNothing(this::put),
+        Endpoint.delete(script, "removeScript", "Remove a Sieve script")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(
+                request -> change(request.account(), all -> all.delete(request.path("name")))),
+        Endpoint.put(active, "activateScript", "Activate a Sieve script")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(ActiveBody.class, "name")
+            .returnsNothing(this::activate),
+        Endpoint.delete(active, "deactivateScript", "Deactivate the active Sieve script")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(request -> change(request.account(), SieveScripts::deactivate)));
   }
 
-  private Route rules(String account) {
-    return concat(
-        pathEnd(() -> get(() -> respond(() -> list(account)))),
-        path(
-            name ->
-                concat(
-                    get(() -> respond(() -> show(account, name))),
-                    put(
-                        () ->
-                            body(
-                                ScriptBody.class,
-                                body -> change(account, all -> all.put(name, body.required())))),
-                    delete(() -> change(() -> change(account, all -> all.delete(name)))))));
+  private CompletionStage<Void> put(AdminRequest request) {
+    String text = request.body(ScriptBody.class).required();
+    return change(request.account(), all -> all.put(request.path("name"), text));
   }
 
-  private Route active(String account) {
-    return concat(
-        put(
-            () ->
-                body(
-                    ActiveBody.class,
-                    body -> change(account, all -> all.activate(body.required())))),
-        delete(() -> change(() -> change(account, SieveScripts::deactivate))));
+  private CompletionStage<Void> activate(AdminRequest request) {
+    String name = request.body(ActiveBody.class).required();
+    return change(request.account(), all -> all.activate(name));
   }
 
-  private CompletionStage<List<ScriptSummary>> list(String account) {
-    return existing(account)
-        .thenCompose(scripts::all)
+  private CompletionStage<List<ScriptSummary>> list(AccountId account) {
+    return scripts
+        .all(account)
         .thenApply(all -> all.all().stream().map(ScriptSummary::of).toList());
   }
 
-  private CompletionStage<ScriptDetails> show(String account, String name) {
-    return existing(account)
-        .thenCompose(scripts::all)
+  private CompletionStage<ScriptDetails> show(AccountId account, String name) {
+    return scripts
+        .all(account)
         .thenApply(
             all ->
                 all.find(name)
@@ -80,16 +78,8 @@ final class SieveScriptRoutes extends AdminDirectives {
                                 account + " has no script '" + name + "'")));
   }
 
-  private CompletionStage<Void> change(String account, UnaryOperator<SieveScripts> change) {
-    return existing(account)
-        .thenCompose(there -> scripts.change(there, change))
-        .thenAccept(all -> {});
-  }
-
-  /** Rules are kept beside an account, without asking it; that it is there its quota tells. */
-  private CompletionStage<AccountId> existing(String written) {
-    AccountId account = AddressValidator.account(written);
-    return directory.quota(account).thenApply(quota -> account);
+  private CompletionStage<Void> change(AccountId account, UnaryOperator<SieveScripts> change) {
+    return scripts.change(account, change).thenAccept(all -> {});
   }
 
   /** A request's body that keeps a script. */

@@ -1,6 +1,7 @@
 package dev.staffetta.node;
 
 import dev.staffetta.admin.AdminOperations;
+import dev.staffetta.admin.AdminServices;
 import dev.staffetta.admin.ClusterStatus;
 import dev.staffetta.admin.ClusterStatus.DestinationStatus;
 import dev.staffetta.admin.ClusterStatus.ListenerStatus;
@@ -57,6 +58,7 @@ final class NodeAdminOperations implements AdminOperations {
   private final ServerCertificateProvider certificates;
   private final Optional<PeerCertificateProvider> peerCertificates;
   private final QueueAdmin queues;
+  private final AdminServices services = new AdminServices();
   private final LateBoundPort<DomainDnsAdvisor> advice =
       new LateBoundPort<>(DomainDnsAdvisor.class);
   private final LateBoundPort<AppPasswords> appPasswords = new LateBoundPort<>(AppPasswords.class);
@@ -120,6 +122,11 @@ final class NodeAdminOperations implements AdminOperations {
       Supplier<List<Listeners.Status>> listeners) {
     advice.bind(desk.domains());
     parts = Optional.of(new StartedComponents(store, nodes, desk.newNodes(), listeners));
+  }
+
+  @Override
+  public AdminServices services() {
+    return services;
   }
 
   @Override

@@ -41,6 +41,7 @@ class AdminServerTest {
   private final MemoryMailSystem mail = new MemoryMailSystem();
   private final MemorySieveScriptStore scripts = new MemorySieveScriptStore();
   private final StubQueueAdmin queues = new StubQueueAdmin();
+  private final AdminServices services = new AdminServices();
   private volatile boolean isReady = true;
   private ActorTestKit kit;
   private AdminToken token;
@@ -86,6 +87,11 @@ class AdminServerTest {
 
   private final class FixedOperations implements AdminOperations {
     private final SenderListStore senderLists = new MemorySenderListStore();
+
+    @Override
+    public AdminServices services() {
+      return services;
+    }
 
     @Override
     public AppPasswords appPasswords() {

@@ -3,6 +3,7 @@ package dev.staffetta.cli;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.admin.AdminOperations;
 import dev.staffetta.admin.AdminServer;
+import dev.staffetta.admin.AdminServices;
 import dev.staffetta.admin.AdminToken;
 import dev.staffetta.admin.ClusterStatus;
 import dev.staffetta.admin.ClusterStatus.BalanceStatus;
@@ -65,6 +66,9 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
   final StubQueueAdmin queues = new StubQueueAdmin();
   String partitionState = "ready";
   public boolean takesMail = true;
+
+  /** A test binds the services that its routes need. */
+  public final AdminServices services = new AdminServices();
 
   private final MemoryMailSystem mail = new MemoryMailSystem();
   private final MemorySieveScriptStore scripts = new MemorySieveScriptStore();
@@ -201,6 +205,11 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
 
   private final class FixedOperations implements AdminOperations {
     private final SenderListStore senderLists = new MemorySenderListStore();
+
+    @Override
+    public AdminServices services() {
+      return services;
+    }
 
     @Override
     public AppPasswords appPasswords() {

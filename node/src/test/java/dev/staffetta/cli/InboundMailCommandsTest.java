@@ -19,6 +19,8 @@ class InboundMailCommandsTest {
 
   @Test
   void whyMailIsJunkIsToldInWords() {
+    node.runWithPassword("secret", "account", "add", "alice@example.com");
+    node.forgetOutput();
     assertThat(node.run("account", "junk", "alice@example.com", "--why", "<1@pills.example>"))
         .isZero();
     assertThat(node.out().lines())

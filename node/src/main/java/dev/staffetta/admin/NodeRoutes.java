@@ -1,0 +1,53 @@
+package dev.staffetta.admin;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Admin API routes for the cluster and its nodes. All are for operators only. */
+final class NodeRoutes {
+  private final AdminOperations operations;
+
+  NodeRoutes(AdminOperations operations) {
+    this.operations = operations;
+  }
+
+  List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get("/v1/status", "getStatus", "Show nodes, partitions, listeners and the queue")
+            .returns(ClusterStatus.class, request -> operations.status()),
+        Endpoint.post("/v1/tls-reload", "reloadTls", "Reload this node's certificate files")
+            .returns(
+                ReloadedTls.class, request -> operations.reloadTls().thenApply(ReloadedTls::new)),
+        Endpoint.post("/v1/store/verify", "verifyStore", "Start to verify the replicas")
+            .query(Parameter.number("partition", "Only this partition"))
+            .returns(
+                VerificationRounds.class,
+                request -> operations.verifyStore(request.integer("partition"))),
+        Endpoint.post("/v1/invitations", "inviteNode", "Create an invitation for setup --join")
+            .query(Parameter.text("name", "The name of the new node"))
+            .returns(NodeInvitation.class, request -> operations.inviteNode(request.query("name"))),
+        Endpoint.post("/v1/nodes/{node}/drain", "drainNode", "Move leadership off a node")
+            .returns(NodeChanged.class, request -> change(request, NodeChange.DRAIN, false)),
+        Endpoint.post("/v1/nodes/{node}/resume", "resumeNode", "Return a node to service")
+            .returns(NodeChanged.class, request -> change(request, NodeChange.RESUME, false)),
+        Endpoint.delete(
+                "/v1/nodes/{node}",
+                "removeNode",
+                "Rebuild a node's replicas elsewhere and remove it")
+            .query(Parameter.flag("force", "Even if too few replicas remain"))
+            .returns(
+                NodeChanged.class,
+                request -> change(request, NodeChange.REMOVE, request.flag("force"))));
+  }
+
+  private CompletionStage<NodeChanged> change(
+      AdminRequest request, NodeChange change, boolean force) {
+    return operations.changeNode(request.path("node"), change, force).thenApply(NodeChanged::new);
+  }
+
+  /** Names the certificate that is now in use. */
+  record ReloadedTls(String tls) {}
+
+  /** Says what is being done with a node. */
+  record NodeChanged(String message) {}
+}
