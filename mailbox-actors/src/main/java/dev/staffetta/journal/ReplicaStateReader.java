@@ -5,6 +5,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -20,7 +21,7 @@ public final class ReplicaStateReader<S> {
   private final Store store;
   private final PayloadCodec payloads;
   private final EventCodec format;
-  private final Class<S> type;
+  private final BiFunction<Object, List<Object>, S> ofSnapshot;
   private final BiFunction<S, Object, S> afterEvent;
 
   /** A state after the event with this number; 0: before the first. */
@@ -29,11 +30,30 @@ public final class ReplicaStateReader<S> {
   /** Reads for a system that has its store. */
   public ReplicaStateReader(
       ClassicActorSystemProvider system, Class<S> type, BiFunction<S, Object, S> afterEvent) {
+    this(
+        system,
+        (root, segments) ->
+            type.cast(
+                root instanceof SegmentedSnapshot.Root segmented
+                    ? segmented.withSegments(segments)
+                    : root),
+        afterEvent);
+  }
+
+  /**
+   * Reads only a part of a state.
+   *
+   * @param ofSnapshot gets that part from a snapshot's root and segments
+   */
+  public ReplicaStateReader(
+      ClassicActorSystemProvider system,
+      BiFunction<Object, List<Object>, S> ofSnapshot,
+      BiFunction<S, Object, S> afterEvent) {
     StoreExtension extension = StoreExtension.of(system);
     this.store = extension.store();
     this.payloads = new PayloadCodec(system.classicSystem());
     this.format = new EventCodec(payloads, extension.settings().contents().grace());
-    this.type = type;
+    this.ofSnapshot = ofSnapshot;
     this.afterEvent = afterEvent;
   }
 
@@ -55,7 +75,8 @@ public final class ReplicaStateReader<S> {
             passed -> store.read(partition, reader -> read(reader, persistenceId, earlier)));
   }
 
-  private VersionedState<S> read(
+  /** As {@link #since}, but only as current as the replica is. Blocks. */
+  public VersionedState<S> read(
       ReplicaReader reader, String persistenceId, VersionedState<S> earlier) {
     long highest = StoreJournal.highestSequenceNumber(reader, persistenceId);
     VersionedState<S> state =
@@ -78,10 +99,11 @@ public final class ReplicaStateReader<S> {
     if (newest == null || newest.getKey() <= state.sequenceNumber()) {
       return state;
     }
-    Object snapshot =
-        SegmentedSnapshotReader.assemble(
+    List<Object> segments =
+        SegmentedSnapshotReader.segments(
             payloads, reader, persistenceId, newest.getValue(), (segment, address) -> {});
-    return new VersionedState<>(newest.getKey(), type.cast(snapshot));
+    return new VersionedState<>(
+        newest.getKey(), ofSnapshot.apply(payloads.read(newest.getValue().getRoot()), segments));
   }
 
   /** As far as no event is missing. */

@@ -26,16 +26,26 @@ final class SegmentedSnapshotReader {
       StoredSnapshot stored,
       BiConsumer<Object, SegmentAddress> read) {
     Object root = payloads.read(stored.getRoot());
-    if (!stored.getSegmented()) {
-      return root;
-    }
+    return stored.getSegmented()
+        ? ((SegmentedSnapshot.Root) root)
+            .withSegments(segments(payloads, reader, persistenceId, stored, read))
+        : root;
+  }
+
+  /** The segments of a snapshot, in order. */
+  static List<Object> segments(
+      PayloadCodec payloads,
+      ReplicaReader reader,
+      String persistenceId,
+      StoredSnapshot stored,
+      BiConsumer<Object, SegmentAddress> read) {
     List<Object> segments = new ArrayList<>(stored.getSegmentsCount());
     for (SegmentAddress address : stored.getSegmentsList()) {
       Object segment = payloads.read(segment(reader, persistenceId, address));
       read.accept(segment, address);
       segments.add(segment);
     }
-    return ((SegmentedSnapshot.Root) root).withSegments(segments);
+    return segments;
   }
 
   private static Payload segment(

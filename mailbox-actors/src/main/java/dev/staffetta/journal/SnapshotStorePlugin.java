@@ -57,7 +57,7 @@ public final class SnapshotStorePlugin extends SnapshotStore {
     int partition = EntityPartitioner.of(store, persistenceId);
     return FutureConverters.asScala(
         store
-            .barrier(partition)
+            .barrierOncePerTerm(partition)
             .thenCompose(
                 passed -> store.read(partition, reader -> load(reader, persistenceId, criteria))));
   }

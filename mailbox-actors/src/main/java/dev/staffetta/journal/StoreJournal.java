@@ -111,13 +111,16 @@ public final class StoreJournal extends AsyncWriteJournal {
     }
   }
 
-  /** Sees every event that was acknowledged by any node, or fails. */
+  /**
+   * Sees every acknowledged event, except on a deposed leader, whose writes and queries fail
+   * (decision 0115).
+   */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
     int partition = EntityPartitioner.of(store, persistenceId);
     return FutureConverters.asScala(
         store
-            .barrier(partition)
+            .barrierOncePerTerm(partition)
             .thenCompose(
                 passed ->
                     store.read(partition, reader -> highestSequenceNumber(reader, persistenceId))));

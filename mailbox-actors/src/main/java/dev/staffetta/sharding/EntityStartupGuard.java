@@ -99,7 +99,18 @@ final class EntityStartupGuard<M extends EntityMessage> {
                                         timers,
                                         waiting)
                                     .begin())));
-    return start.narrow();
+    return Behaviors.setup(
+        context -> isReadable(partitions, partition) ? entity.get() : start.narrow());
+  }
+
+  /** The usual case: another entity has already waited for this term's barrier. */
+  private static boolean isReadable(PartitionAccess partitions, int partition) {
+    return partitions.leads(partition)
+        && partitions
+            .barrier(partition)
+            .handle((passed, failure) -> failure == null)
+            .toCompletableFuture()
+            .getNow(false);
   }
 
   private Behavior<Object> begin() {

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.util.Version;
 
@@ -34,6 +35,14 @@ public final class RollingUpgradeGate {
   /** Whether all nodes that are members now have as high a {@code pekko.cluster.app-version}. */
   public boolean isDone() {
     return isDone(cluster.selfMember().appVersion(), cluster.state().getMembers());
+  }
+
+  /**
+   * As {@link #isDone}, for background work: a node that is not up yet may not know the other
+   * members.
+   */
+  public boolean isDoneAndUp() {
+    return cluster.selfMember().status().equals(MemberStatus.up()) && isDone();
   }
 
   /** Whether there can be entities of this kind now. */

@@ -4,6 +4,7 @@ import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.api.PartitionStatus;
+import dev.staffetta.store.api.RecentRead;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StoreListener;
 import dev.staffetta.store.api.StorePeer;
@@ -12,6 +13,8 @@ import dev.staffetta.store.disk.DiskSpaceMonitor;
 import dev.staffetta.store.identity.ClusterLineage;
 import dev.staffetta.store.identity.SingleNodeRecovery;
 import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.PartitionHash;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.RequirementNotMetException;
@@ -27,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -348,6 +352,23 @@ public final class Store implements AutoCloseable {
     return partitions.get(partition).firstKeysAtLeader(prefixes);
   }
 
+  /**
+   * Reads the first pairs of a range, at the leader like {@link #getAtLeader}. A leader that runs
+   * the previous release answers none, so use it only once all nodes are upgraded.
+   *
+   * @return fewer than {@code limit} only at the end of the range; fails if they exceed {@link
+   *     WriteBatch#MAX_BYTES}
+   */
+  public CompletionStage<List<KeyValueScan.Pair>> scanAtLeader(
+      int partition, KeyRange range, int limit) {
+    return partitions.get(partition).scanAtLeader(range, limit);
+  }
+
+  /** How many barriers and reads at a leader this node has requested; each needs a quorum. */
+  public long quorumReads() {
+    return partitions.stream().mapToLong(Partition::quorumReads).sum();
+  }
+
   /** There is room on the disk for so many bytes of partitions that are to come. */
   public long availableBytes() {
     return replicas.availableBytes();
@@ -393,6 +414,37 @@ public final class Store implements AutoCloseable {
    */
   public CompletionStage<Void> barrier(int partition) {
     return partitions.get(partition).barrier();
+  }
+
+  /**
+   * A {@link #barrier} that a leader needs only once in its term, after which it applies each write
+   * before acknowledging it. A deposed leader that does not know it yet passes too, so use it only
+   * for reads that a later write fences or a later barrier confirms.
+   */
+  public CompletionStage<Void> barrierOncePerTerm(int partition) {
+    return partitions.get(partition).barrierOncePerTerm();
+  }
+
+  /**
+   * Reads this node's replica if it is known to lag by less than {@link RecentRead#MAX_AGE}. All
+   * such reads of a partition share about one barrier a second, and none waits for it.
+   *
+   * @return never fails; empty if there is no such replica or the read failed, so that the leader
+   *     must be asked
+   */
+  public <T> CompletionStage<Optional<RecentRead<T>>> readRecent(
+      int partition, Function<ReplicaReader, T> reading) {
+    OptionalLong asOf = partitions.get(partition).recentBarrier();
+    if (asOf.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return read(partition, reading)
+        .thenApply(value -> Optional.of(new RecentRead<>(value, asOf.getAsLong())))
+        .exceptionally(
+            unreadable -> {
+              log.debug("Cannot read the replica of partition {}", partition, unreadable);
+              return Optional.empty();
+            });
   }
 
   /** Reads that block the caller; for threads that may be blocked. */

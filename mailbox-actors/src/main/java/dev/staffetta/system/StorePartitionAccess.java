@@ -19,6 +19,6 @@ record StorePartitionAccess(Store store) implements PartitionAccess {
 
   @Override
   public CompletionStage<Void> barrier(int partition) {
-    return store.barrier(partition);
+    return store.barrierOncePerTerm(partition);
   }
 }

@@ -7,8 +7,6 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
@@ -32,10 +30,7 @@ final class StoreFormatUpgrade {
     RollingUpgradeGate gate = new RollingUpgradeGate(system);
     Runnable check =
         () -> {
-          // A node that is not up yet may not know the other members.
-          if (!store.usesVolumes()
-              && Cluster.get(system).selfMember().status().equals(MemberStatus.up())
-              && gate.isDone()) {
+          if (!store.usesVolumes() && gate.isDoneAndUp()) {
             upgrade(store);
           }
         };

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.proto.KeyAnswer;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.IntStream;
 import org.apache.ratis.protocol.Message;
 
 /** The requests and replies for reading the values of keys at the leader. */
@@ -34,6 +37,27 @@ public final class LeaderReadProtocol {
     KeyQuery.Builder query = KeyQuery.newBuilder();
     prefixes.forEach(prefix -> query.addPrefixes(UnsafeByteOperations.unsafeWrap(prefix)));
     return message(query.build().toByteArray());
+  }
+
+  /** Asks for the first pairs of a range. */
+  public static Message scan(KeyRange range, int limit) {
+    KeyQuery.Scan.Builder scan =
+        KeyQuery.Scan.newBuilder()
+            .setFrom(UnsafeByteOperations.unsafeWrap(range.from()))
+            .setTo(UnsafeByteOperations.unsafeWrap(range.to()))
+            .setLimit(limit);
+    return message(KeyQuery.newBuilder().setScan(scan).build().toByteArray());
+  }
+
+  /** The reply to a {@link #scan}. */
+  public static List<KeyValueScan.Pair> pairs(Message answer) {
+    List<Optional<byte[]>> values = values(answer);
+    return IntStream.range(0, values.size() / 2)
+        .mapToObj(
+            i ->
+                new KeyValueScan.Pair(
+                    values.get(2 * i).orElseThrow(), values.get(2 * i + 1).orElseThrow()))
+        .toList();
   }
 
   /** Answers from a replica, on an executor that may block; nothing asked, nothing answered. */
@@ -59,10 +83,7 @@ public final class LeaderReadProtocol {
         Optional<byte[]> found = replica.get(key.toByteArray());
         found.ifPresent(v -> value.setValue(UnsafeByteOperations.unsafeWrap(v)));
         bytes += found.map(v -> v.length).orElse(0);
-        if (bytes > MAX_ANSWER_BYTES) {
-          throw new StoreException(
-              "more than " + MAX_ANSWER_BYTES + " bytes were asked for at once");
-        }
+        requireSmall(bytes);
         answer.addValues(value);
       }
       for (ByteString prefix : query.getPrefixesList()) {
@@ -71,10 +92,36 @@ public final class LeaderReadProtocol {
             .firstKey(prefix.toByteArray())
             .ifPresent(key -> value.setValue(UnsafeByteOperations.unsafeWrap(key)));
       }
+      if (query.hasScan()) {
+        answerScan(query.getScan(), replica, answer);
+      }
     } catch (InvalidProtocolBufferException e) {
       throw new StoreException("malformed key read request", e);
     }
     return message(answer.build().toByteArray());
+  }
+
+  private static void answerScan(
+      KeyQuery.Scan query, ReplicaReader replica, KeyAnswer.Builder answer) {
+    long bytes = 0;
+    try (KeyValueScan scan =
+        replica.scan(new KeyRange(query.getFrom().toByteArray(), query.getTo().toByteArray()))) {
+      for (int n = 0; n < query.getLimit() && scan.hasNext(); n++) {
+        KeyValueScan.Pair pair = scan.next();
+        for (byte[] part : List.of(pair.key(), pair.value())) {
+          bytes += part.length;
+          requireSmall(bytes);
+          answer.addValues(
+              KeyAnswer.Value.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(part)));
+        }
+      }
+    }
+  }
+
+  private static void requireSmall(long bytes) {
+    if (bytes > MAX_ANSWER_BYTES) {
+      throw new StoreException("more than " + MAX_ANSWER_BYTES + " bytes were asked for at once");
+    }
   }
 
   public static List<Optional<byte[]>> values(Message answer) {

@@ -35,6 +35,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -95,6 +96,11 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   /** By any replica that was here. */
   private final LongAdder appliedBytes = new LongAdder();
+
+  private final LongAdder quorumReads = new LongAdder();
+
+  /** Replaced whenever the replica or its leader changes. */
+  private volatile BarrierCache barriers = newBarrierCache(false);
 
   Partition(
       int number,
@@ -171,6 +177,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
             settings,
             truncating,
             this);
+    barriers = newBarrierCache(false);
     replica = Optional.of(fresh);
     ailment = Optional.empty();
     return fresh.stateMachine();
@@ -179,6 +186,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   /** The replica is gone, or about to. Writes on their way are given up. */
   void detach(String because) {
     replica = Optional.empty();
+    barriers = newBarrierCache(false);
     writer.failPending(because);
     listener.onFollower(number, Optional.empty());
   }
@@ -237,13 +245,26 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   }
 
   public CompletionStage<List<Optional<byte[]>>> getAtLeader(List<byte[]> keys) {
-    return atLeader.ask(LeaderReadProtocol.question(keys)).thenApply(LeaderReadProtocol::values);
+    return ask(atLeader, LeaderReadProtocol.question(keys)).thenApply(LeaderReadProtocol::values);
   }
 
   public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(List<byte[]> prefixes) {
-    return atLeader
-        .ask(LeaderReadProtocol.firstKeys(prefixes))
+    return ask(atLeader, LeaderReadProtocol.firstKeys(prefixes))
         .thenApply(LeaderReadProtocol::values);
+  }
+
+  public CompletionStage<List<KeyValueScan.Pair>> scanAtLeader(KeyRange range, int limit) {
+    return ask(atLeader, LeaderReadProtocol.scan(range, limit))
+        .thenApply(LeaderReadProtocol::pairs);
+  }
+
+  private CompletionStage<Message> ask(RaftRequestSubmitter server, Message question) {
+    quorumReads.increment();
+    return server.ask(question);
+  }
+
+  public long quorumReads() {
+    return quorumReads.sum();
   }
 
   /** Has every replica verify its data; completes with the round that they will report. */
@@ -267,7 +288,20 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   public CompletionStage<Void> barrier() {
     return replica.isEmpty()
         ? CompletableFuture.failedFuture(unavailable("it has no replica here"))
-        : submitter.ask(Message.EMPTY).thenAccept(nothing -> {});
+        : ask(submitter, Message.EMPTY).thenAccept(nothing -> {});
+  }
+
+  public CompletionStage<Void> barrierOncePerTerm() {
+    return barriers.oncePerTerm();
+  }
+
+  /** See {@link BarrierCache#recent}. */
+  public OptionalLong recentBarrier() {
+    return hasRunningReplica() ? barriers.recent() : OptionalLong.empty();
+  }
+
+  private BarrierCache newBarrierCache(boolean isLeader) {
+    return new BarrierCache(this::barrier, isLeader, System::nanoTime);
   }
 
   @Override
@@ -334,6 +368,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   @Override
   public void onLeader(Replica who, long term) {
     if (isCurrent(who)) {
+      barriers = newBarrierCache(true);
       listener.onLeader(number, term);
       writing.execute(this::dropStaged);
     }
@@ -356,6 +391,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   @Override
   public void onFollower(Replica who, Optional<String> leader) {
     if (isCurrent(who)) {
+      barriers = newBarrierCache(false);
       listener.onFollower(number, leader);
     }
   }
