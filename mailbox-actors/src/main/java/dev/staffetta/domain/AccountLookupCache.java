@@ -3,6 +3,7 @@ package dev.staffetta.domain;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.store.api.RecentRead;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import java.util.function.LongSupplier;
  */
 final class AccountLookupCache {
   /** How long a domain's word holds; as long does the removal of an account take. */
-  static final Duration LEASE = Duration.ofSeconds(2);
+  static final Duration LEASE = RecentRead.MAX_AGE;
 
   private static final int MAX_ENTRIES = 50_000;
 

@@ -1,8 +1,8 @@
 package dev.staffetta.domain;
 
-import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Aliases.Alias;
-import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.WriteBatch;
@@ -10,9 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.Sink;
 
 /**
  * Adds the aliases and forwards that earlier releases stored to the {@link AliasIndex}: once in the
@@ -27,7 +26,7 @@ final class AliasIndexMigration {
   private static final int DOMAINS_PER_STEP = 100;
 
   private final Store store;
-  private final EntitySharding shards;
+  private final DirectoryListing listing;
   private final RollingUpgradeGate upgrade;
   private final AliasIndex index;
   private final Materializer materializer;
@@ -37,12 +36,12 @@ final class AliasIndexMigration {
 
   AliasIndexMigration(
       Store store,
-      EntitySharding shards,
+      DirectoryListing listing,
       RollingUpgradeGate upgrade,
       AliasIndex index,
       Materializer materializer) {
     this.store = store;
-    this.shards = shards;
+    this.listing = listing;
     this.upgrade = upgrade;
     this.index = index;
     this.materializer = materializer;
@@ -73,12 +72,7 @@ final class AliasIndexMigration {
   }
 
   private CompletionStage<Boolean> indexAfter(String last) {
-    return Source.completionStage(
-            shards.<DomainRegistryCommand, List<String>>ask(
-                shards.entity(ShardedDirectory.NAMES, DomainRegistry.ID),
-                DomainRegistryCommand.ListAll::new))
-        .mapConcat(
-            all -> all.stream().filter(domain -> domain.compareTo(last) > 0).sorted().toList())
+    return DirectoryListing.all(DirectoryListing.Query.ALL.withAfter(last), listing::domains)
         .mapAsync(8, domain -> index(domain).thenApply(done -> domain))
         .grouped(DOMAINS_PER_STEP)
         .mapAsync(1, domains -> note(domains.get(domains.size() - 1)))
@@ -87,24 +81,12 @@ final class AliasIndexMigration {
   }
 
   private CompletionStage<Void> index(String domain) {
-    var entity = shards.entity(ShardedDirectory.DOMAINS, domain);
-    return shards
-        .<DomainCommand, List<Alias>>ask(entity, DomainCommand.ListAliases::new)
-        .thenCombine(
-            shards.<DomainCommand, List<Alias>>ask(entity, DomainCommand.ListForwards::new),
-            (aliases, forwards) ->
-                Stream.concat(aliases.stream(), forwards.stream())
-                    .flatMap(alias -> alias.targets().stream())
-                    .distinct()
-                    .toList())
-        .exceptionally(
-            failure -> {
-              if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
-                throw Refusal.of(failure);
-              }
-              return List.of();
-            })
-        .thenCompose(targets -> index.add(domain, targets, true));
+    DirectoryListing.Query query = DirectoryListing.Query.ALL.withDomain(domain);
+    return DirectoryListing.all(query, listing::aliases)
+        .mapConcat(Alias::targets)
+        .concat(DirectoryListing.all(query, listing::forwards).mapConcat(Aliases.Forward::targets))
+        .runWith(Sink.seq(), materializer)
+        .thenCompose(targets -> index.add(domain, targets.stream().distinct().toList(), true));
   }
 
   private CompletionStage<Boolean> note(String progress) {

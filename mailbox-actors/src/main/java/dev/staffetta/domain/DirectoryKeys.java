@@ -104,15 +104,37 @@ final class DirectoryKeys {
     return all;
   }
 
+  /** How an event of a domain changes its keys. */
+  static List<KeyChange> changes(String domain, DomainChange event) {
+    if (event instanceof DomainChange.Created) {
+      return added(domain(domain));
+    } else if (event instanceof DomainChange.Removed) {
+      return removed(domain(domain));
+    } else if (event instanceof DomainChange.AccountAdded account) {
+      return added(account(domain, account.localPart()));
+    } else if (event instanceof DomainChange.AccountRemoved account) {
+      return removed(account(domain, account.localPart()));
+    } else if (event instanceof DomainChange.AliasAdded alias) {
+      return alias(domain, alias.localPart(), alias.targets()).put();
+    } else if (event instanceof DomainChange.AliasRemoved alias) {
+      return delete(Kind.ALIAS, alias.localPart() + "@" + domain);
+    } else if (event instanceof DomainChange.AccountForwarded account) {
+      return forward(domain, account.localPart(), account.forward()).put();
+    } else if (event instanceof DomainChange.ForwardEnded account) {
+      return delete(Kind.FORWARD, account.localPart() + "@" + domain);
+    }
+    return List.of();
+  }
+
   /** The changes that list and count a new domain or account. */
-  static List<KeyChange> added(Entry entry) {
+  private static List<KeyChange> added(Entry entry) {
     List<KeyChange> changes = new ArrayList<>(entry.put());
     changes.add(KeyChange.add(counter(entry.kind()), 1));
     return changes;
   }
 
   /** The changes that undo {@link #added}; an account's forward goes with it. */
-  static List<KeyChange> removed(Entry entry) {
+  private static List<KeyChange> removed(Entry entry) {
     List<KeyChange> changes = new ArrayList<>(delete(entry.kind(), entry.name()));
     if (entry.kind() == Kind.ACCOUNT) {
       changes.addAll(delete(Kind.FORWARD, entry.name()));

@@ -80,9 +80,7 @@ final class DirectoryKeysMigration {
     CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
     for (int partition = 0; partition < store.partitions(); partition++) {
       if (!complete.contains(partition)) {
-        if (!upgrade.isDone()) {
-          return CompletableFuture.completedStage(false);
-        }
+
         all =
             all.thenCombine(
                 progress(partition).thenApply(DirectoryKeysMigration::isComplete),

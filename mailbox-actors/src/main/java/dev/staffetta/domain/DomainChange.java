@@ -1,5 +1,7 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.journal.EntityPartitioner;
+import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
@@ -10,7 +12,13 @@ import java.util.List;
  * A persisted event of a domain. The format is defined in {@code domain.proto} and must stay
  * readable forever.
  */
-public sealed interface DomainChange extends StateChange<DomainState> {
+public sealed interface DomainChange extends StateChange<DomainState>, KeyChangingEvent {
+  /** Keeps the lists of the directory in step. */
+  @Override
+  default List<KeyChange> keys(String persistenceId) {
+    return DirectoryKeys.changes(EntityPartitioner.nameOf(persistenceId), this);
+  }
+
   /**
    * The domain is there, without accounts.
    *

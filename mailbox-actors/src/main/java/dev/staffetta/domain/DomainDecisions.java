@@ -34,8 +34,12 @@ final class DomainDecisions {
           "%s still has %d accounts, remove them first"
               .formatted(state.name(), state.accounts().size()));
     }
+    // Each alias has an event of its own, which deletes its keys.
+    Stream<DomainChange> aliases =
+        state.aliases().keySet().stream().map(DomainChange.AliasRemoved::new);
     return state.exists()
-        ? CommandDecision.answer(true, List.of(new DomainChange.Removed()))
+        ? CommandDecision.answer(
+            true, Stream.concat(aliases, Stream.of(new DomainChange.Removed())).toList())
         : CommandDecision.answer(false);
   }
 

@@ -4,6 +4,7 @@ import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.Store;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Resolves recipient addresses to local accounts and remote addresses, expanding aliases
@@ -28,10 +30,12 @@ public final class RecipientResolver {
   private static final int MAX_DESTINATIONS = 5000;
 
   private final EntitySharding shards;
+  private final ReplicaAddressResolver replica;
   private final AccountLookupCache known = new AccountLookupCache(System::nanoTime);
   private final DomainSettingsCache settings = new DomainSettingsCache(System::nanoTime);
 
-  public RecipientResolver(EntitySharding shards) {
+  public RecipientResolver(ActorSystem<?> system, Store store, EntitySharding shards) {
+    this.replica = new ReplicaAddressResolver(system, store);
     this.shards = shards;
   }
 
@@ -51,25 +55,44 @@ public final class RecipientResolver {
     if (heard.isPresent()) {
       return CompletableFuture.completedStage(heard.get());
     }
+    return replica
+        .resolveAccount(account)
+        .thenCompose(
+            read -> {
+              // The cache decides, by its lease, whether what the replica had may be used.
+              read.ifPresent(recent -> remember(account, recent.value(), recent.asOfNanos()));
+              return known
+                  .find(account)
+                  .<CompletionStage<AddressResolution>>map(CompletableFuture::completedStage)
+                  .orElseGet(() -> askDomain(account));
+            });
+  }
+
+  private CompletionStage<AddressResolution> askDomain(AccountId account) {
     long asked = known.now();
     return shards
         .<DomainCommand, ResolveReply>ask(
-            shards.entity(ShardedDirectory.DOMAINS, domain),
+            shards.entity(ShardedDirectory.DOMAINS, account.domain()),
             replyTo -> new DomainCommand.Resolve(account.localPart(), replyTo))
         .thenApply(
             resolved -> {
-              settings.put(domain, resolved.domainSettings(), asked);
-              known.renewLease(domain, resolved.version(), asked);
-              // Only what is said of the address itself: of a plus-address or postmaster it changes
-              // with additions too.
-              if (resolved.resolution() instanceof AddressResolution.Account found
-                  && found.account().equals(account)) {
-                known.add(found, resolved.version());
-              } else if (resolved.resolution() instanceof AddressResolution.NoSuchDomain) {
-                known.addRemoteDomain(domain, resolved.version());
-              }
+              remember(account, resolved, asked);
               return resolved.resolution();
             });
+  }
+
+  private void remember(AccountId account, ResolveReply resolved, long asked) {
+    String domain = account.domain();
+    settings.put(domain, resolved.domainSettings(), asked);
+    known.renewLease(domain, resolved.version(), asked);
+    // Only what is said of the address itself: of a plus-address or postmaster it changes
+    // with additions too.
+    if (resolved.resolution() instanceof AddressResolution.Account found
+        && found.account().equals(account)) {
+      known.add(found, resolved.version());
+    } else if (resolved.resolution() instanceof AddressResolution.NoSuchDomain) {
+      known.addRemoteDomain(domain, resolved.version());
+    }
   }
 
   /**

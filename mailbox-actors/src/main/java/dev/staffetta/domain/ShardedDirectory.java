@@ -15,6 +15,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
@@ -35,6 +36,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
 
 /**
  * {@link Directory} over the domain and account entities.
@@ -67,6 +69,9 @@ public final class ShardedDirectory implements Directory {
   private final AliasIndex index;
   private final AliasIndexMigration migration;
   private final ShardedAliases aliases;
+  private final DirectoryKeysMigration keysMigration;
+  private final DirectoryListing listing;
+  private final Materializer materializer;
   private final ShardedDkimKeys dkimKeys;
 
   /** What is known of a name's owner beside his accounts and mail, and is not the next one's. */
@@ -95,11 +100,18 @@ public final class ShardedDirectory implements Directory {
     this.recipients = recipients;
     this.quotas = quotas;
     this.memories = memories;
-    Materializer materializer = Materializer.matFromSystem(system);
+    this.materializer = Materializer.matFromSystem(system);
     this.index = new AliasIndex(store, shards, recipients, materializer);
-    this.migration =
-        new AliasIndexMigration(store, shards, new RollingUpgradeGate(system), index, materializer);
+
     this.aliases = new ShardedAliases(shards, recipients, index);
+    this.keysMigration = new DirectoryKeysMigration(system, store);
+    this.listing =
+        new StoredDirectoryListing(
+            store, keysMigration, new LegacyDirectoryListing(shards, aliases, materializer));
+    this.migration =
+        new AliasIndexMigration(
+            store, listing, new RollingUpgradeGate(system), index, materializer);
+    keysMigration.start();
     this.dkimKeys = new ShardedDkimKeys(shards, Clock.systemUTC());
   }
 
@@ -120,7 +132,13 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<List<String>> domains() {
-    return shards.ask(shards.entity(NAMES, DomainRegistry.ID), DomainRegistryCommand.ListAll::new);
+    return DirectoryListing.all(DirectoryListing.Query.ALL, listing::domains)
+        .runWith(Sink.seq(), materializer);
+  }
+
+  @Override
+  public DirectoryListing listing() {
+    return listing;
   }
 
   @Override
@@ -414,9 +432,16 @@ public final class ShardedDirectory implements Directory {
                     }));
   }
 
+  /** The registry is kept up to date only for as long as lists are read from it. */
   private CompletionStage<Boolean> names(
       Function<ActorRef<EntityReply<Boolean>>, DomainRegistryCommand> command) {
-    return shards.ask(shards.entity(NAMES, DomainRegistry.ID), command);
+    return keysMigration
+        .isComplete()
+        .thenCompose(
+            isComplete ->
+                isComplete
+                    ? CompletableFuture.completedStage(false)
+                    : shards.ask(shards.entity(NAMES, DomainRegistry.ID), command));
   }
 
   private CompletionStage<Boolean> domain(

@@ -167,7 +167,7 @@ final class MailSystemWiring implements AutoCloseable {
             this::addAccount,
             clock,
             metering.registry());
-    RecipientResolver recipients = new RecipientResolver(shards);
+    RecipientResolver recipients = new RecipientResolver(system, store, shards);
     this.domainSettings =
         new ShardedDomainSettings(shards, recipients, new RollingUpgradeGate(system));
     Quotas quotas = new StoredQuotas(store, shards, settings.accounts().quota());

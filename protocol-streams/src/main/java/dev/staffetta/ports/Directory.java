@@ -17,7 +17,11 @@ import java.util.concurrent.CompletionStage;
 public interface Directory extends DkimKeys, Quotas, Aliases {
   CompletionStage<Void> addDomain(String domain);
 
+  /** All domains at once. Code that runs in a large cluster uses {@link #listing} instead. */
   CompletionStage<List<String>> domains();
+
+  /** Domains, accounts, aliases and forwards, a page at a time. */
+  DirectoryListing listing();
 
   /** Refused with {@link Refusal.Code#CANNOT} while the domain has accounts. */
   CompletionStage<Void> removeDomain(String domain);

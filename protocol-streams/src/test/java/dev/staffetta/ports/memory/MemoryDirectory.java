@@ -6,6 +6,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.smtp.message.SenderAuthorization;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +41,11 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
   @Override
   public CompletionStage<List<String>> domains() {
     return call(() -> List.copyOf(mail.domains));
+  }
+
+  @Override
+  public DirectoryListing listing() {
+    return new MemoryDirectoryListing(mail);
   }
 
   @Override
