@@ -22,6 +22,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.CommandBatch;
 import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Clock;
 import java.time.Duration;
@@ -55,6 +56,8 @@ public final class Account
 
   /** How long who deletes a mailbox waits for its messages to be gone. */
   private static final Duration MAX_DELETION_WAIT = Duration.ofMillis(500);
+
+  private static final long BYTES_PER_FOLDER = 256;
 
   private final AccountId id;
   private final AccountSettings settings;
@@ -104,6 +107,12 @@ public final class Account
   /** What an account's events are filed under. */
   static String persistenceId(AccountId id) {
     return "Account|" + id.key();
+  }
+
+  @Override
+  protected Optional<ResidentEntities.Footprint<AccountCommand>> footprint(AccountState state) {
+    return Optional.of(
+        new ResidentEntities.Footprint<>(BYTES_PER_FOLDER * state.folders().size(), Signal.IDLE));
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.api.RecentRead;
 import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.apache.pekko.Done;
  * account's total, so no actor has to query all mailboxes and no crash leaves the total wrong.
  */
 public final class StoredQuotas implements Quotas {
-  private static final Duration CACHE_TTL = Duration.ofSeconds(10);
+  private static final Duration CACHE_TTL = RecentRead.MAX_AGE;
   private static final int MAX_CACHED = 50_000;
 
   private final Store store;
@@ -32,6 +33,13 @@ public final class StoredQuotas implements Quotas {
   /** Accounts that had no limit a moment ago. */
   private final Cache<AccountId, Boolean> unlimited =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(CACHE_TTL).build();
+
+  /** Accounts whose quota was just set through this node; its replica may not have that yet. */
+  private final Cache<AccountId, Boolean> changed =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_CACHED)
+          .expireAfterWrite(RecentRead.MAX_AGE)
+          .build();
 
   /**
    * @param usual the quota of an account that has none of its own, in octets; 0: no limit
@@ -63,7 +71,12 @@ public final class StoredQuotas implements Quotas {
     if (unlimited.getIfPresent(account) != null) {
       return CompletableFuture.completedStage(true);
     }
-    return quota(account)
+    return isUnlimitedInReplica(account)
+        .thenCompose(
+            isUnlimited ->
+                isUnlimited
+                    ? CompletableFuture.completedStage(new Quota(0, UNLIMITED))
+                    : quota(account))
         .thenApply(
             quota -> {
               if (!quota.isLimited()) {
@@ -73,12 +86,31 @@ public final class StoredQuotas implements Quotas {
             });
   }
 
+  private CompletionStage<Boolean> isUnlimitedInReplica(AccountId account) {
+    if (usual != UNLIMITED) {
+      return CompletableFuture.completedStage(false);
+    }
+    String key = account.key();
+    return store
+        .readRecent(
+            EntityPartitioner.ofEntity(store, key),
+            replica -> number(replica.get(StoreKeys.quota(key))).orElse(usual))
+        .thenApply(
+            limit ->
+                limit.filter(read -> read.value() == UNLIMITED).isPresent()
+                    && changed.getIfPresent(account) == null);
+  }
+
   @Override
   public CompletionStage<Void> setQuota(AccountId account, OptionalLong octets) {
     return shards
         .<AccountCommand, Done>ask(
             shards.entity(Account.TYPE, account.key()),
             replyTo -> new AccountCommand.SetQuota(octets, replyTo))
-        .thenAccept(done -> unlimited.invalidate(account));
+        .thenAccept(
+            done -> {
+              changed.put(account, true);
+              unlimited.invalidate(account);
+            });
   }
 }

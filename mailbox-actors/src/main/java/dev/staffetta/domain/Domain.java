@@ -5,6 +5,7 @@ import dev.staffetta.domain.DomainCommand.Signal;
 import dev.staffetta.domain.DomainCommand.StoreChecked;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.EntityHost;
+import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,6 +28,8 @@ public final class Domain
   private static final Duration ABSENT_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int MAX_ALIAS_TARGETS = 1000;
+
+  private static final long BYTES_PER_ADDRESS = 256;
 
   private final String name;
   private final AccountSettings settings;
@@ -65,6 +68,14 @@ public final class Domain
     this.postmaster = postmaster;
     this.context = start.context();
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
+  }
+
+  @Override
+  protected Optional<ResidentEntities.Footprint<DomainCommand>> footprint(DomainState state) {
+    return Optional.of(
+        new ResidentEntities.Footprint<>(
+            BYTES_PER_ADDRESS * (state.accounts().size() + (long) state.aliases().size()),
+            Signal.IDLE));
   }
 
   @Override

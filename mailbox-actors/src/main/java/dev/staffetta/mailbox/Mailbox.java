@@ -20,10 +20,12 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.CommandBatch;
 import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -51,6 +53,8 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  */
 public final class Mailbox
     extends StoredEntity<MailboxCommand, MailboxChange, MailboxState, MailboxContext> {
+  private static final long BYTES_PER_MESSAGE = 64;
+
   private final MailboxId id;
   private final MailboxSettings settings;
   private final MailboxLimits limits;
@@ -94,6 +98,12 @@ public final class Mailbox
     this.existence = new MailboxExistenceCheck(neighbours.place().recoveryEpoch());
     this.offers = new MessageTransferSender(neighbours, context);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
+  }
+
+  @Override
+  protected Optional<ResidentEntities.Footprint<MailboxCommand>> footprint(MailboxState state) {
+    return Optional.of(
+        new ResidentEntities.Footprint<>(BYTES_PER_MESSAGE * state.messages().size(), Signal.IDLE));
   }
 
   @Override

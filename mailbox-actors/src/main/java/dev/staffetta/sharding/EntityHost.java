@@ -24,6 +24,12 @@ public interface EntityHost<M> {
     return 0;
   }
 
+  /** Counts an entity as recently used; see {@link ResidentEntities}. */
+  default void touch(ActorRef<M> entity, ResidentEntities.Footprint<M> footprint) {}
+
+  /** An entity has stopped. */
+  default void release(ActorRef<M> entity) {}
+
   /** Asks the shard to stop an entity, losing no message to it. */
   void passivate(ActorRef<M> entity);
 }

@@ -112,6 +112,11 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
   /** Does what one of its own messages is for. */
   protected abstract Effect<C, S> onOther(S state, M message);
 
+  /** Empty for an entity whose type bounds its number in another way. */
+  protected Optional<ResidentEntities.Footprint<M>> footprint(S state) {
+    return Optional.empty();
+  }
+
   /** A write gets no further command once it weighs so much. */
   protected int batchBytes() {
     return BATCH_BYTES;
@@ -146,6 +151,9 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
 
   @SuppressWarnings("unchecked") // Its messages are about its own state.
   private Effect<C, S> onMessage(S state, M message) {
+    if (message instanceof EntityRequest<?>) {
+      footprint(state).ifPresent(size -> place.touch(start.context().getSelf(), size));
+    }
     if (message instanceof EntityCommand<?, ?, ?, ?> command) {
       enqueue((EntityCommand<S, C, X, ?>) command);
       return Effect().none();
@@ -283,6 +291,7 @@ public abstract class StoredEntity<M extends EntityMessage, C extends StateChang
     writing.ifPresent(CommandBatch::refuse);
     gathered.forEach(CommandBatch::refuse);
     questions.refuseAll();
+    place.release(start.context().getSelf());
     ended();
   }
 }

@@ -2,6 +2,7 @@ package dev.staffetta.system;
 
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCommand;
+import dev.staffetta.account.ReplicaMailboxFinder;
 import dev.staffetta.domain.Domain;
 import dev.staffetta.domain.DomainCommand;
 import dev.staffetta.domain.DomainRegistry;
@@ -31,7 +32,8 @@ record MailEntityStarter(
     MailSystem.Settings settings,
     Optional<MailAddress> postmaster,
     EntitySharding shards,
-    EntityHostFactory places) {
+    EntityHostFactory places,
+    ReplicaMailboxFinder mailboxFinder) {
   /**
    * Makes this node ready to have them.
    *
@@ -46,7 +48,7 @@ record MailEntityStarter(
             Mailbox.create(
                 mailboxId(entity.getEntityId()),
                 settings.mailboxes(),
-                new ShardedCollaborators.ForMailbox(shards, places.of(entity))));
+                new ShardedCollaborators.ForMailbox(shards, mailboxFinder, places.of(entity))));
     shards.start(
         Account.TYPE,
         AccountCommand.Signal.STOP,

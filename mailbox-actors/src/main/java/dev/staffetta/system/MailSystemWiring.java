@@ -1,6 +1,7 @@
 package dev.staffetta.system;
 
 import dev.staffetta.account.BulkAccountCreator;
+import dev.staffetta.account.ReplicaMailboxFinder;
 import dev.staffetta.account.ShardedFolders;
 import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.account.WeakHashUpgrader;
@@ -61,6 +62,7 @@ import dev.staffetta.sharding.DeadLetterRejector;
 import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
+import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import dev.staffetta.store.Store;
@@ -95,6 +97,9 @@ final class MailSystemWiring implements AutoCloseable {
 
   /** And this one for the indexes that JMAP needs, of all accounts in use. */
   private static final int EMAIL_INDEX_MEMORY_DIVISOR = 8;
+
+  /** And this one for mailboxes, accounts and domains that no session has open. */
+  private static final int ENTITY_MEMORY_DIVISOR = 8;
 
   final AuthenticationServices logins;
   final Folders folders;
@@ -139,7 +144,9 @@ final class MailSystemWiring implements AutoCloseable {
             settings.delivery().pause());
     EntitySharding shards = new EntitySharding(system, new StorePartitionAccess(store), timeout);
     PartitionLeaderRegistry.of(system).start(system, store);
-    EntityHostFactory places = new StoreEntityHostFactory(store);
+    EntityHostFactory places =
+        new StoreEntityHostFactory(
+            store, new ResidentEntities(Runtime.getRuntime().maxMemory() / ENTITY_MEMORY_DIVISOR));
     this.spool =
         new NodeSpool(
             spoolDirectory,
@@ -255,7 +262,12 @@ final class MailSystemWiring implements AutoCloseable {
                 settings.delivery().maxReturnedBytes()),
             metering.registry());
     system.systemActorOf(DeadLetterRejector.create(), "lost-letters", Props.empty());
-    new MailEntityStarter(settings, postmaster(settings.delivery()), shards, places)
+    new MailEntityStarter(
+            settings,
+            postmaster(settings.delivery()),
+            shards,
+            places,
+            new ReplicaMailboxFinder(system, store))
         .start(mailboxes, account -> forget(store, account), clock);
     ShardedRelayQueues relay =
         ShardedRelayQueues.start(

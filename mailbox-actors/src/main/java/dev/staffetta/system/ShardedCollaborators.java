@@ -3,6 +3,7 @@ package dev.staffetta.system;
 import dev.staffetta.account.Account;
 import dev.staffetta.account.AccountCollaborators;
 import dev.staffetta.account.AccountCommand;
+import dev.staffetta.account.ReplicaMailboxFinder;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.mailbox.MailboxCollaborators;
@@ -17,12 +18,14 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -41,7 +44,10 @@ final class ShardedCollaborators {
    * @param persistenceId of the entity
    */
   record LocalEntityHost<M>(
-      Store store, String persistenceId, ActorRef<ClusterSharding.ShardCommand> shard)
+      Store store,
+      String persistenceId,
+      ActorRef<ClusterSharding.ShardCommand> shard,
+      ResidentEntities residents)
       implements EntityHost<M> {
     @Override
     public CompletionStage<Long> lastChange() {
@@ -66,16 +72,37 @@ final class ShardedCollaborators {
     }
 
     @Override
+    public void touch(ActorRef<M> entity, ResidentEntities.Footprint<M> footprint) {
+      residents.touch(entity, footprint);
+    }
+
+    @Override
+    public void release(ActorRef<M> entity) {
+      residents.remove(entity);
+    }
+
+    @Override
     public void passivate(ActorRef<M> entity) {
       shard.tell(new ClusterSharding.Passivate<>(entity));
     }
   }
 
   /** Whom a mailbox talks to. */
-  record ForMailbox(EntitySharding shards, EntityHost<MailboxCommand> place)
+  record ForMailbox(
+      EntitySharding shards, ReplicaMailboxFinder replica, EntityHost<MailboxCommand> place)
       implements MailboxCollaborators {
     @Override
     public CompletionStage<OptionalLong> uidValidity(MailboxId mailbox) {
+      return replica
+          .uidValidity(mailbox)
+          .thenCompose(
+              found ->
+                  found.isPresent()
+                      ? CompletableFuture.completedStage(found)
+                      : askAccount(mailbox));
+    }
+
+    private CompletionStage<OptionalLong> askAccount(MailboxId mailbox) {
       return shards.ask(
           shards.entity(Account.TYPE, mailbox.account().key()),
           replyTo -> new AccountCommand.FindMailbox(mailbox.number(), replyTo));

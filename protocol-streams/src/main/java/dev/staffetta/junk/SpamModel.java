@@ -175,4 +175,9 @@ public final class SpamModel {
   public static SpamModel fromBytes(byte[] stored) {
     return SpamModelCodec.readModel(stored);
   }
+
+  /** As {@code fromBytes(stored).restrictedTo(features)}, without building the whole model. */
+  public static SpamModel fromBytes(byte[] stored, ImmutableIntArray features) {
+    return SpamModelCodec.readModel(stored, features);
+  }
 }

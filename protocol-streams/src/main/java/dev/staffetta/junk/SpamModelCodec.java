@@ -3,6 +3,7 @@ package dev.staffetta.junk;
 import com.google.common.primitives.ImmutableIntArray;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.LocalDate;
+import java.util.Arrays;
 
 /** Serializes models and training samples as defined in {@code junk_model.proto}. */
 final class SpamModelCodec {
@@ -28,6 +29,38 @@ final class SpamModelCodec {
   }
 
   static SpamModel readModel(byte[] bytes) {
+    StoredJunk.Model stored = parseModel(bytes);
+    int[] keys = new int[stored.getKeyStepCount()];
+    FeatureCounts.Builder counts = new FeatureCounts.Builder(keys.length);
+    int key = 0;
+    for (int i = 0; i < keys.length; i++) {
+      key += stored.getKeyStep(i);
+      keys[i] = key;
+      counts.add(key, stored.getJunk(i), stored.getGood(i), stored.getDay(i));
+    }
+    requireAscending(keys);
+    return new SpamModel(stored.getJunkMails(), stored.getGoodMails(), counts.build());
+  }
+
+  /** Only the counts of some features, which ascend. */
+  static SpamModel readModel(byte[] bytes, ImmutableIntArray wanted) {
+    StoredJunk.Model stored = parseModel(bytes);
+    FeatureCounts.Builder counts = new FeatureCounts.Builder(wanted.length());
+    int size = stored.getKeyStepCount();
+    int key = 0;
+    int next = 0;
+    for (int i = 0; i < size && next < wanted.length(); i++) {
+      key += stored.getKeyStep(i);
+      while (next < wanted.length() && wanted.get(next) <= key) {
+        if (wanted.get(next++) == key) {
+          counts.add(key, stored.getJunk(i), stored.getGood(i), stored.getDay(i));
+        }
+      }
+    }
+    return new SpamModel(stored.getJunkMails(), stored.getGoodMails(), counts.build());
+  }
+
+  private static StoredJunk.Model parseModel(byte[] bytes) {
     try {
       StoredJunk.Model stored = StoredJunk.Model.parseFrom(bytes);
       int size = stored.getKeyStepCount();
@@ -37,16 +70,7 @@ final class SpamModelCodec {
           || stored.getDayCount() != size) {
         throw new IllegalArgumentException("the spam model has columns of different lengths");
       }
-      int[] keys = new int[size];
-      FeatureCounts.Builder counts = new FeatureCounts.Builder(size);
-      int key = 0;
-      for (int i = 0; i < size; i++) {
-        key += stored.getKeyStep(i);
-        keys[i] = key;
-        counts.add(key, stored.getJunk(i), stored.getGood(i), stored.getDay(i));
-      }
-      requireAscending(keys);
-      return new SpamModel(stored.getJunkMails(), stored.getGoodMails(), counts.build());
+      return stored;
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("cannot decode the spam model", e);
     }
@@ -67,7 +91,8 @@ final class SpamModelCodec {
     try {
       StoredJunk.Lesson stored = StoredJunk.Lesson.parseFrom(bytes);
       requireVersion(stored.getVersion());
-      int[] keys = stored.getKeyList().stream().mapToInt(Integer::intValue).toArray();
+      int[] keys = new int[stored.getKeyCount()];
+      Arrays.setAll(keys, stored::getKey);
       requireAscending(keys);
       return new TrainingSample(
           ImmutableIntArray.copyOf(keys),

@@ -24,6 +24,21 @@ public record TrainingSample(
     return new TrainingSample(features, isJunk, true, day);
   }
 
+  /** This sample with only those of its features that are among {@code wanted}, which ascend. */
+  public TrainingSample restrictedTo(ImmutableIntArray wanted) {
+    ImmutableIntArray.Builder both = ImmutableIntArray.builder();
+    int next = 0;
+    for (int i = 0; i < features.length(); i++) {
+      int key = features.get(i);
+      while (next < wanted.length() && wanted.get(next) <= key) {
+        if (wanted.get(next++) == key) {
+          both.add(key);
+        }
+      }
+    }
+    return new TrainingSample(both.build(), isJunk, isTakenBack, day);
+  }
+
   /** Its stored form; every later version reads it. */
   public byte[] toBytes() {
     return SpamModelCodec.write(this);

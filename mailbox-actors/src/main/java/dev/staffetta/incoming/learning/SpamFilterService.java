@@ -60,6 +60,8 @@ public final class SpamFilterService {
 
   private static final int MAX_UNTRAINED_CACHED = 10_000;
 
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
   private final EntitySharding shards;
   private final IncomingSettings.SpamTraining settings;
   private final ContentStore contents;
@@ -72,6 +74,8 @@ public final class SpamFilterService {
       new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
   private final LocalStateCache<SpamModel> atHand = new LocalStateCache<>(System::nanoTime);
   private final RemoteSpamModelCache busy;
+  private final ColdSpamModelReader cold;
+  private final AutoTrainingBudget coldTraining = new AutoTrainingBudget(System::nanoTime);
 
   /** Apart from what readers say, so that it never crowds that out. */
   private final SpamFeedbackDispatcher unasked;
@@ -100,6 +104,7 @@ public final class SpamFilterService {
     this.busy =
         new RemoteSpamModelCache(
             new ReplicaSpamModelReader(materializer.system()), System::nanoTime);
+    this.cold = new ColdSpamModelReader(materializer.system());
     this.notes = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
     this.unasked = new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
   }
@@ -168,12 +173,19 @@ public final class SpamFilterService {
    */
   public CompletionStage<SpamClassification> classify(
       AccountId reader, LazyMessageFeatures message) {
-    boolean isNothingKnown =
-        isEmpty(reader.key()) && (!isShared(reader) || isEmpty(reader.domain()));
-    if (!settings.isOn() || isNothingKnown) {
+
+    if (!settings.isOn() || isNothingKnown(reader)) {
       return CompletableFuture.completedStage(SpamClassification.UNKNOWN);
     }
-    return hear(reader, message)
+    return noteUntrained(reader.key())
+        .thenCombine(
+            isShared(reader) ? noteUntrained(reader.domain()) : DONE,
+            (own, shared) -> isNothingKnown(reader))
+        .thenCompose(
+            isUntrained ->
+                isUntrained
+                    ? CompletableFuture.completedStage(SpamClassification.UNKNOWN)
+                    : hear(reader, message))
         .thenCompose(
             heard ->
                 heard.verdict().isJunk()
@@ -236,6 +248,9 @@ public final class SpamFilterService {
       ContentId content,
       LazyMessageFeatures message,
       boolean isJunk) {
+    if (!isLoaded(memory) && !coldTraining.tryAcquire()) {
+      return;
+    }
     unasked.submit(
         reader,
         () ->
@@ -248,6 +263,27 @@ public final class SpamFilterService {
                             content,
                             TrainingSample.of(features, isJunk, LocalDate.now(clock)),
                             true)));
+  }
+
+  private boolean isNothingKnown(AccountId reader) {
+    return isEmpty(reader.key()) && (!isShared(reader) || isEmpty(reader.domain()));
+  }
+
+  /** Finds out cheaply that a model is empty, which saves extracting the message's features. */
+  private CompletionStage<Void> noteUntrained(String memory) {
+    return isEmpty(memory) || isLoaded(memory)
+        ? DONE
+        : cold.isUntrained(memory)
+            .thenAccept(
+                isUntrained -> {
+                  if (isUntrained) {
+                    knownEmpty.put(memory, true);
+                  }
+                });
+  }
+
+  private boolean isLoaded(String memory) {
+    return atHand.of(memory).isPresent() || cold.isHot(memory);
   }
 
   private boolean isShared(AccountId reader) {
@@ -269,9 +305,18 @@ public final class SpamFilterService {
     if (isEmpty(memory)) {
       return CompletableFuture.completedStage(SpamModel.EMPTY);
     }
-    return busy.of(memory)
-        .map(CompletableFuture::completedStage)
-        .orElseGet(() -> ask(memory, features));
+    Optional<SpamModel> copy = busy.of(memory);
+    if (copy.isPresent()) {
+      return CompletableFuture.completedStage(copy.get());
+    }
+    return cold.isHot(memory)
+        ? ask(memory, features)
+        : cold.read(memory, features.sortedKeys())
+            .thenCompose(
+                excerpt ->
+                    excerpt
+                        .map(CompletableFuture::completedStage)
+                        .orElseGet(() -> ask(memory, features)));
   }
 
   private CompletionStage<SpamModel> ask(String memory, SpamFeatureSet features) {

@@ -37,8 +37,11 @@ final class SpamTrainingEntity
     extends StoredEntity<SpamTrainingCommand, SpamTrainingChange, SpamTrainingState, Done> {
   private static final Logger log = LoggerFactory.getLogger(SpamTrainingEntity.class);
 
-  /** A snapshot has up to a megabyte, a lesson a kilobyte. */
-  private static final int SNAPSHOT_EVERY = 500;
+  /**
+   * A snapshot has up to a megabyte and a sample a kilobyte, but each message to a cold account
+   * reads all samples since the snapshot.
+   */
+  private static final int SNAPSHOT_EVERY = 100;
 
   /** In memory it takes up to 1.8 MB: who gets no mail needs none. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);

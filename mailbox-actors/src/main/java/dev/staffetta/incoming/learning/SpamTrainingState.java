@@ -46,13 +46,10 @@ record SpamTrainingState(
 
     @Override
     public SpamTrainingState withSegments(List<Object> segments) {
-      ByteString model =
-          segments.stream()
-              .map(segment -> ((ModelSegment) segment).bytes())
-              .reduce(ByteString.emptyByteString(), ByteString::concat);
+
       SpamTrainingState lessons =
           new SpamTrainingState(
-              SpamModel.fromBytes(model.toArrayUnsafe()), NONE.judged, NONE.order, NONE.unread);
+              SpamModel.fromBytes(join(segments)), NONE.judged, NONE.order, NONE.unread);
       for (LabeledMessage one : judged) {
         lessons = lessons.with(one.content(), one.isJunk(), one.unread());
       }
@@ -66,6 +63,14 @@ record SpamTrainingState(
     LabeledMessage(ContentId content, boolean isJunk) {
       this(content, isJunk, Optional.empty());
     }
+  }
+
+  /** The stored form of the model that has these segments. */
+  static byte[] join(List<Object> segments) {
+    return segments.stream()
+        .map(segment -> ((ModelSegment) segment).bytes())
+        .reduce(ByteString.emptyByteString(), ByteString::concat)
+        .toArrayUnsafe();
   }
 
   boolean isEmpty() {
