@@ -13,9 +13,16 @@ import java.util.regex.Pattern;
  * @param dataDirectory holds a directory a node, and the admin API's token
  * @param hostName the node's name in greetings and trace fields; empty: the machine's
  * @param shutdownDeadline how long an orderly stop may take
+ * @param zone its rack or site; empty: none
+ * @param isTiebreaker it holds replicas, but neither leads nor serves clients
  */
 public record NodeSettings(
-    String name, Path dataDirectory, Optional<String> hostName, Duration shutdownDeadline) {
+    String name,
+    Path dataDirectory,
+    Optional<String> hostName,
+    Duration shutdownDeadline,
+    String zone,
+    boolean isTiebreaker) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
 
   /** RFC 5321 4.1.2, Domain. */
@@ -24,8 +31,14 @@ public record NodeSettings(
           "(?=.{1,253}$)[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?"
               + "(\\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*+");
 
+  private static final Pattern ZONE = Pattern.compile("[a-zA-Z0-9._-]{0,63}");
+
   public NodeSettings {
     requireName(name);
+    if (!ZONE.matcher(zone).matches()) {
+      throw new IllegalArgumentException(
+          "must be at most 63 letters, digits, dots, hyphens and underscores, not '" + zone + "'");
+    }
     if (hostName.isPresent() && !HOST_NAME.matcher(hostName.get()).matches()) {
       throw new IllegalArgumentException(
           "must be a host name such as mail.example.com, not '" + hostName.get() + "'");
@@ -49,7 +62,9 @@ public record NodeSettings(
         section.getString("name"),
         Path.of(section.getString("data-directory")),
         Optional.of(section.getString("host-name")).filter(host -> !host.isEmpty()),
-        section.getDuration("shutdown-deadline"));
+        section.getDuration("shutdown-deadline"),
+        section.getString("zone"),
+        section.getBoolean("tiebreaker"));
   }
 
   /** The node's own directory: its store, its certificate, its log. */

@@ -8,12 +8,17 @@ import java.time.Duration;
  * explains each setting and its default.
  *
  * @param partitions how many; fixed when the data directory is made
+ * @param replicas of each partition
+ * @param selfHealAfter of downtime, after which a node's replicas are rebuilt elsewhere; zero:
+ *     never
  * @param cluster name of the cluster; empty: made up, or what the directory says
  * @param queueBytes of writes that may wait in one partition
  * @param writeTimeout after which a write's outcome is given up as unknown
  */
 public record StoreSettings(
     int partitions,
+    int replicas,
+    Duration selfHealAfter,
     String cluster,
     long queueBytes,
     Duration writeTimeout,
@@ -26,6 +31,12 @@ public record StoreSettings(
     Scrub scrub) {
   public StoreSettings {
     require(partitions >= 1 && partitions <= 256, "partitions", "1 to 256", partitions);
+    require(replicas == 3 || replicas == 5, "replicas", "3 or 5", replicas);
+    require(
+        selfHealAfter.isZero() || selfHealAfter.toSeconds() >= 5,
+        "self-heal-after",
+        "0s or at least 5s",
+        selfHealAfter);
     require(queueBytes >= MEBIBYTE, "queue-bytes", "at least 1M", queueBytes);
     require(writeTimeout.toMillis() >= 1_000, "write-timeout", "at least 1s", writeTimeout);
   }
@@ -205,6 +216,8 @@ public record StoreSettings(
     Config scrub = section.getConfig("scrub");
     return new StoreSettings(
         section.getInt("partitions"),
+        section.getInt("replicas"),
+        section.getDuration("self-heal-after"),
         section.getString("cluster"),
         section.getBytes("queue-bytes"),
         section.getDuration("write-timeout"),

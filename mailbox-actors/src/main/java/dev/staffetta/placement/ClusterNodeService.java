@@ -47,6 +47,7 @@ public final class ClusterNodeService {
 
   private final ActorSystem<?> system;
   private final EntitySharding shards;
+  private final boolean isTiebreaker;
   private final ActorRef<PlacementAgent.AgentCommand> agent;
   private final List<Consumer<DesiredNodeState>> listeners = new CopyOnWriteArrayList<>();
   private final AtomicReference<DesiredNodeState> state =
@@ -67,15 +68,22 @@ public final class ClusterNodeService {
       String node, String status, boolean isReachable, Optional<NodeStatusReport> report) {}
 
   private ClusterNodeService(
-      ActorSystem<?> system, Store store, EntitySharding shards, Path directory) {
+      ActorSystem<?> system,
+      Store store,
+      EntitySharding shards,
+      Path directory,
+      NodeProfile profile) {
     this.system = system;
     this.shards = shards;
+    this.isTiebreaker = profile.isTiebreaker();
+    onState(DesiredNodeState.JOINED);
     EntityRef<PlacementCommand> placement =
         shards.entity(PlacementCoordinator.TYPE, PlacementCoordinator.ID);
     this.agent =
         system.systemActorOf(
             PlacementAgent.create(
                 store,
+                profile,
                 new NodeStatusCollector(store, directory, false, () -> host.get().get()),
                 placement::tell,
                 this::onState),
@@ -91,12 +99,16 @@ public final class ClusterNodeService {
    * @param directory of the node's data
    */
   public static ClusterNodeService start(
-      ActorSystem<?> system, Store store, EntitySharding shards, Path directory) {
+      ActorSystem<?> system,
+      Store store,
+      EntitySharding shards,
+      Path directory,
+      NodeProfile profile) {
     shards.start(
         PlacementCoordinator.TYPE,
         PlacementCommand.Signal.STOP,
         entity -> PlacementCoordinator.create(store.partitions()));
-    return new ClusterNodeService(system, store, shards, directory);
+    return new ClusterNodeService(system, store, shards, directory, profile);
   }
 
   /**
@@ -119,7 +131,10 @@ public final class ClusterNodeService {
     return state.get();
   }
 
-  private void onState(DesiredNodeState now) {
+  /** To the rest of its node, a tiebreaker is always drained. */
+  private void onState(DesiredNodeState wanted) {
+    DesiredNodeState now =
+        isTiebreaker && wanted == DesiredNodeState.JOINED ? DesiredNodeState.DRAINING : wanted;
     state.set(now);
     listeners.forEach(listener -> listener.accept(now));
   }

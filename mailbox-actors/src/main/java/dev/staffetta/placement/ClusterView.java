@@ -30,8 +30,10 @@ public record ClusterView(
    *
    * @param isForced its removal goes on where only dead replicas would be left
    * @param isAlive it has reported of late
+   * @param isAbandoned it has been down for longer than the self-healing delay
    * @param hasRoom its disk takes more, and it is not about to stop
    * @param roomBytes of partitions that may still come to its disk
+   * @param capacityBytes its replicas and the free space beside them
    * @param holds partitions of which it has a replica that runs, whether it counts or not, with its
    *     bytes
    * @param ailing partitions of which it has a replica that cannot run
@@ -40,10 +42,13 @@ public record ClusterView(
   public record NodeView(
       String name,
       DesiredNodeState state,
+      NodeProfile profile,
       boolean isForced,
       boolean isAlive,
+      boolean isAbandoned,
       boolean hasRoom,
       long roomBytes,
+      long capacityBytes,
       Map<Integer, Long> holds,
       Set<Integer> ailing,
       Set<Integer> lost) {
@@ -57,8 +62,17 @@ public record ClusterView(
       return state == DesiredNodeState.JOINED && isAlive && hasRoom;
     }
 
+    /** Whether balancing may take replicas from it. A drained node keeps its own. */
+    boolean givesReplicas() {
+      return state == DesiredNodeState.JOINED && isAlive;
+    }
+
+    boolean keepsReplicas() {
+      return state.keepsReplicas() && !isAbandoned;
+    }
+
     boolean takesLeaders() {
-      return takesReplicas();
+      return takesReplicas() && !profile.isTiebreaker();
     }
   }
 
@@ -103,10 +117,34 @@ public record ClusterView(
         > members.size();
   }
 
-  /** What the administrator wants of a node; one that has not been heard of stays. */
-  DesiredNodeState state(String node) {
-    NodeView there = nodes.get(node);
-    return there == null ? DesiredNodeState.JOINED : there.state();
+  /** Whether a node's replicas stay there. One that has not reported yet keeps them. */
+  boolean keepsReplicas(String node) {
+    return !nodes.containsKey(node) || nodes.get(node).keepsReplicas();
+  }
+
+  /** How many replicas the settings ask for. */
+  int wantedReplicas() {
+    return nodes.values().stream()
+        .filter(node -> node.state().keepsReplicas())
+        .mapToInt(node -> node.profile().replicas())
+        .max()
+        .orElse(NodeProfile.DEFAULT.replicas());
+  }
+
+  /** How many of some nodes are in a node's zone. */
+  int countInZoneOf(String node, List<String> among) {
+    String zone = failureDomain(node);
+    return (int) among.stream().filter(other -> failureDomain(other).equals(zone)).count();
+  }
+
+  /** Whether two replicas of a partition are in one zone. */
+  boolean sharesZones(PartitionView partition) {
+    return partition.members().stream().map(this::failureDomain).distinct().count()
+        < partition.members().size();
+  }
+
+  private String failureDomain(String node) {
+    return nodes.containsKey(node) ? nodes.get(node).profile().failureDomain(node) : node;
   }
 
   boolean isAlive(String node) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Chooses leadership transfers so that all nodes lead equally many partitions. Pure. */
 final class LeaderBalancer {
@@ -22,9 +23,13 @@ final class LeaderBalancer {
   /** How many partitions each node leads that may lead. */
   private final Map<String, Integer> leads = new TreeMap<>();
 
+  private final Map<String, List<PartitionView>> movableByLeader;
+
   LeaderBalancer(ClusterView view, RaftMembershipPlanner membership, List<PartitionView> movable) {
     this.membership = membership;
     this.movable = movable;
+    this.movableByLeader =
+        movable.stream().collect(Collectors.groupingBy(p -> p.leader().orElseThrow()));
     view.nodes().values().stream()
         .filter(NodeView::takesLeaders)
         .forEach(node -> leads.put(node.name(), 0));
@@ -57,7 +62,9 @@ final class LeaderBalancer {
    * such a chain goes first: so no node ever leads more than the one that led most.
    */
   Optional<PlacementStep> balancingStep() {
+    int fewest = leads.values().stream().min(Comparator.naturalOrder()).orElse(0);
     return leads.keySet().stream()
+        .filter(node -> leads.get(node) >= fewest + 2)
         .sorted(Comparator.<String, Integer>comparing(leads::get).reversed())
         .flatMap(node -> chainFrom(node).stream())
         .findFirst();
@@ -71,17 +78,15 @@ final class LeaderBalancer {
       if (leads.get(node) <= leads.get(most) - 2) {
         return Optional.of(cameBy.get(node));
       }
-      for (PartitionView partition : movable) {
-        if (partition.leader().equals(Optional.of(node))) {
-          successors(partition)
-              .filter(to -> !to.equals(most) && !cameBy.containsKey(to))
-              .forEach(
-                  to -> {
-                    cameBy.put(
-                        to, new PlacementStep.TransferLeadership(partition.number(), node, to));
-                    next.add(to);
-                  });
-        }
+      for (PartitionView partition : movableByLeader.getOrDefault(node, List.of())) {
+        successors(partition)
+            .filter(to -> !to.equals(most) && !cameBy.containsKey(to))
+            .forEach(
+                to -> {
+                  cameBy.put(
+                      to, new PlacementStep.TransferLeadership(partition.number(), node, to));
+                  next.add(to);
+                });
       }
     }
     return Optional.empty();

@@ -74,7 +74,7 @@ final class NodeRemovalCheck {
           view.nodes().values().stream()
               .filter(n -> n.takesReplicas() && !n.name().equals(node.node()))
               .count();
-      return others >= RaftMembershipPlanner.REPLICAS || replicas == 0
+      return others >= view.wantedReplicas() || replicas == 0
           ? node.node() + " is being removed: " + replicas + " replicas are rebuilt elsewhere first"
           : node.node()
               + " is being removed, and there is no node to rebuild its "
@@ -107,7 +107,7 @@ final class NodeRemovalCheck {
                 + " lose their replicas on "
                 + (down.isEmpty() ? node.node() : down)
                 + " too and stay on fewer than "
-                + RaftMembershipPlanner.REPLICAS
+                + view.wantedReplicas()
                 + " nodes; ")
         + (leaderless.isEmpty()
             ? "no mail is lost that a surviving replica has"

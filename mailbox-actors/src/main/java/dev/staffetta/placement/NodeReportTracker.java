@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -135,7 +136,12 @@ final class NodeReportTracker {
   ClusterView view(NodeRegistry nodes, long now) {
     Set<String> alive = alive(now);
     SortedMap<String, NodeView> views = new TreeMap<>();
-    nodes.byName().values().forEach(node -> views.put(node.node(), view(node, alive, now)));
+    long selfHealAfter = selfHealAfterNanos(nodes);
+    for (NodeRecord node : nodes.byName().values()) {
+      boolean isAbandoned =
+          selfHealAfter > 0 && !alive.contains(node.node()) && now - lastSeen(node) > selfHealAfter;
+      views.put(node.node(), view(node, alive, isAbandoned, now));
+    }
     List<PartitionView> partitionViews = new ArrayList<>();
     for (int p = 0; p < partitions; p++) {
       partitionViews.add(partition(p, nodes, alive));
@@ -176,16 +182,38 @@ final class NodeReportTracker {
         .collect(Collectors.toSet());
   }
 
-  private NodeView view(NodeRecord node, Set<String> alive, long now) {
+  private static long selfHealAfterNanos(NodeRegistry nodes) {
+    return TimeUnit.SECONDS.toNanos(
+        nodes.byName().values().stream()
+            .filter(node -> node.state().keepsReplicas())
+            .mapToLong(node -> node.profile().selfHealAfterSeconds())
+            .max()
+            .orElse(0));
+  }
+
+  /** A new coordinator knows nothing of earlier times, so the delay starts again with it. */
+  private long lastSeen(NodeRecord node) {
+    return Optional.ofNullable(heard.get(node.node())).map(LatestReport::at).orElse(startedAt);
+  }
+
+  private static long capacityBytes(NodeStatusReport report) {
+    return report.space().freeBytes()
+        + holding(report).values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private NodeView view(NodeRecord node, Set<String> alive, boolean isAbandoned, long now) {
     Optional<NodeStatusReport> report =
         Optional.ofNullable(heard.get(node.node())).map(LatestReport::report);
     return new NodeView(
         node.node(),
         node.state(),
+        node.profile(),
         node.isForced(),
         alive.contains(node.node()),
+        isAbandoned,
         report.filter(r -> r.hasRoom() && !r.isStopping()).isPresent(),
         report.map(r -> r.space().roomBytes()).orElse(0L),
+        report.map(NodeReportTracker::capacityBytes).orElse(0L),
         report.map(NodeReportTracker::holding).orElse(Map.of()),
         report.map(NodeReportTracker::ailing).orElse(Set.of()),
         report.map(r -> lost(r, now)).orElse(Set.of()));

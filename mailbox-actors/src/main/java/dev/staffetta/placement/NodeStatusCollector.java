@@ -65,7 +65,8 @@ final class NodeStatusCollector implements Supplier<NodeStatusReport> {
         List.of(),
         progress(partitions),
         store.directoryId(),
-        host.get());
+        host.get(),
+        Optional.empty());
   }
 
   private NodeStatusReport.DiskSpace space() {

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param progress of the replicas that are being copied to it
  * @param directory names the directory with its data; see {@link NodeRecord}
  * @param host what DNS should say of it; empty: it has not said
+ * @param profile its placement settings; empty: the default
  */
 @JsonTypeName("NodeReport")
 public record NodeStatusReport(
@@ -38,7 +39,8 @@ public record NodeStatusReport(
     List<PlacementStep> running,
     List<CopyProgress> progress,
     String directory,
-    Optional<MailHost> host)
+    Optional<MailHost> host,
+    Optional<NodeProfile> profile)
     implements EntityMessage {
   public NodeStatusReport {
     partitions = List.copyOf(partitions);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -70,6 +71,7 @@ final class PlacementAgent {
   private record StepFinished(PlacementStep step, boolean isDone) implements AgentCommand {}
 
   private final Store store;
+  private final NodeProfile profile;
   private final Supplier<NodeStatusReport> self;
   private final Consumer<PlacementCommand> placement;
   private final Consumer<DesiredNodeState> onState;
@@ -94,12 +96,14 @@ final class PlacementAgent {
 
   private PlacementAgent(
       Store store,
+      NodeProfile profile,
       Supplier<NodeStatusReport> self,
       Consumer<PlacementCommand> placement,
       Consumer<DesiredNodeState> onState,
       ActorContext<AgentCommand> context,
       TimerScheduler<AgentCommand> timers) {
     this.store = store;
+    this.profile = profile;
     this.self = self;
     this.placement = placement;
     this.onState = onState;
@@ -117,6 +121,7 @@ final class PlacementAgent {
    */
   static Behavior<AgentCommand> create(
       Store store,
+      NodeProfile profile,
       Supplier<NodeStatusReport> self,
       Consumer<PlacementCommand> placement,
       Consumer<DesiredNodeState> onState) {
@@ -124,7 +129,7 @@ final class PlacementAgent {
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new PlacementAgent(store, self, placement, onState, context, timers)
+                    new PlacementAgent(store, profile, self, placement, onState, context, timers)
                         .behavior()));
   }
 
@@ -187,7 +192,8 @@ final class PlacementAgent {
             List.copyOf(running),
             seen.progress(),
             seen.directory(),
-            seen.host());
+            seen.host(),
+            Optional.of(profile).filter(own -> !own.equals(NodeProfile.DEFAULT)));
     placement.accept(new PlacementCommand.Report(report, context.getSelf()));
     asking.forEach(who -> who.tell(EntityReply.done(report)));
     asking.clear();

@@ -2,6 +2,7 @@ package dev.staffetta.placement;
 
 import dev.staffetta.journal.SpaceFreeingEvent;
 import dev.staffetta.store.api.StorePeer;
+import java.util.Optional;
 import org.pcollections.TreePMap;
 
 /**
@@ -27,17 +28,24 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
   }
 
   /**
-   * A node is there, or has another address than before. With another directory it is a new one:
-   * what was wanted of the one before is over.
+   * A node is there, or has another address or profile than before. With another directory it is a
+   * new one: what was wanted of the one before is over.
    */
-  record NodeJoined(StorePeer peer, String directory) implements PlacementChange {
+  record NodeJoined(StorePeer peer, String directory, Optional<NodeProfile> profile)
+      implements PlacementChange {
+    public NodeJoined(StorePeer peer, String directory) {
+      this(peer, directory, Optional.empty());
+    }
+
     @Override
     public NodeRegistry applyTo(NodeRegistry nodes) {
       NodeRecord before = nodes.byName().get(peer.node());
       return nodes.with(
           before == null || !before.directory().equals(directory)
-              ? new NodeRecord(peer.node(), DesiredNodeState.JOINED, false, peer, directory)
-              : new NodeRecord(peer.node(), before.state(), before.isForced(), peer, directory));
+              ? new NodeRecord(
+                  peer.node(), DesiredNodeState.JOINED, false, peer, directory, profile)
+              : new NodeRecord(
+                  peer.node(), before.state(), before.isForced(), peer, directory, profile));
     }
   }
 
@@ -47,7 +55,9 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
     @Override
     public NodeRegistry applyTo(NodeRegistry nodes) {
       NodeRecord before = nodes.byName().get(node);
-      return nodes.with(new NodeRecord(node, state, isForced, before.peer(), before.directory()));
+      return nodes.with(
+          new NodeRecord(
+              node, state, isForced, before.peer(), before.directory(), before.reportedProfile()));
     }
   }
 }

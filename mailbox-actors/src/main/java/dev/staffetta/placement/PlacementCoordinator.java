@@ -14,9 +14,11 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.api.StorePeer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -55,6 +57,9 @@ public final class PlacementCoordinator
 
   /** What was last said of full disks. */
   private Optional<String> cramped = Optional.empty();
+
+  /** The nodes whose self-healing has been logged. */
+  private final Set<String> abandoned = new HashSet<>();
 
   /**
    * It.
@@ -104,9 +109,12 @@ public final class PlacementCoordinator
     NodeStatusReport report = command.report();
     reports.recordReport(report, command.replyTo(), System.nanoTime());
     NodeRecord known = nodes.byName().get(report.node());
-    if (known == null || !known.peer().equals(report.peer()) || !known.isOf(report)) {
+    if (known == null
+        || !known.peer().equals(report.peer())
+        || !known.isOf(report)
+        || !known.reportedProfile().equals(report.profile())) {
       return Effect()
-          .persist(new NodeJoined(report.peer(), report.directory()))
+          .persist(new NodeJoined(report.peer(), report.directory(), report.profile()))
           .thenRun(
               after -> {
                 log.info("{} registered, Raft address {}", report.node(), report.peer());
@@ -134,6 +142,7 @@ public final class PlacementCoordinator
     }
     ClusterView view = reports.view(nodes, now);
     sayIfCramped(view);
+    logSelfHealing(view);
     List<PlacementChange> removed = new ArrayList<>();
     for (NodeRecord node : nodes.byName().values()) {
       if (node.state() == DesiredNodeState.REMOVING && NodeRemovalCheck.isDone(view, node)) {
@@ -142,6 +151,18 @@ public final class PlacementCoordinator
       }
     }
     return removed.isEmpty() ? Effect().none() : Effect().persist(removed);
+  }
+
+  private void logSelfHealing(ClusterView view) {
+    for (ClusterView.NodeView node : view.nodes().values()) {
+      if (!node.isAbandoned() || !node.state().keepsReplicas()) {
+        abandoned.remove(node.name());
+      } else if (abandoned.add(node.name())) {
+        log.warn(
+            "{} has been down for longer than store.self-heal-after; its replicas are rebuilt on other nodes, as far as there are any",
+            node.name());
+      }
+    }
   }
 
   private void sayIfCramped(ClusterView view) {

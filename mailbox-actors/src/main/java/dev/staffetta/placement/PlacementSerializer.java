@@ -3,6 +3,7 @@ package dev.staffetta.placement;
 import dev.staffetta.placement.proto.PlacementProto;
 import dev.staffetta.sharding.VersionedSerializer;
 import dev.staffetta.store.api.StorePeer;
+import java.util.Optional;
 import org.pcollections.TreePMap;
 
 /** Serializes the stored placement data as defined in {@code placement.proto}. */
@@ -15,18 +16,15 @@ public final class PlacementSerializer extends VersionedSerializer {
     registerCodec(
         "node-joined.1",
         PlacementChange.NodeJoined.class,
-        change ->
-            PlacementProto.NodeJoined.newBuilder()
-                .setNode(change.peer().node())
-                .setHost(change.peer().host())
-                .setPort(change.peer().port())
-                .setDirectory(change.directory())
-                .build(),
+        PlacementSerializer::joined,
         PlacementProto.NodeJoined.parser(),
         change ->
             new PlacementChange.NodeJoined(
                 new StorePeer(change.getNode(), change.getHost(), change.getPort()),
-                change.getDirectory()));
+                change.getDirectory(),
+                change.hasProfile()
+                    ? Optional.of(profile(change.getProfile()))
+                    : Optional.empty()));
     registerCodec(
         "node-state-changed.1",
         PlacementChange.NodeStateChanged.class,
@@ -63,14 +61,16 @@ public final class PlacementSerializer extends VersionedSerializer {
   }
 
   static PlacementProto.NodeRecord record(NodeRecord node) {
-    return PlacementProto.NodeRecord.newBuilder()
-        .setNode(node.node())
-        .setState(state(node.state()))
-        .setForced(node.isForced())
-        .setHost(node.peer().host())
-        .setPort(node.peer().port())
-        .setDirectory(node.directory())
-        .build();
+    PlacementProto.NodeRecord.Builder message =
+        PlacementProto.NodeRecord.newBuilder()
+            .setNode(node.node())
+            .setState(state(node.state()))
+            .setForced(node.isForced())
+            .setHost(node.peer().host())
+            .setPort(node.peer().port())
+            .setDirectory(node.directory());
+    node.reportedProfile().map(PlacementSerializer::profile).ifPresent(message::setProfile);
+    return message.build();
   }
 
   static NodeRecord record(PlacementProto.NodeRecord node) {
@@ -79,7 +79,36 @@ public final class PlacementSerializer extends VersionedSerializer {
         state(node.getState()),
         node.getForced(),
         new StorePeer(node.getNode(), node.getHost(), node.getPort()),
-        node.getDirectory());
+        node.getDirectory(),
+        node.hasProfile() ? Optional.of(profile(node.getProfile())) : Optional.empty());
+  }
+
+  private static PlacementProto.NodeJoined joined(PlacementChange.NodeJoined change) {
+    PlacementProto.NodeJoined.Builder message =
+        PlacementProto.NodeJoined.newBuilder()
+            .setNode(change.peer().node())
+            .setHost(change.peer().host())
+            .setPort(change.peer().port())
+            .setDirectory(change.directory());
+    change.profile().map(PlacementSerializer::profile).ifPresent(message::setProfile);
+    return message.build();
+  }
+
+  private static PlacementProto.NodeProfile profile(NodeProfile profile) {
+    return PlacementProto.NodeProfile.newBuilder()
+        .setZone(profile.zone())
+        .setTiebreaker(profile.isTiebreaker())
+        .setReplicas(profile.replicas())
+        .setSelfHealAfterSeconds(profile.selfHealAfterSeconds())
+        .build();
+  }
+
+  private static NodeProfile profile(PlacementProto.NodeProfile message) {
+    return new NodeProfile(
+        message.getZone(),
+        message.getTiebreaker(),
+        message.getReplicas(),
+        message.getSelfHealAfterSeconds());
   }
 
   /** Numbers that are stored: never to be given another meaning. */

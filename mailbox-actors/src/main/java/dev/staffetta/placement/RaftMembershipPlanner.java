@@ -5,7 +5,6 @@ import dev.staffetta.placement.ClusterView.PartitionView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -14,30 +13,33 @@ import java.util.Optional;
  * missing one. Pure.
  */
 final class RaftMembershipPlanner {
-  static final int REPLICAS = 3;
 
   /** Entries that a replica which is to lead may be behind: some tenths of a second. */
   static final long MAX_LAG_ENTRIES = 500;
 
   private final ClusterView view;
 
-  /** How many replicas each node has, those that are being made with them. */
-  private final Map<String, Integer> replicas;
+  /** Includes the replicas that are being made. */
+  private final NodeLoads loads;
 
   private final ReplicaSpacePlanner rooms;
+  private final int wantedReplicas;
+  private final int replicationFactor;
 
-  RaftMembershipPlanner(
-      ClusterView view, Map<String, Integer> replicas, ReplicaSpacePlanner rooms) {
+  RaftMembershipPlanner(ClusterView view, ReplicaSpacePlanner rooms) {
     this.view = view;
-    this.replicas = replicas;
     this.rooms = rooms;
+    this.loads = new NodeLoads(view);
+    view.partitions().forEach(p -> rooms.waitingReplicas(p).forEach(node -> loads.add(p, node)));
+    this.wantedReplicas = view.wantedReplicas();
+    long usable =
+        view.nodes().values().stream().filter(node -> node.state().keepsReplicas()).count();
+    this.replicationFactor = (int) Math.max(1, Math.min(wantedReplicas, usable));
   }
 
   /** How many replicas a partition is to have. */
   int replicationFactor() {
-    long usable =
-        view.nodes().values().stream().filter(node -> node.state().keepsReplicas()).count();
-    return (int) Math.max(1, Math.min(REPLICAS, usable));
+    return replicationFactor;
   }
 
   /** The next step of a partition that has a leader; empty: it is as it should be, or must wait. */
@@ -54,7 +56,7 @@ final class RaftMembershipPlanner {
     }
     List<String> leaving =
         partition.members().stream()
-            .filter(node -> !view.state(node).keepsReplicas())
+            .filter(node -> !view.keepsReplicas(node))
             .sorted(
                 Comparator.<String, Boolean>comparing(view::isAlive)
                     .thenComparing(node -> partition.leader().equals(Optional.of(node))))
@@ -63,7 +65,8 @@ final class RaftMembershipPlanner {
     if (staying < replicationFactor()) {
       Optional<String> newcomer = newcomer(partition);
       if (newcomer.isPresent()) {
-        return leaving.isEmpty() || partition.members().size() < REPLICAS
+        reserve(partition, newcomer.get());
+        return leaving.isEmpty() || partition.members().size() < wantedReplicas
             ? Optional.of(addMember(partition, newcomer.get(), Optional.empty()))
             : replace(partition, leaving.get(0), newcomer.get());
       }
@@ -145,10 +148,10 @@ final class RaftMembershipPlanner {
   Optional<PlacementStep> transferLeadership(PartitionView partition, String from) {
     return partition.members().stream()
         .filter(node -> !node.equals(from) && isCaughtUp(partition, node))
-        .filter(node -> view.state(node).keepsReplicas())
+        .filter(view::keepsReplicas)
         .min(
             Comparator.<String, Boolean>comparing(node -> !view.nodes().get(node).takesLeaders())
-                .thenComparing(node -> replicas.getOrDefault(node, 0)))
+                .thenComparingDouble(loads::of))
         .map(to -> new PlacementStep.TransferLeadership(partition.number(), from, to));
   }
 
@@ -160,24 +163,29 @@ final class RaftMembershipPlanner {
   }
 
   /**
-   * The node that is to have one more replica: one that waits with it, else who has fewest. Only
-   * where it fits on the disk.
+   * The node that is to get a replica, among those where it fits: in the zone with the fewest of
+   * the partition's replicas, then one that already waits with it, then the emptiest.
    */
   private Optional<String> newcomer(PartitionView partition) {
-    List<String> names = List.copyOf(view.nodes().keySet());
+    List<String> staying = partition.members().stream().filter(view::keepsReplicas).toList();
     return view.nodes().values().stream()
         .filter(NodeView::takesReplicas)
         .filter(node -> !partition.members().contains(node.name()))
         .filter(node -> !node.ailing().contains(partition.number()))
         .filter(node -> rooms.fits(partition, node.name()))
         .min(
-            Comparator.<NodeView, Boolean>comparing(n -> !n.holds().containsKey(partition.number()))
-                .thenComparing(node -> replicas.getOrDefault(node.name(), 0))
-                .thenComparing(
-                    node ->
-                        Math.floorMod(
-                            names.indexOf(node.name()) - partition.number(), names.size())))
+            Comparator.<NodeView>comparingInt(node -> view.countInZoneOf(node.name(), staying))
+                .thenComparing(node -> !node.holds().containsKey(partition.number()))
+                .thenComparingDouble(node -> loads.with(partition, node.name())))
         .map(NodeView::name);
+  }
+
+  /** So that the next partition's newcomer is looked for elsewhere. */
+  private void reserve(PartitionView partition, String newcomer) {
+    if (!view.isReplicaAlive(partition, newcomer)) {
+      loads.add(partition, newcomer);
+      rooms.reserve(partition, newcomer);
+    }
   }
 
   /** The nodes on whose disks alone it depends that a partition gets no further replica. */
@@ -194,12 +202,15 @@ final class RaftMembershipPlanner {
         : List.of();
   }
 
-  /** Of too many replicas the one to go: a dead one, else of the node that has most. */
+  /**
+   * Of too many replicas the one to go: a dead one, else in a crowded zone, else on a full node.
+   */
   private Optional<String> fewer(PartitionView partition) {
     return partition.members().stream()
         .filter(node -> !partition.leader().equals(Optional.of(node)))
         .max(
             Comparator.<String, Boolean>comparing(node -> !view.isAlive(node))
-                .thenComparing(node -> replicas.getOrDefault(node, 0)));
+                .thenComparingInt(node -> view.countInZoneOf(node, partition.members()))
+                .thenComparingDouble(loads::of));
   }
 }

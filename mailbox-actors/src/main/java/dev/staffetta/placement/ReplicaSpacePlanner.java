@@ -2,7 +2,9 @@ package dev.staffetta.placement;
 
 import dev.staffetta.placement.ClusterView.NodeView;
 import dev.staffetta.placement.ClusterView.PartitionView;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -15,18 +17,30 @@ final class ReplicaSpacePlanner {
   /** What is still to come to each node, by partition. */
   private final Map<String, Map<Integer, Long>> promised = new HashMap<>();
 
+  private final Map<Integer, List<String>> waiting = new HashMap<>();
+  private final Map<Integer, List<String>> damaged = new HashMap<>();
+
   ReplicaSpacePlanner(ClusterView view) {
     this.view = view;
-    for (PartitionView partition : view.partitions()) {
-      // Replicas that wait to be taken in, or are just being so.
-      view.nodes().values().stream()
-          .filter(node -> node.holds().containsKey(partition.number()))
-          .filter(node -> !partition.members().contains(node.name()))
-          .forEach(node -> reserve(partition, node.name()));
+    for (NodeView node : view.nodes().values()) {
+      node.holds().keySet().forEach(number -> noteUnlessMember(waiting, number, node.name()));
+      node.ailing().forEach(number -> noteUnlessMember(damaged, number, node.name()));
     }
+    waiting.forEach(
+        (number, nodes) -> nodes.forEach(node -> reserve(view.partitions().get(number), node)));
     view.running().stream()
         .filter(step -> step instanceof PlacementStep.AddReplica)
         .forEach(step -> reserve(view.partitions().get(step.partition()), step.node()));
+  }
+
+  /** The nodes with a replica that is not a member: it waits to become one, or is left over. */
+  List<String> waitingReplicas(PartitionView partition) {
+    return waiting.getOrDefault(partition.number(), List.of());
+  }
+
+  /** The nodes with a replica that is not a member and cannot run. */
+  List<String> damagedLeftovers(PartitionView partition) {
+    return damaged.getOrDefault(partition.number(), List.of());
   }
 
   /** A node is to get a replica. */
@@ -41,6 +55,12 @@ final class ReplicaSpacePlanner {
   boolean fits(PartitionView partition, String node) {
     long missing = missing(partition, node);
     return missing == 0 || missing + others(partition, node) <= view.nodes().get(node).roomBytes();
+  }
+
+  private void noteUnlessMember(Map<Integer, List<String>> index, int partition, String node) {
+    if (!view.partitions().get(partition).members().contains(node)) {
+      index.computeIfAbsent(partition, number -> new ArrayList<>()).add(node);
+    }
   }
 
   private long others(PartitionView partition, String node) {

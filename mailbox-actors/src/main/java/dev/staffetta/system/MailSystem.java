@@ -12,6 +12,7 @@ import dev.staffetta.incoming.learning.SpamVerdictExplainer;
 import dev.staffetta.incoming.reports.DmarcReportService;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
@@ -70,7 +71,20 @@ public final class MailSystem implements AutoCloseable {
       MailboxSettings mailboxes,
       DeliverySettings delivery,
       RelaySettings relay,
-      IncomingSettings incoming) {}
+      IncomingSettings incoming,
+      NodeProfile placement) {
+
+    /** With the default placement. */
+    public Settings(
+        String hostName,
+        AccountSettings accounts,
+        MailboxSettings mailboxes,
+        DeliverySettings delivery,
+        RelaySettings relay,
+        IncomingSettings incoming) {
+      this(hostName, accounts, mailboxes, delivery, relay, incoming, NodeProfile.DEFAULT);
+    }
+  }
 
   /**
    * What is not of this cluster.

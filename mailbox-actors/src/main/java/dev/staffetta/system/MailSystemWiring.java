@@ -331,7 +331,8 @@ final class MailSystemWiring implements AutoCloseable {
     this.junkReasons = new SpamVerdictExplainer(readers, mailboxes, folders, contents);
     this.queues = relay.administration();
     this.relay = relay;
-    this.nodes = ClusterNodeService.start(system, store, shards, spoolDirectory);
+    this.nodes =
+        ClusterNodeService.start(system, store, shards, spoolDirectory, settings.placement());
     this.papers = CertificateStore.start(shards, places);
     this.strongerPasswords =
         WeakHashUpgrader.start(

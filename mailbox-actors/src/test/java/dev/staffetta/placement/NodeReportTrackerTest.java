@@ -32,6 +32,30 @@ class NodeReportTrackerTest {
     assertThat(mayEven()).isTrue();
   }
 
+  @Test
+  void aNodeIsAbandonedOnlyAfterTheSelfHealingDelayAndUntilItReports() {
+    PlacementChange.NodeRegistry healing = registry(new NodeProfile("", false, 3, 60));
+    report("node1", CALM, false, 3);
+
+    assertThat(isAbandoned(healing, CALM + TimeUnit.SECONDS.toNanos(59))).isFalse();
+    long late = CALM + TimeUnit.SECONDS.toNanos(61);
+    assertThat(isAbandoned(healing, late)).isTrue();
+    assertThat(isAbandoned(registry(NodeProfile.DEFAULT), late)).isFalse();
+
+    report("node1", late, false, 3);
+    assertThat(isAbandoned(healing, late)).isFalse();
+  }
+
+  private static PlacementChange.NodeRegistry registry(NodeProfile profile) {
+    return new PlacementChange.NodeJoined(
+            new StorePeer("node1", "localhost", 1), "", Optional.of(profile))
+        .applyTo(PlacementChange.NodeRegistry.NONE);
+  }
+
+  private boolean isAbandoned(PlacementChange.NodeRegistry nodes, long now) {
+    return reports.view(nodes, now).nodes().get("node1").isAbandoned();
+  }
+
   private boolean mayEven() {
     return reports.view(PlacementChange.NodeRegistry.NONE, CALM).mayEven();
   }
@@ -73,6 +97,7 @@ class NodeReportTrackerTest {
             List.of(),
             List.of(),
             "",
+            Optional.empty(),
             Optional.empty()),
         TestInbox.<PlacementAgent.AgentCommand>create().getRef(),
         now);

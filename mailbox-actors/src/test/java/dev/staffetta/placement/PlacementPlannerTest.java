@@ -108,10 +108,10 @@ class PlacementPlannerTest {
     world.join();
     world.join();
     world.join();
-    assertThat(world.plan()).hasSize(PlacementPlanner.MAX_MOVES);
+    assertThat(world.plan()).hasSize(CopyLimiter.MAX_LARGE_SENT);
     assertThat(world.plan()).isEmpty();
     world.bytes = 0;
-    assertThat(world.plan()).hasSize(PlacementPlanner.MAX_SMALL_MOVES - PlacementPlanner.MAX_MOVES);
+    assertThat(world.plan()).hasSize(CopyLimiter.MAX_SMALL - CopyLimiter.MAX_LARGE_SENT);
   }
 
   @Test

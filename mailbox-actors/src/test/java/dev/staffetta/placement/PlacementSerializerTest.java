@@ -1,8 +1,12 @@
 package dev.staffetta.placement;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.staffetta.sharding.GoldenFiles;
 import dev.staffetta.store.api.StorePeer;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
@@ -31,5 +35,17 @@ class PlacementSerializerTest {
   @Test
   void bytesOfEveryVersionAreRead() {
     GoldenFiles.assertAllAreRead("placement", new PlacementSerializer(), STORED);
+  }
+
+  @Test
+  void aProfileSurvivesInEventsAndSnapshots() throws Exception {
+    PlacementChange joined =
+        new PlacementChange.NodeJoined(
+            PEER, "d", Optional.of(new NodeProfile("rack-1", true, 5, 3600)));
+    PlacementSerializer serializer = new PlacementSerializer();
+    for (Object stored : List.of(joined, joined.applyTo(PlacementChange.NodeRegistry.NONE))) {
+      assertThat(serializer.fromBinary(serializer.toBinary(stored), serializer.manifest(stored)))
+          .isEqualTo(stored);
+    }
   }
 }

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * order, or die of it. Without threads and clocks, from one seed.
  */
 final class PlacementSimulation {
-  private static final int MAX_ROUNDS = 3_000;
+  private static final int MAX_ROUNDS = 10_000;
 
   final Random random;
   final int partitions;
@@ -43,7 +43,16 @@ final class PlacementSimulation {
   final Map<String, Integer> addresses = new HashMap<>();
 
   final Map<Integer, Map<String, Integer>> written = new TreeMap<>();
+  final Map<String, NodeProfile> profiles = new HashMap<>();
+
+  /** Dead nodes whose self-healing delay has passed. */
+  final Set<String> abandoned = new HashSet<>();
+
+  /** Of the partitions whose size is not {@link #bytes}. */
+  final Map<Integer, Long> sizes = new HashMap<>();
+
   long bytes;
+  long copiedBytes;
 
   PlacementSimulation(Random random, int partitions) {
     this.random = random;
@@ -61,8 +70,21 @@ final class PlacementSimulation {
     return world;
   }
 
+  long size(int partition) {
+    return sizes.getOrDefault(partition, bytes);
+  }
+
+  NodeProfile profile(String node) {
+    return profiles.getOrDefault(node, NodeProfile.DEFAULT);
+  }
+
   void join() {
+    join(NodeProfile.DEFAULT);
+  }
+
+  String join(NodeProfile profile) {
     String name = "n" + (states.size() + 1);
+    profiles.put(name, profile);
     states.put(name, DesiredNodeState.JOINED);
     holds.put(name, new HashMap<>());
     addresses.put(name, 0);
@@ -71,13 +93,15 @@ final class PlacementSimulation {
         members.put(p, List.of(name));
         write(p);
         leaders.put(p, name);
-        holds.get(name).put(p, bytes);
+        holds.get(name).put(p, size(p));
       }
     }
+    return name;
   }
 
   ClusterView view() {
     SortedMap<String, NodeView> nodes = new TreeMap<>();
+    Map<String, Set<Integer>> lost = lost();
     states.forEach(
         (name, state) ->
             nodes.put(
@@ -85,13 +109,16 @@ final class PlacementSimulation {
                 new NodeView(
                     name,
                     state,
+                    profile(name),
                     forced.contains(name),
                     !dead.contains(name),
+                    abandoned.contains(name),
                     true,
                     roomBytes(name),
+                    capacity(name),
                     holds.get(name),
                     Set.of(),
-                    lost(name))));
+                    lost.getOrDefault(name, Set.of()))));
     List<PartitionView> views = new ArrayList<>();
     for (int p = 0; p < partitions; p++) {
       Map<String, Long> lags = new HashMap<>();
@@ -100,22 +127,21 @@ final class PlacementSimulation {
       }
       views.add(
           new PartitionView(
-              p, Optional.ofNullable(leaders.get(p)), members.get(p), moved(p), lags, bytes));
+              p, Optional.ofNullable(leaders.get(p)), members.get(p), moved(p), lags, size(p)));
     }
     return new ClusterView(nodes, views, Set.copyOf(running), true);
   }
 
+  long capacity(String node) {
+    return capacities.getOrDefault(node, 1L << 60);
+  }
+
   long roomBytes(String node) {
-    return capacities.getOrDefault(node, 1L << 60) - usedBytes(node);
+    return capacity(node) - usedBytes(node);
   }
 
   long usedBytes(String node) {
     return holds.get(node).values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  void requireThatAllFits() {
-    capacities.forEach(
-        (node, most) -> assertThat(usedBytes(node)).as(node).isLessThanOrEqualTo(most));
   }
 
   Set<String> moved(int partition) {
@@ -149,14 +175,13 @@ final class PlacementSimulation {
         });
   }
 
-  Set<Integer> lost(String node) {
-    Set<Integer> lost = new HashSet<>();
+  Map<String, Set<Integer>> lost() {
+    Map<String, Set<Integer>> lost = new HashMap<>();
     members.forEach(
-        (p, all) -> {
-          if (all.contains(node) && !holds.get(node).containsKey(p)) {
-            lost.add(p);
-          }
-        });
+        (p, all) ->
+            all.stream()
+                .filter(node -> !holds.get(node).containsKey(p))
+                .forEach(node -> lost.computeIfAbsent(node, n -> new HashSet<>()).add(p)));
     return lost;
   }
 
@@ -173,24 +198,28 @@ final class PlacementSimulation {
     assertThat(steps.stream().map(PlacementStep::partition)).doesNotHaveDuplicates();
     steps.forEach(this::check);
     running.addAll(steps);
-    assertThat(
-            running.stream()
-                .filter(s -> s instanceof PlacementStep.AddReplica || isAddition(s))
-                .count())
-        .isLessThanOrEqualTo(PlacementPlanner.MAX_SMALL_MOVES);
+    Map<String, Integer> receiving = new HashMap<>();
+    for (PlacementStep step : running) {
+      int cost = size(step.partition()) > CopyLimiter.SMALL_BYTES ? CopyLimiter.MAX_SMALL : 1;
+      receivers(step).forEach(node -> receiving.merge(node, cost, Integer::sum));
+    }
+    assertThat(receiving.values()).allMatch(cost -> cost <= CopyLimiter.MAX_SMALL);
     return steps;
   }
 
-  boolean isAddition(PlacementStep step) {
-    return step instanceof PlacementStep.SetPeers set
-        && !members.get(step.partition()).containsAll(set.peers());
+  List<String> receivers(PlacementStep step) {
+    if (step instanceof PlacementStep.SetPeers set) {
+      return set.peers().stream().filter(n -> !members.get(step.partition()).contains(n)).toList();
+    }
+    return step instanceof PlacementStep.AddReplica ? List.of(step.node()) : List.of();
   }
 
   void check(PlacementStep step) {
     int p = step.partition();
     if (step instanceof PlacementStep.SetPeers set) {
       assertThat(set.peers()).doesNotHaveDuplicates().contains(leaders.get(p));
-      assertThat(set.peers().size()).isBetween(1, 4);
+      assertThat(set.peers().size())
+          .isBetween(1, Math.max(members.get(p).size(), profile(set.node()).replicas() + 1));
       assertThat(hasMajority(p, set.peers())).as("%s", step).isTrue();
       List<String> newcomers = new ArrayList<>(set.peers());
       newcomers.removeAll(members.get(p));
@@ -231,10 +260,11 @@ final class PlacementSimulation {
               && hasMajority(p, set.peers())
               && set.peers().stream().allMatch(n -> members.get(p).contains(n) || lives(p, n));
       if (canCommit) {
+        copiedBytes += receivers(set).size() * size(p);
         members.put(p, set.peers());
         write(p);
-        set.peers().forEach(n -> holds.get(n).computeIfPresent(p, (same, had) -> bytes));
-        requireThatAllFits();
+        set.peers().forEach(n -> holds.get(n).computeIfPresent(p, (same, had) -> size(p)));
+        set.peers().forEach(n -> assertThat(roomBytes(n)).as(n).isNotNegative());
       }
     } else if (step instanceof PlacementStep.TransferLeadership transfer) {
       if (step.node().equals(leaders.get(p))
@@ -257,6 +287,7 @@ final class PlacementSimulation {
 
   void revive(String node) {
     dead.remove(node);
+    abandoned.remove(node);
     elect();
   }
 
@@ -336,7 +367,7 @@ final class PlacementSimulation {
       List<PlacementStep> ending = List.copyOf(running);
       running.clear();
       ending.forEach(this::finish);
-      assertThat(rounds++).as("rounds; now %s", view()).isLessThan(MAX_ROUNDS);
+      assertThat(rounds++).as(() -> "rounds; now " + view()).isLessThan(MAX_ROUNDS);
     }
   }
 

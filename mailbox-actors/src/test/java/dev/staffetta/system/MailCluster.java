@@ -9,6 +9,7 @@ import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.sharding.ActorClusterFixture;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
@@ -75,6 +76,11 @@ public final class MailCluster implements AutoCloseable {
 
   /** Starts a node, or starts it again; node 1 founds the cluster. */
   public Running start(int number) {
+    return start(number, NodeProfile.DEFAULT);
+  }
+
+  /** The same, with settings for placement. */
+  public Running start(int number, NodeProfile profile) {
     String name = "node" + number;
     Config staffetta =
         ConfigFactory.parseString(CHEAP_PASSWORDS + String.join("\n", lines))
@@ -109,7 +115,8 @@ public final class MailCluster implements AutoCloseable {
                   MailboxSettings.from(staffetta.getConfig("mailboxes")),
                   DeliverySettings.from(staffetta.getConfig("delivery")),
                   RelaySettings.from(staffetta.getConfig("relay")),
-                  IncomingSettings.from(staffetta.getConfig("incoming"))),
+                  IncomingSettings.from(staffetta.getConfig("incoming")),
+                  profile),
               store,
               new StoredContentStore(
                   store, storeSettings.contents(), Materializer.matFromSystem(system)),

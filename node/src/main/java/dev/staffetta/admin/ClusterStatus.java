@@ -47,6 +47,7 @@ public record ClusterStatus(
    * @param roomBytes of partitions that may still come to it
    * @param lastHeard when the node that was asked last heard of it, in UTC; none: not known, or it
    *     is that node
+   * @param placement empty: it has the default settings for that
    */
   public record NodeStatus(
       String name,
@@ -63,7 +64,8 @@ public record ClusterStatus(
       long freeBytes,
       long totalBytes,
       long roomBytes,
-      Optional<String> lastHeard) {
+      Optional<String> lastHeard,
+      Optional<PlacementStatus> placement) {
     /** The node that is asked itself, or one of which it never heard. */
     public NodeStatus(
         String name,
@@ -95,6 +97,7 @@ public record ClusterStatus(
           freeBytes,
           totalBytes,
           roomBytes,
+          Optional.empty(),
           Optional.empty());
     }
   }
@@ -222,4 +225,19 @@ public record ClusterStatus(
    */
   public record ListenerStatus(
       String node, String name, String host, int port, String tls, long connections) {}
+
+  /**
+   * A node's settings that decide where replicas go.
+   *
+   * @param zone empty: none
+   * @param failureDomain the same for nodes that are expected to fail together
+   * @param replicas that it asks for each partition
+   * @param selfHealAfterSeconds 0: never
+   */
+  public record PlacementStatus(
+      String zone,
+      boolean tiebreaker,
+      String failureDomain,
+      int replicas,
+      long selfHealAfterSeconds) {}
 }

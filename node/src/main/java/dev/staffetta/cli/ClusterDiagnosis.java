@@ -3,6 +3,7 @@ package dev.staffetta.cli;
 import dev.staffetta.admin.ClusterStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.ClusterStatus.PlacementStatus;
 import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** Describes a cluster's problems and their remedies for an operator. Has no side effects. */
 record ClusterDiagnosis(ClusterStatus status) {
-  private static final long REPLICAS = 3;
+  private static final int DEFAULT_REPLICAS = 3;
 
   /** Nodes that are as they are meant to be. */
   private static final Set<String> GOOD_STATES = Set.of("up", "draining", "removing", "removed");
@@ -38,13 +39,37 @@ record ClusterDiagnosis(ClusterStatus status) {
     return all;
   }
 
-  /** What a healthy status does not promise in a cluster that is too small for it. */
+  /** What a healthy status does not promise in a cluster with too few nodes or zones. */
   Optional<String> caveat() {
     return status.partitions().stream().anyMatch(partition -> partition.replicas().size() == 2)
         ? Optional.of(
             "with two replicas, mail cannot be received or read while either node is stopped;"
                 + " add a third node")
-        : Optional.empty();
+        : zoneRisks().stream().reduce((one, other) -> one + "; " + other);
+  }
+
+  /** The partitions that would lose their quorum with a single zone. */
+  private List<String> zoneRisks() {
+    Map<String, String> zones = new TreeMap<>();
+    status
+        .nodes()
+        .forEach(
+            node -> node.placement().ifPresent(p -> zones.put(node.name(), p.failureDomain())));
+    Map<String, List<PartitionStatus>> byZone = new TreeMap<>();
+    for (PartitionStatus partition : status.partitions()) {
+      partition.replicas().stream()
+          .map(replica -> zones.getOrDefault(replica.node(), replica.node()))
+          .collect(Collectors.groupingBy(zone -> zone, Collectors.counting()))
+          .forEach(
+              (zone, count) -> {
+                if (count > 1 && 2 * count >= partition.replicas().size()) {
+                  byZone.computeIfAbsent(zone, z -> new ArrayList<>()).add(partition);
+                }
+              });
+    }
+    return byZone.entrySet().stream()
+        .map(entry -> numbers(entry.getValue()) + " would have no quorum without " + entry.getKey())
+        .toList();
   }
 
   /** Copies to nodes that are listed among a partition's replicas only when they have it all. */
@@ -110,13 +135,21 @@ record ClusterDiagnosis(ClusterStatus status) {
         .orElse("");
   }
 
-  /** Partitions with fewer replicas than there are nodes to have one, three at most. */
+  /**
+   * Partitions with fewer replicas than there are nodes to have one, up to the configured number.
+   */
   List<String> missingReplicas() {
-    long nodes =
+    List<NodeStatus> nodes =
         status.nodes().stream()
             .filter(node -> !node.state().equals("removing") && !node.state().equals("removed"))
-            .count();
-    long wanted = Math.min(REPLICAS, nodes);
+            .toList();
+    int configured =
+        nodes.stream()
+            .flatMap(node -> node.placement().stream())
+            .mapToInt(PlacementStatus::replicas)
+            .max()
+            .orElse(DEFAULT_REPLICAS);
+    long wanted = Math.min(configured, nodes.size());
     return without(
         partition -> partition.replicas().size() < wanted,
         partition ->

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -105,7 +107,25 @@ final class NodeCommand implements Runnable {
               QuantityFormat.bytes(node.freeBytes()),
               QuantityFormat.bytes(node.totalBytes())));
     }
-    return rows;
+    return withZones(rows, nodes);
+  }
+
+  /** Adds a last column to a header and a row for each node, if any node has a zone. */
+  static List<List<String>> withZones(List<List<String>> rows, List<NodeStatus> nodes) {
+    List<String> column = new ArrayList<>(nodes.stream().map(NodeCommand::zone).toList());
+    if (column.stream().allMatch(String::isEmpty)) {
+      return rows;
+    }
+    column.add(0, "ZONE");
+    return IntStream.range(0, rows.size())
+        .mapToObj(i -> Stream.concat(rows.get(i).stream(), Stream.of(column.get(i))).toList())
+        .toList();
+  }
+
+  private static String zone(NodeStatus node) {
+    return node.placement()
+        .map(p -> (p.zone() + (p.tiebreaker() ? " (tiebreaker)" : "")).strip())
+        .orElse("");
   }
 
   /** How evenly what there is lies on the nodes. */

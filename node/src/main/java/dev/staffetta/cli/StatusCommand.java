@@ -110,7 +110,7 @@ final class StatusCommand implements Callable<Integer> {
               listener.tls(),
               Long.toString(listener.connections())));
     }
-    TablePrinter.print(out, nodes);
+    TablePrinter.print(out, NodeCommand.withZones(nodes, status.nodes()));
     NodeCommand.printBalance(out, status.spread());
     out.println();
     TablePrinter.print(out, partitions);

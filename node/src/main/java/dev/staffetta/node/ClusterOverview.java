@@ -3,10 +3,12 @@ package dev.staffetta.node;
 import dev.staffetta.admin.ClusterStatus.BalanceStatus;
 import dev.staffetta.admin.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.ClusterStatus.PlacementStatus;
 import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
 import dev.staffetta.admin.ClusterStatus.VerificationStatus;
 import dev.staffetta.placement.ClusterNodeService.NodeMember;
 import dev.staffetta.placement.DesiredNodeState;
+import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.placement.NodeRecord;
 import dev.staffetta.placement.NodeStatusReport;
 import dev.staffetta.placement.PlacementStep;
@@ -70,11 +72,15 @@ record ClusterOverview(
   /** How even they are; a node that is drained or leaves is not to have its share. */
   List<BalanceStatus> balance() {
     List<NodeStatus> up = nodes().stream().filter(node -> node.state().equals("up")).toList();
+    List<NodeStatus> leaders =
+        up.stream()
+            .filter(node -> node.placement().filter(PlacementStatus::tiebreaker).isEmpty())
+            .toList();
     return up.isEmpty()
         ? List.of()
         : List.of(
             balance("replicas", up, NodeStatus::replicas),
-            balance("leads", up, NodeStatus::leads),
+            balance("leads", leaders.isEmpty() ? up : leaders, NodeStatus::leads),
             balance("bytes", up, NodeStatus::bytes));
   }
 
@@ -115,7 +121,20 @@ record ClusterOverview(
         report.map(r -> r.space().freeBytes()).orElse(0L),
         report.map(r -> r.space().totalBytes()).orElse(0L),
         report.map(r -> r.space().roomBytes()).orElse(0L),
-        Optional.ofNullable(lastHeard.get(name)).map(Instant::toString));
+        Optional.ofNullable(lastHeard.get(name)).map(Instant::toString),
+        record
+            .flatMap(NodeRecord::reportedProfile)
+            .or(() -> report.flatMap(NodeStatusReport::profile))
+            .map(profile -> placement(name, profile)));
+  }
+
+  private static PlacementStatus placement(String node, NodeProfile profile) {
+    return new PlacementStatus(
+        profile.zone(),
+        profile.isTiebreaker(),
+        profile.failureDomain(node),
+        profile.replicas(),
+        profile.selfHealAfterSeconds());
   }
 
   private static String state(

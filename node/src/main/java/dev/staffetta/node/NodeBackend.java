@@ -7,6 +7,7 @@ import dev.staffetta.cluster.PeerTls;
 import dev.staffetta.config.Settings;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.metrics.StoreMeters;
+import dev.staffetta.placement.NodeProfile;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.rules.SieveFileException;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
@@ -156,7 +157,8 @@ record NodeBackend(Store store, MailSystem mail) {
                   settings.mailboxes(),
                   settings.delivery(),
                   settings.relay(),
-                  settings.incoming()),
+                  settings.incoming(),
+                  NodeProfile.of(settings.node(), settings.store())),
               store,
               contents,
               spool,

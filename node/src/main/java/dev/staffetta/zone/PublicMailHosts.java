@@ -89,8 +89,9 @@ final class PublicMailHosts {
     List<MailHost> awake = new ArrayList<>();
     List<String> silent = new ArrayList<>();
     for (NodeRecord record : records) {
-      if (record.state() == DesiredNodeState.JOINED
-          || record.state() == DesiredNodeState.DRAINING) {
+      boolean isInService =
+          record.state() == DesiredNodeState.JOINED || record.state() == DesiredNodeState.DRAINING;
+      if (isInService && !record.profile().isTiebreaker()) {
         Optional.ofNullable(lastSeen.get(record.node()))
             .ifPresentOrElse(hosts::add, () -> silent.add(record.node()));
         Optional.ofNullable(answering.get(record.node())).ifPresent(awake::add);

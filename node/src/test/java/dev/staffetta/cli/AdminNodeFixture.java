@@ -237,21 +237,8 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
           new ClusterStatus(
               List.of(
                   new NodeStatus(
-                      "node1",
-                      "up",
-                      wanted,
-                      "up",
-                      true,
-                      "0.1.0",
-                      4711,
-                      3_725,
-                      1,
-                      1,
-                      2_048,
-                      1L << 30,
-                      1L << 33,
-                      1L << 29,
-                      Optional.empty())),
+                      "node1", "up", wanted, "up", true, "0.1.0", 4711, 3_725, 1, 1, 2_048,
+                      1L << 30, 1L << 33, 1L << 29)),
               List.of(
                   new BalanceStatus("leads", 4, "node2", 3.5, 14.3),
                   new BalanceStatus("bytes", 2_048, "node1", 1_024, 100)),

@@ -6,10 +6,12 @@ import dev.staffetta.admin.ClusterStatus;
 import dev.staffetta.admin.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.ClusterStatus.PartitionStatus;
+import dev.staffetta.admin.ClusterStatus.PlacementStatus;
 import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClusterDiagnosisTest {
@@ -82,6 +84,32 @@ class ClusterDiagnosisTest {
   }
 
   @Test
+  void aZoneThatHoldsAQuorumIsNamedWithoutMakingTheClusterUnhealthy() {
+    List<NodeStatus> nodes =
+        List.of(inZone("n1", "a", 3), inZone("n2", "a", 3), inZone("n3", "b", 3), node("n4", "up"));
+    PartitionStatus spread = partition(0, "ready", "n1", "n3", "n4");
+    ClusterDiagnosis crowded = diagnosis(nodes, spread, partition(1, "ready", "n1", "n2", "n3"));
+
+    assertThat(diagnosis(nodes, spread).caveat()).isEmpty();
+    assertThat(crowded.caveat()).contains("partition 1 would have no quorum without zone a");
+    assertThat(crowded.all()).isEmpty();
+    assertThat(NodeCommand.table(nodes))
+        .extracting(row -> row.get(row.size() - 1))
+        .containsExactly("ZONE", "a", "a", "b", "");
+  }
+
+  @Test
+  void threeReplicasAreTooFewWhereFiveAreConfigured() {
+    List<NodeStatus> nodes =
+        IntStream.rangeClosed(1, 6).mapToObj(i -> inZone("n" + i, "z" + i, 5)).toList();
+
+    assertThat(diagnosis(nodes, partition(0, "ready", "n1", "n2", "n3")).all())
+        .singleElement()
+        .asString()
+        .startsWith("all partitions: 3 of 5 replicas");
+  }
+
+  @Test
   void aReplicaThatCannotRunIsNamed() {
     PartitionStatus ill =
         new PartitionStatus(
@@ -107,7 +135,42 @@ class ClusterDiagnosisTest {
 
   private static NodeStatus node(String name, String state) {
     return new NodeStatus(
-        name, state, "joined", "up", true, "1", 7, 5, 1, 1, 1, 1, 1, 1, Optional.of(TIME));
+        name,
+        state,
+        "joined",
+        "up",
+        true,
+        "1",
+        7,
+        5,
+        1,
+        1,
+        1,
+        1,
+        1,
+        1,
+        Optional.of(TIME),
+        Optional.empty());
+  }
+
+  private static NodeStatus inZone(String name, String zone, int replicas) {
+    return new NodeStatus(
+        name,
+        "up",
+        "joined",
+        "up",
+        true,
+        "1",
+        7,
+        5,
+        1,
+        1,
+        1,
+        1,
+        1,
+        1,
+        Optional.of(TIME),
+        Optional.of(new PlacementStatus(zone, false, "zone " + zone, replicas, 0)));
   }
 
   private static PartitionStatus partition(int number, String state, String... nodes) {

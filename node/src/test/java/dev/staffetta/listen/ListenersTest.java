@@ -81,7 +81,7 @@ final class ListenersTest {
   }
 
   private NodeSettings node() {
-    return new NodeSettings("node1", directory, Optional.empty(), Duration.ofSeconds(1));
+    return new NodeSettings("node1", directory, Optional.empty(), Duration.ofSeconds(1), "", false);
   }
 
   private ListenersSettings settings(int port, int maxOfService) {

@@ -44,7 +44,7 @@ final class ServerCertificateProviderTest {
 
   private NodeSettings node() {
     return new NodeSettings(
-        "node1", directory, Optional.of("mail.example.com"), Duration.ofSeconds(1));
+        "node1", directory, Optional.of("mail.example.com"), Duration.ofSeconds(1), "", false);
   }
 
   private ServerCertificateProvider open() throws InvalidCertificateException {

@@ -145,6 +145,7 @@ class ClusterOverviewTest {
                 List.of(),
                 List.of(),
                 "",
+                Optional.empty(),
                 Optional.empty())));
   }
 

@@ -1,0 +1,52 @@
+package dev.staffetta.placement;
+
+import dev.staffetta.placement.ClusterView.NodeView;
+import dev.staffetta.placement.ClusterView.PartitionView;
+import java.util.HashMap;
+import java.util.Map;
+
+/** How full each node is: the bytes of its replicas over its capacity. Belongs to one plan. */
+final class NodeLoads {
+  /** Smaller partitions count as this size, so that a new cluster is balanced by their number. */
+  static final long MIN_WEIGHT_BYTES = 128L << 20;
+
+  private final ClusterView view;
+  private final Map<String, Long> weights = new HashMap<>();
+
+  /** Counts the members of each partition. */
+  NodeLoads(ClusterView view) {
+    this.view = view;
+    view.partitions().forEach(p -> p.members().forEach(node -> add(p, node)));
+  }
+
+  void add(PartitionView partition, String node) {
+    weights.merge(node, weight(partition), Long::sum);
+  }
+
+  void remove(PartitionView partition, String node) {
+    weights.merge(node, -weight(partition), Long::sum);
+  }
+
+  double of(String node) {
+    return (double) weights.getOrDefault(node, 0L) / capacity(node);
+  }
+
+  /** The node's load if it had one more replica. */
+  double with(PartitionView partition, String node) {
+    return of(node) + (double) weight(partition) / capacity(node);
+  }
+
+  /** The node's load if it gave up one of its replicas. */
+  double without(PartitionView partition, String node) {
+    return of(node) - (double) weight(partition) / capacity(node);
+  }
+
+  private long capacity(String node) {
+    NodeView known = view.nodes().get(node);
+    return known == null ? 1 : Math.max(1, known.capacityBytes());
+  }
+
+  private static long weight(PartitionView partition) {
+    return Math.max(MIN_WEIGHT_BYTES, partition.bytes());
+  }
+}
