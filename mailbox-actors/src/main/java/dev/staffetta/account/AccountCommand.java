@@ -288,6 +288,14 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
+  /** Whether a new account may have this entity's key. */
+  record IsKeyFree(ActorRef<EntityReply<Boolean>> replyTo) implements Read<Boolean> {
+    @Override
+    public Boolean answer(AccountState state, AccountContext context) {
+      return AccountDecisions.isKeyFree(state);
+    }
+  }
+
   /** Whatever opens the account. */
   record GetCredentials(ActorRef<EntityReply<Credentials>> replyTo) implements Read<Credentials> {
     @Override

@@ -158,6 +158,11 @@ final class AccountDecisions {
     return Math.max(context.now().getEpochSecond(), state.lastUidValidity() + 1);
   }
 
+  /** Whether no account has this key, under whatever address. */
+  static boolean isKeyFree(AccountState state) {
+    return state.stage() != Stage.ACTIVE;
+  }
+
   static void requireActive(AccountState state) {
     if (state.stage() != Stage.ACTIVE) {
       throw new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + state.id());

@@ -41,7 +41,7 @@ final class AccountLookupCache {
   /** What a domain said of an account, and in which version. */
   private record CachedAccount(AddressResolution.Account account, long version) {}
 
-  private final Cache<AccountId, CachedAccount> accounts =
+  private final Cache<String, CachedAccount> accounts =
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).build();
 
   /** Domains that were none of ours, in which version. */
@@ -68,7 +68,7 @@ final class AccountLookupCache {
 
   /** What is sure to be so still of an account; empty: its domain has to be asked. */
   Optional<AddressResolution.Account> find(AccountId account) {
-    return Optional.ofNullable(accounts.getIfPresent(account))
+    return Optional.ofNullable(accounts.getIfPresent(account.address()))
         .filter(said -> isLast(account.domain(), said.version()))
         .map(CachedAccount::account);
   }
@@ -107,6 +107,6 @@ final class AccountLookupCache {
 
   /** So it is in this version of its domain. */
   void add(AddressResolution.Account account, long version) {
-    accounts.put(account.account(), new CachedAccount(account, version));
+    accounts.put(account.account().address(), new CachedAccount(account, version));
   }
 }

@@ -3,12 +3,20 @@ package dev.staffetta.domain;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import java.util.List;
 import java.util.Optional;
 
 /** The result of looking up a local part in a domain. */
 @JsonTypeName("Resolution")
 public sealed interface AddressResolution {
+
+  /** Whether senders are to try again later, because of a suspension. */
+  default boolean defersMail() {
+    return this instanceof Account found
+        ? found.suspension().filter(Suspension::defersMail).isPresent()
+        : this instanceof Alias alias && alias.isDeferred();
+  }
 
   /** The account that has the address, whether or not it forwards its mail. */
   default Optional<AccountId> owner() {
@@ -22,8 +30,15 @@ public sealed interface AddressResolution {
    * An account.
    *
    * @param hasRules whether its mail is sorted by rules of its own
+   * @param suspension its own and its domain's together
    */
-  record Account(AccountId account, boolean hasRules) implements AddressResolution {
+  record Account(AccountId account, boolean hasRules, Optional<Suspension> suspension)
+      implements AddressResolution {
+    /** One that is not suspended. */
+    public Account(AccountId account, boolean hasRules) {
+      this(account, hasRules, Optional.empty());
+    }
+
     /** One whose mail goes into its INBOX. */
     public Account(AccountId account) {
       this(account, false);
@@ -49,10 +64,20 @@ public sealed interface AddressResolution {
     }
   }
 
-  /** Leads elsewhere. */
-  record Alias(List<MailAddress> targets, Kind kind) implements AddressResolution {
+  /**
+   * Leads elsewhere.
+   *
+   * @param isDeferred whether its domain is suspended and defers mail
+   */
+  record Alias(List<MailAddress> targets, Kind kind, boolean isDeferred)
+      implements AddressResolution {
     public Alias {
       targets = List.copyOf(targets);
+    }
+
+    /** One whose domain takes mail. */
+    public Alias(List<MailAddress> targets, Kind kind) {
+      this(targets, kind, false);
     }
 
     /** One that was made for this address. */
@@ -70,6 +95,9 @@ public sealed interface AddressResolution {
       FIRST_ACCOUNT
     }
   }
+
+  /** The same local part in the target decides. {@link RecipientResolver} follows it. */
+  record AliasDomain(String target) implements AddressResolution {}
 
   /** Nobody's. */
   record Unknown() implements AddressResolution {}

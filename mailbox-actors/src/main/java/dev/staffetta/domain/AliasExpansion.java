@@ -2,6 +2,7 @@ package dev.staffetta.domain;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -108,11 +109,13 @@ record AliasExpansion(Map<MailAddress, Lookup> steps) {
     Map<MailAddress, MailAddress> remote = new LinkedHashMap<>();
     Map<MailAddress, AccountId> forwarders = new LinkedHashMap<>();
     Set<AccountId> ruled = new HashSet<>();
+    Map<AccountId, Suspension> suspended = new LinkedHashMap<>();
     steps.forEach(
         (address, step) -> {
           MailAddress origin = step.lead().origin();
           if (step.resolution() instanceof AddressResolution.Account found) {
             accounts.putIfAbsent(found.account(), origin);
+            found.suspension().ifPresent(set -> suspended.put(found.account(), set));
             if (found.hasRules()) {
               ruled.add(found.account());
             }
@@ -134,7 +137,8 @@ record AliasExpansion(Map<MailAddress, Lookup> steps) {
         });
     Set<MailAddress> nowhere = new LinkedHashSet<>(origins);
     nowhere.removeAll(leading);
-    return new ResolvedRecipients(accounts, remote, nowhere, forwarders, names(origins), ruled);
+    return new ResolvedRecipients(
+        accounts, remote, nowhere, forwarders, names(origins), ruled, suspended);
   }
 
   /** Adds the addresses that lead to one of these. */

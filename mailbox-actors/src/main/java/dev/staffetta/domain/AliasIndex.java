@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
@@ -81,18 +83,9 @@ final class AliasIndex {
   }
 
   private static boolean isNamed(AddressResolution found) {
-    return owner(found).isPresent()
+    return found.owner().isPresent()
         || (found instanceof AddressResolution.Alias alias
             && alias.kind() == AddressResolution.Alias.Kind.NAMED);
-  }
-
-  private static Optional<AccountId> owner(AddressResolution found) {
-    if (found instanceof AddressResolution.Forwarded forwarded) {
-      return Optional.of(forwarded.account());
-    }
-    return found instanceof AddressResolution.Account account
-        ? Optional.of(account.account())
-        : Optional.empty();
   }
 
   private CompletionStage<Void> write(List<AliasIndexKey> keys) {
@@ -112,13 +105,57 @@ final class AliasIndex {
             .toArray(CompletableFuture<?>[]::new));
   }
 
+  /** Notes that a domain is about to refer to an account's future address. */
+  CompletionStage<Void> addBound(String domain, MailAddress target) {
+    return write(keys(domain, target, true));
+  }
+
+  /**
+   * Points all aliases and forwards that lead to a renamed account's old address at its new one, so
+   * that they outlive the alias of the old address. A {@code +detail} is kept.
+   */
+  CompletionStage<Void> retarget(AccountId from, AccountId to) {
+    return recipients
+        .resolve(from.mailAddress())
+        .thenCompose(
+            ofOld ->
+                forEachKey(
+                    from,
+                    AliasIndexKey.prefix(from.address()),
+                    key -> {
+                      String detail =
+                          key.target()
+                              .localPart()
+                              .substring(
+                                  Math.min(
+                                      from.localPart().length(),
+                                      key.target().localPart().length()));
+                      MailAddress replacement =
+                          new MailAddress(to.localPart() + detail, to.domain());
+                      return ifResolvesAs(
+                          key,
+                          ofOld,
+                          () ->
+                              addBound(key.domain(), replacement)
+                                  .thenCompose(
+                                      indexed ->
+                                          new DomainRequests(shards)
+                                              .<Boolean>ask(
+                                                  key.domain(),
+                                                  replyTo ->
+                                                      new DomainCommand.ReplaceTarget(
+                                                          key.target(), replacement, replyTo)))
+                                  .thenAccept(wasThere -> {}));
+                    }));
+  }
+
   /** Takes an account that is about to be removed out of all aliases and forwards. */
   CompletionStage<Void> beforeRemoval(AccountId account) {
     return recipients
-        .resolve(address(account))
+        .resolve(account.mailAddress())
         .thenCompose(
             found ->
-                owner(found).equals(Optional.of(account))
+                found.owner().equals(Optional.of(account))
                     ? dropAll(account, AliasIndexKey.prefix(account.address()), found)
                     : DONE);
   }
@@ -135,13 +172,19 @@ final class AliasIndex {
                 key.isEmpty()
                     ? DONE
                     : recipients
-                        .resolve(address(account))
+                        .resolve(account.mailAddress())
                         .thenCompose(
                             found -> isNamed(found) ? DONE : dropAll(account, prefix, found)));
   }
 
   private CompletionStage<Void> dropAll(
       AccountId account, byte[] prefix, AddressResolution ofAccount) {
+    return forEachKey(account, prefix, key -> ifResolvesAs(key, ofAccount, () -> dropTarget(key)));
+  }
+
+  /** Handles each key, and then deletes it. */
+  private CompletionStage<Void> forEachKey(
+      AccountId account, byte[] prefix, Function<AliasIndexKey, CompletionStage<Void>> handle) {
     return Source.repeat(NotUsed.getInstance())
         .mapAsync(
             1,
@@ -151,7 +194,10 @@ final class AliasIndex {
                         key ->
                             key.isEmpty()
                                 ? CompletableFuture.completedStage(false)
-                                : drop(key.get(), ofAccount).thenApply(dropped -> true)))
+                                : handle
+                                    .apply(key.get())
+                                    .thenCompose(handled -> delete(key.get()))
+                                    .thenApply(deleted -> true)))
         .takeWhile(hadOne -> hadOne)
         .run(materializer)
         .thenAccept(done -> {});
@@ -165,15 +211,17 @@ final class AliasIndex {
   }
 
   /** A target with a {@code +detail} stays if it is an account or alias of its own. */
-  private CompletionStage<Void> drop(AliasIndexKey key, AddressResolution ofAccount) {
+  private CompletionStage<Void> ifResolvesAs(
+      AliasIndexKey key, AddressResolution ofAccount, Supplier<CompletionStage<Void>> change) {
     return recipients
         .resolve(key.target())
-        .thenCompose(found -> found.equals(ofAccount) || !isNamed(found) ? dropTarget(key) : DONE)
-        .thenCompose(
-            done ->
-                store.writeAtLeader(
-                    store.partitionOf(key.name()),
-                    WriteBatch.builder().markFreesSpace().delete(key.bytes()).build()));
+        .thenCompose(found -> found.equals(ofAccount) || !isNamed(found) ? change.get() : DONE);
+  }
+
+  private CompletionStage<Void> delete(AliasIndexKey key) {
+    return store.writeAtLeader(
+        store.partitionOf(key.name()),
+        WriteBatch.builder().markFreesSpace().delete(key.bytes()).build());
   }
 
   private CompletionStage<Void> dropTarget(AliasIndexKey key) {
@@ -188,9 +236,5 @@ final class AliasIndex {
                     "Removed {} from the aliases and forwards of {}", key.target(), key.domain());
               }
             });
-  }
-
-  private static MailAddress address(AccountId account) {
-    return new MailAddress(account.localPart(), account.domain());
   }
 }

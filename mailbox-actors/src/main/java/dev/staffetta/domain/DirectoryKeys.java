@@ -65,10 +65,6 @@ final class DirectoryKeys {
     return new Entry(Kind.DOMAIN, domain, ByteString.EMPTY);
   }
 
-  static Entry account(String domain, String localPart) {
-    return new Entry(Kind.ACCOUNT, localPart + "@" + domain, ByteString.EMPTY);
-  }
-
   /** An account whose key may differ from its address. */
   static Entry account(AccountId id) {
     return new Entry(
@@ -97,7 +93,10 @@ final class DirectoryKeys {
     if (state.exists()) {
       String name = state.name();
       all.add(domain(name));
-      state.accounts().names().forEach(localPart -> all.add(account(name, localPart)));
+      state
+          .accounts()
+          .names()
+          .forEach(localPart -> all.add(account(state.accounts().id(localPart, name))));
       state.aliases().forEach((localPart, targets) -> all.add(alias(name, localPart, targets)));
       state.accounts().forwards().forEach((localPart, to) -> all.add(forward(name, localPart, to)));
     }
@@ -111,9 +110,9 @@ final class DirectoryKeys {
     } else if (event instanceof DomainChange.Removed) {
       return removed(domain(domain));
     } else if (event instanceof DomainChange.AccountAdded account) {
-      return added(account(domain, account.localPart()));
+      return added(account(new AccountId(account.localPart() + "@" + domain, account.key())));
     } else if (event instanceof DomainChange.AccountRemoved account) {
-      return removed(account(domain, account.localPart()));
+      return removed(account(new AccountId(account.localPart() + "@" + domain)));
     } else if (event instanceof DomainChange.AliasAdded alias) {
       return alias(domain, alias.localPart(), alias.targets()).put();
     } else if (event instanceof DomainChange.AliasRemoved alias) {

@@ -1,5 +1,7 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Suspension;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -13,14 +15,24 @@ import org.pcollections.TreePMap;
  * @param byAge the same by number: who was made later has a higher one
  * @param forwards where the mail of some goes
  * @param ruled those with rules for their mail, and which time it is that they have some
+ * @param keys of those whose key is not their address
+ * @param suspensions of those that are suspended themselves
  */
 record DomainAccounts(
     TreePMap<String, Long> byName,
     TreePMap<Long, String> byAge,
     TreePMap<String, AccountForward> forwards,
-    TreePMap<String, Long> ruled) {
+    TreePMap<String, Long> ruled,
+    TreePMap<String, String> keys,
+    TreePMap<String, Suspension> suspensions) {
   static final DomainAccounts NONE =
-      new DomainAccounts(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+      new DomainAccounts(
+          TreePMap.empty(),
+          TreePMap.empty(),
+          TreePMap.empty(),
+          TreePMap.empty(),
+          TreePMap.empty(),
+          TreePMap.empty());
 
   boolean has(String localPart) {
     return byName.containsKey(localPart);
@@ -59,7 +71,12 @@ record DomainAccounts(
     }
     long number = byAge.isEmpty() ? 1 : byAge.lastKey() + 1;
     return new DomainAccounts(
-        byName.plus(localPart, number), byAge.plus(number, localPart), forwards, ruled);
+        byName.plus(localPart, number),
+        byAge.plus(number, localPart),
+        forwards,
+        ruled,
+        keys,
+        suspensions);
   }
 
   /** Its forwarding and its rules go with it. */
@@ -69,23 +86,72 @@ record DomainAccounts(
             byName.minus(localPart),
             byAge.minus(byName.get(localPart)),
             forwards.minus(localPart),
-            ruled.minus(localPart))
+            ruled.minus(localPart),
+            keys.minus(localPart),
+            suspensions.minus(localPart))
         : this;
   }
 
   DomainAccounts withForward(String localPart, AccountForward forward) {
-    return new DomainAccounts(byName, byAge, forwards.plus(localPart, forward), ruled);
+    return new DomainAccounts(
+        byName, byAge, forwards.plus(localPart, forward), ruled, keys, suspensions);
   }
 
   DomainAccounts withoutForward(String localPart) {
-    return new DomainAccounts(byName, byAge, forwards.minus(localPart), ruled);
+    return new DomainAccounts(byName, byAge, forwards.minus(localPart), ruled, keys, suspensions);
   }
 
   DomainAccounts withRules(String localPart, long time) {
-    return new DomainAccounts(byName, byAge, forwards, ruled.plus(localPart, time));
+    return new DomainAccounts(
+        byName, byAge, forwards, ruled.plus(localPart, time), keys, suspensions);
   }
 
   DomainAccounts withoutRules(String localPart) {
-    return new DomainAccounts(byName, byAge, forwards, ruled.minus(localPart));
+    return new DomainAccounts(byName, byAge, forwards, ruled.minus(localPart), keys, suspensions);
+  }
+
+  /** The account that has a local part in this domain. */
+  AccountId id(String localPart, String domain) {
+    return new AccountId(localPart + "@" + domain, keys.getOrDefault(localPart, ""));
+  }
+
+  Optional<Suspension> suspension(String localPart) {
+    return Optional.ofNullable(suspensions.get(localPart));
+  }
+
+  /** Empty text: its key is its address. */
+  DomainAccounts withKey(String localPart, String key) {
+    return key.isEmpty()
+        ? this
+        : new DomainAccounts(
+            byName, byAge, forwards, ruled, keys.plus(localPart, key), suspensions);
+  }
+
+  DomainAccounts withSuspension(String localPart, Optional<Suspension> suspension) {
+    return new DomainAccounts(
+        byName,
+        byAge,
+        forwards,
+        ruled,
+        keys,
+        suspension
+            .map(set -> suspensions.plus(localPart, set))
+            .orElseGet(() -> suspensions.minus(localPart)));
+  }
+
+  /** Two names swap their ages, so that a renamed first account stays the postmaster. */
+  DomainAccounts withAgesSwapped(String one, String other) {
+    if (!has(one) || !has(other)) {
+      return this;
+    }
+    Long first = byName.get(one);
+    Long second = byName.get(other);
+    return new DomainAccounts(
+        byName.plus(one, second).plus(other, first),
+        byAge.plus(second, one).plus(first, other),
+        forwards,
+        ruled,
+        keys,
+        suspensions);
   }
 }

@@ -5,8 +5,10 @@ import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.StateChange;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A persisted event of a domain. The format is defined in {@code domain.proto} and must stay
@@ -44,10 +46,26 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
   }
 
-  record AccountAdded(String localPart) implements DomainChange {
+  /**
+   * An account has a local part.
+   *
+   * @param key empty: its address
+   * @param replaces its former local part in this domain, whose age it takes; empty: none
+   */
+  record AccountAdded(String localPart, String key, String replaces) implements DomainChange {
+    /** A new account whose key is its address. */
+    public AccountAdded(String localPart) {
+      this(localPart, "", "");
+    }
+
     @Override
     public DomainState applyTo(DomainState state) {
-      return state.withAccount(localPart);
+      return state.withAccounts(
+          state
+              .withAccount(localPart)
+              .accounts()
+              .withKey(localPart, key)
+              .withAgesSwapped(localPart, replaces));
     }
   }
 
@@ -141,6 +159,21 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     }
 
     /** A limit must be changeable when the disk is nearly full. */
+    @Override
+    public boolean freesSpace() {
+      return true;
+    }
+  }
+
+  /** An account is suspended, or with an empty value resumed. */
+  record SuspensionChanged(String localPart, Optional<Suspension> suspension)
+      implements DomainChange {
+    @Override
+    public DomainState applyTo(DomainState state) {
+      return state.withAccounts(state.accounts().withSuspension(localPart, suspension));
+    }
+
+    /** An account that fills the disk must be stoppable. */
     @Override
     public boolean freesSpace() {
       return true;

@@ -1,8 +1,10 @@
 package dev.staffetta.domain;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.sharding.ChunkedReply;
 import dev.staffetta.sharding.CommandDecision;
@@ -70,16 +72,26 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** Lists an account. */
-  record AddAccount(String localPart, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
+  /**
+   * Lists an account.
+   *
+   * @param key empty: its address
+   */
+  record AddAccount(String localPart, String key, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
     @Override
     public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return DomainDecisions.addAccount(state, this);
     }
   }
 
-  /** Lists an account no more. */
-  record RemoveAccount(String localPart, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
+  /**
+   * Lists an account no more.
+   *
+   * @param key only if it has this one; empty: whichever
+   */
+  record RemoveAccount(String localPart, String key, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
     @Override
     public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return DomainDecisions.removeAccount(state, this);
@@ -116,7 +128,7 @@ public sealed interface DomainCommand extends EntityMessage {
   record DropTarget(MailAddress target, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
     @Override
     public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
-      return ForwardDecisions.dropTarget(state, target);
+      return ForwardDecisions.replaceTarget(state, target, List.of());
     }
   }
 
@@ -194,6 +206,75 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
+  /** Lists a renamed account at its new address; see {@link AccountRenamer}. */
+  record ReceiveAccount(
+      ContentId operation,
+      MailAddress from,
+      String localPart,
+      AccountEntry entry,
+      ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
+      return IdentityDecisions.receive(state, this);
+    }
+  }
+
+  /** Replaces an account that another domain has received with an alias. */
+  record ReleaseAccount(
+      ContentId operation,
+      String localPart,
+      AccountEntry entry,
+      MailAddress to,
+      ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decideFirst(DomainState state) {
+      return IdentityDecisions.release(state, this);
+    }
+  }
+
+  /** Replaces an address in all aliases and forwards. */
+  record ReplaceTarget(
+      MailAddress target, MailAddress replacement, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return ForwardDecisions.replaceTarget(state, target, List.of(replacement));
+    }
+  }
+
+  /** Suspends an account, or with an empty value resumes it. */
+  record SetSuspension(
+      String localPart,
+      String key,
+      Optional<Suspension> suspension,
+      boolean isOperator,
+      ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return IdentityDecisions.suspend(state, this);
+    }
+  }
+
+  /** Adds a domain to this one's alias domains, or takes it off. */
+  record ListAliasDomain(String alias, boolean isListed, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return AliasDomainDecisions.list(state, alias, isListed);
+    }
+  }
+
+  /** Makes this domain an alias of another, or with empty text an ordinary one. */
+  record SetAliasTarget(String target, ActorRef<EntityReply<Boolean>> replyTo) implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return AliasDomainDecisions.link(state, target);
+    }
+  }
+
   /** Takes a key to sign with. */
   record AddDkimKey(ContentId operation, DomainDkimKey key, ActorRef<EntityReply<Boolean>> replyTo)
       implements Deduplicated {
@@ -240,12 +321,32 @@ public sealed interface DomainCommand extends EntityMessage {
     }
   }
 
-  /** All local parts of accounts, ascending. */
+  /** All that the domain holds for one account. */
+  record GetAccountEntry(String localPart, ActorRef<EntityReply<AccountEntry>> replyTo)
+      implements Read<AccountEntry> {
+    @Override
+    public AccountEntry answer(DomainState state, DomainContext context) {
+      return IdentityDecisions.entry(state, localPart);
+    }
+  }
+
+  /**
+   * All local parts of accounts, ascending; a key that is not the address follows after a space.
+   */
   record ListAccounts(ActorRef<EntityReply<List<String>>> replyTo) implements Read<List<String>> {
+    /** The account of an entry of the answer. */
+    static AccountId parse(String entry, String domain) {
+      String[] parts = entry.split(" ", 2);
+      return new AccountId(parts[0] + "@" + domain, parts.length > 1 ? parts[1] : "");
+    }
+
     @Override
     public List<String> answer(DomainState state, DomainContext context) {
       DomainDecisions.requireExists(state);
-      return List.copyOf(state.accounts().names());
+      Map<String, String> keys = state.accounts().keys();
+      return state.accounts().names().stream()
+          .map(name -> keys.containsKey(name) ? name + " " + keys.get(name) : name)
+          .toList();
     }
 
     @Override

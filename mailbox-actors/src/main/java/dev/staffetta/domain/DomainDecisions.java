@@ -1,8 +1,10 @@
 package dev.staffetta.domain;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.CommandDecision;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,7 @@ final class DomainDecisions {
   }
 
   static CommandDecision<DomainChange, Boolean> remove(DomainState state) {
+    AliasDomainDecisions.requireNoAliasDomains(state);
     if (!state.accounts().isEmpty()) {
       throw new Refusal(
           Refusal.Code.CANNOT,
@@ -46,6 +49,7 @@ final class DomainDecisions {
   static CommandDecision<DomainChange, Boolean> addAccount(
       DomainState state, DomainCommand.AddAccount command) {
     requireExists(state);
+    AliasDomainDecisions.requireOrdinary(state);
     String localPart = command.localPart();
     if (state.aliases().containsKey(localPart)) {
       throw new Refusal(
@@ -56,12 +60,17 @@ final class DomainDecisions {
     }
     return state.accounts().has(localPart)
         ? CommandDecision.answer(false)
-        : CommandDecision.answer(true, List.of(new DomainChange.AccountAdded(localPart)));
+        : CommandDecision.answer(
+            true, List.of(new DomainChange.AccountAdded(localPart, command.key(), "")));
   }
 
   static CommandDecision<DomainChange, Boolean> removeAccount(
       DomainState state, DomainCommand.RemoveAccount command) {
-    return state.accounts().has(command.localPart())
+    boolean isListed =
+        command.key().isEmpty()
+            ? state.accounts().has(command.localPart())
+            : IdentityDecisions.isListed(state, command.localPart(), command.key());
+    return isListed
         ? CommandDecision.answer(
             true, List.of(new DomainChange.AccountRemoved(command.localPart())))
         : CommandDecision.answer(false);
@@ -77,6 +86,23 @@ final class DomainDecisions {
     if (!state.exists()) {
       return new AddressResolution.NoSuchDomain();
     }
+    Optional<String> target = state.settings().get(DomainSettings.ALIAS_OF);
+    if (target.isPresent()) {
+      return new AddressResolution.AliasDomain(target.get());
+    }
+    AddressResolution found = resolveHere(state, localPart, postmaster);
+    return found instanceof AddressResolution.Alias alias
+            && state
+                .settings()
+                .get(DomainSettings.SUSPENSION)
+                .filter(Suspension::defersMail)
+                .isPresent()
+        ? new AddressResolution.Alias(alias.targets(), alias.kind(), true)
+        : found;
+  }
+
+  private static AddressResolution resolveHere(
+      DomainState state, String localPart, Optional<MailAddress> postmaster) {
     Optional<AddressResolution> exact = lookUp(state, localPart);
     if (exact.isPresent()) {
       return exact.get();
@@ -93,10 +119,10 @@ final class DomainDecisions {
    */
   static MailAddress name(MailAddress address, AddressResolution resolution) {
     if (resolution instanceof AddressResolution.Account found) {
-      return address(found.account());
+      return found.account().mailAddress();
     }
     if (resolution instanceof AddressResolution.Forwarded forwarded) {
-      return address(forwarded.account());
+      return forwarded.account().mailAddress();
     }
     if (resolution instanceof AddressResolution.Alias alias) {
       boolean isAnybody = alias.kind() == AddressResolution.Alias.Kind.ANYBODY;
@@ -104,10 +130,6 @@ final class DomainDecisions {
       return new MailAddress(isAnybody ? CATCH_ALL : name, address.domain());
     }
     return address;
-  }
-
-  private static MailAddress address(AccountId account) {
-    return new MailAddress(account.localPart(), account.domain());
   }
 
   static String withoutDetail(String localPart) {
@@ -163,8 +185,16 @@ final class DomainDecisions {
   }
 
   private static AddressResolution account(DomainState state, String localPart) {
-    AccountId account = new AccountId(localPart + "@" + state.name());
+    AccountId account = state.accounts().id(localPart, state.name());
     boolean hasRules = state.accounts().ruled().containsKey(localPart);
+    Optional<Suspension> suspension =
+        Suspension.stricter(
+            state.accounts().suspension(localPart),
+            state.settings().get(DomainSettings.SUSPENSION));
+    if (suspension.isPresent()) {
+      // It forwards nothing, and keeps the mail instead.
+      return new AddressResolution.Account(account, hasRules, suspension);
+    }
     return state
         .accounts()
         .forward(localPart)

@@ -5,9 +5,11 @@ import dev.staffetta.domain.proto.DomainProto;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.IdempotencyLog;
 import dev.staffetta.sharding.VersionedSerializer;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
@@ -36,9 +38,22 @@ public final class DomainSerializer extends VersionedSerializer {
     registerCodec(
         "account-added.1",
         DomainChange.AccountAdded.class,
-        change -> DomainProto.AccountAdded.newBuilder().setLocalPart(change.localPart()).build(),
+        change ->
+            DomainProto.AccountAdded.newBuilder()
+                .setLocalPart(change.localPart())
+                .setKey(change.key())
+                .setReplaces(change.replaces())
+                .build(),
         DomainProto.AccountAdded.parser(),
-        change -> new DomainChange.AccountAdded(change.getLocalPart()));
+        change ->
+            new DomainChange.AccountAdded(
+                change.getLocalPart(), change.getKey(), change.getReplaces()));
+    registerCodec(
+        "suspension-changed.1",
+        DomainChange.SuspensionChanged.class,
+        change -> suspension(change.localPart(), change.suspension()),
+        DomainProto.SuspensionChanged.parser(),
+        change -> new DomainChange.SuspensionChanged(change.getLocalPart(), suspension(change)));
     registerCodec(
         "account-removed.1",
         DomainChange.AccountRemoved.class,
@@ -163,6 +178,25 @@ public final class DomainSerializer extends VersionedSerializer {
     return new AccountForward(mailAddresses(forward.getTargetsList()), forward.getKeepsCopy());
   }
 
+  private static DomainProto.SuspensionChanged suspension(
+      String localPart, Optional<Suspension> suspension) {
+    DomainProto.SuspensionChanged.Builder result =
+        DomainProto.SuspensionChanged.newBuilder().setLocalPart(localPart);
+    suspension.ifPresent(
+        set ->
+            result
+                .setIsSuspended(true)
+                .setDefersMail(set.defersMail())
+                .setIsByOperator(set.isByOperator()));
+    return result.build();
+  }
+
+  private static Optional<Suspension> suspension(DomainProto.SuspensionChanged change) {
+    return change.getIsSuspended()
+        ? Optional.of(new Suspension(change.getDefersMail(), change.getIsByOperator()))
+        : Optional.empty();
+  }
+
   private static DomainProto.RulesBegun rules(String localPart, long time) {
     return DomainProto.RulesBegun.newBuilder().setLocalPart(localPart).setTime(time).build();
   }
@@ -197,6 +231,11 @@ public final class DomainSerializer extends VersionedSerializer {
         .forwards()
         .forEach((account, forward) -> snapshot.addForwards(forward(account, forward)));
     state.accounts().ruled().forEach((account, time) -> snapshot.addRuled(rules(account, time)));
+    snapshot.putAllAccountKeys(state.accounts().keys());
+    state
+        .accounts()
+        .suspensions()
+        .forEach((account, set) -> snapshot.addSuspensions(suspension(account, Optional.of(set))));
     state.aliases().forEach((name, targets) -> snapshot.addAliases(alias(name, targets)));
     state.dkimKeys().values().forEach(key -> snapshot.addDkimKeys(key(key)));
     state
@@ -209,7 +248,11 @@ public final class DomainSerializer extends VersionedSerializer {
   private static DomainState snapshot(DomainProto.Snapshot snapshot) {
     DomainAccounts accounts = DomainAccounts.NONE;
     for (String account : snapshot.getAccountsList()) {
-      accounts = accounts.with(account);
+      accounts =
+          accounts.with(account).withKey(account, snapshot.getAccountKeysOrDefault(account, ""));
+    }
+    for (DomainProto.SuspensionChanged set : snapshot.getSuspensionsList()) {
+      accounts = accounts.withSuspension(set.getLocalPart(), suspension(set));
     }
     for (DomainProto.AccountForwarded forward : snapshot.getForwardsList()) {
       accounts = accounts.withForward(forward.getLocalPart(), forward(forward));

@@ -66,7 +66,7 @@ record DomainState(
     return withAccounts(accounts.withoutRules(localPart));
   }
 
-  private DomainState withAccounts(DomainAccounts newAccounts) {
+  DomainState withAccounts(DomainAccounts newAccounts) {
     return copy(copy -> copy.accounts = newAccounts);
   }
 

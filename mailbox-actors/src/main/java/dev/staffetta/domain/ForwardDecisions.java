@@ -6,6 +6,7 @@ import dev.staffetta.sharding.CommandDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The handlers of a domain's alias and forwarding commands, as pure functions of its state. */
 final class ForwardDecisions {
@@ -14,6 +15,7 @@ final class ForwardDecisions {
   static CommandDecision<DomainChange, Boolean> addAlias(
       DomainState state, DomainCommand.AddAlias command, DomainContext context) {
     DomainDecisions.requireExists(state);
+    AliasDomainDecisions.requireOrdinary(state);
     String localPart = command.localPart();
     if (state.accounts().has(localPart)) {
       throw new Refusal(
@@ -66,14 +68,16 @@ final class ForwardDecisions {
         : CommandDecision.answer(false);
   }
 
-  static CommandDecision<DomainChange, Boolean> dropTarget(DomainState state, MailAddress target) {
+  /** Replaces a target everywhere; an alias or forward that is left without any ends. */
+  static CommandDecision<DomainChange, Boolean> replaceTarget(
+      DomainState state, MailAddress target, List<MailAddress> replacements) {
     List<DomainChange> changes = new ArrayList<>();
     state
         .aliases()
         .forEach(
             (localPart, targets) -> {
               if (targets.contains(target)) {
-                List<MailAddress> rest = without(targets, target);
+                List<MailAddress> rest = replaced(targets, target, replacements);
                 changes.add(
                     rest.isEmpty()
                         ? new DomainChange.AliasRemoved(localPart)
@@ -86,7 +90,7 @@ final class ForwardDecisions {
         .forEach(
             (localPart, forward) -> {
               if (forward.targets().contains(target)) {
-                List<MailAddress> rest = without(forward.targets(), target);
+                List<MailAddress> rest = replaced(forward.targets(), target, replacements);
                 changes.add(
                     rest.isEmpty()
                         ? new DomainChange.ForwardEnded(localPart)
@@ -97,8 +101,12 @@ final class ForwardDecisions {
     return CommandDecision.answer(!changes.isEmpty(), changes);
   }
 
-  private static List<MailAddress> without(List<MailAddress> targets, MailAddress target) {
-    return targets.stream().filter(other -> !other.equals(target)).toList();
+  private static List<MailAddress> replaced(
+      List<MailAddress> targets, MailAddress target, List<MailAddress> replacements) {
+    return targets.stream()
+        .flatMap(other -> other.equals(target) ? replacements.stream() : Stream.of(other))
+        .distinct()
+        .toList();
   }
 
   private static void requireCount(String what, List<MailAddress> targets, DomainContext context) {

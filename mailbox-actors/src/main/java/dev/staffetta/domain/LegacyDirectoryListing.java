@@ -74,7 +74,7 @@ record LegacyDirectoryListing(
           convert(
               shards.<DomainCommand, List<String>>ask(
                   shards.entity(ShardedDirectory.DOMAINS, domain), DomainCommand.ListAccounts::new),
-              localPart -> DirectoryKeys.account(domain, localPart));
+              entry -> DirectoryKeys.account(DomainCommand.ListAccounts.parse(entry, domain)));
       case ALIAS ->
           convert(
               aliases.aliases(domain),

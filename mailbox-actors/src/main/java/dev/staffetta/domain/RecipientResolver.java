@@ -44,8 +44,36 @@ public final class RecipientResolver {
     return settings;
   }
 
-  /** What the address's domain says of it. */
+  /** What the address's domain says of it; for an alias domain, what its target says. */
   public CompletionStage<AddressResolution> resolve(MailAddress address) {
+    return resolveInDomain(address)
+        .thenCompose(
+            found ->
+                found instanceof AddressResolution.AliasDomain alias
+                    ? resolveInDomain(new MailAddress(address.localPart(), alias.target()))
+                        .thenApply(RecipientResolver::asTarget)
+                    : CompletableFuture.completedStage(found));
+  }
+
+  /** A target that is gone, as after a partial restore, must not turn its alias into a relay. */
+  private static AddressResolution asTarget(AddressResolution found) {
+    return found instanceof AddressResolution.NoSuchDomain
+            || found instanceof AddressResolution.AliasDomain
+        ? new AddressResolution.Unknown()
+        : found;
+  }
+
+  /** The address that one in an alias domain stands for; any other is itself. */
+  CompletionStage<MailAddress> withoutAliasDomain(MailAddress address) {
+    return resolveInDomain(address)
+        .thenApply(
+            found ->
+                found instanceof AddressResolution.AliasDomain alias
+                    ? new MailAddress(address.localPart(), alias.target())
+                    : address);
+  }
+
+  private CompletionStage<AddressResolution> resolveInDomain(MailAddress address) {
     String domain = address.domain().toLowerCase(Locale.ROOT);
     if (!AccountAddressValidator.isDomain(domain)) {
       return CompletableFuture.completedStage(new AddressResolution.NoSuchDomain());
@@ -88,7 +116,7 @@ public final class RecipientResolver {
     // Only what is said of the address itself: of a plus-address or postmaster it changes
     // with additions too.
     if (resolved.resolution() instanceof AddressResolution.Account found
-        && found.account().equals(account)) {
+        && found.account().address().equals(account.address())) {
       known.add(found, resolved.version());
     } else if (resolved.resolution() instanceof AddressResolution.NoSuchDomain) {
       known.addRemoteDomain(domain, resolved.version());
@@ -108,7 +136,16 @@ public final class RecipientResolver {
   /** All that is behind these addresses, each once. */
   public CompletionStage<ResolvedRecipients> destinations(Collection<MailAddress> addresses) {
     Set<MailAddress> origins = new LinkedHashSet<>(addresses);
-    return follow(origins, this::resolveAgain).thenApply(trail -> trail.destinations(origins));
+    return follow(origins, this::resolveAgain)
+        .thenCompose(
+            trail -> {
+              ResolvedRecipients found = trail.destinations(origins);
+              // Read across a rename back, the two addresses look like aliases of each other.
+              return found.nowhere().isEmpty() || trail.steps().size() == origins.size()
+                  ? CompletableFuture.completedStage(found)
+                  : follow(origins, this::resolveAgain)
+                      .thenApply(again -> again.destinations(origins));
+            });
   }
 
   /** Whether the address was given to the account: by its name, or by aliases. */

@@ -2,6 +2,7 @@ package dev.staffetta.domain;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param names what their domains call the addresses that were asked for: without what a sender put
  *     into them, such as the detail of a plus-address
  * @param ruled accounts that sort by rules of their own what stays with them
+ * @param suspended those of the accounts that are suspended
  */
 public record ResolvedRecipients(
     Map<AccountId, MailAddress> accounts,
@@ -29,12 +31,14 @@ public record ResolvedRecipients(
     Set<MailAddress> nowhere,
     Map<MailAddress, AccountId> forwarders,
     Map<MailAddress, MailAddress> names,
-    Set<AccountId> ruled) {
+    Set<AccountId> ruled,
+    Map<AccountId, Suspension> suspended) {
   public ResolvedRecipients {
     nowhere = Set.copyOf(nowhere);
     forwarders = Map.copyOf(forwarders);
     names = Map.copyOf(names);
     ruled = Set.copyOf(ruled);
+    suspended = Map.copyOf(suspended);
     accounts = Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
     remote = Collections.unmodifiableMap(new LinkedHashMap<>(remote));
   }
@@ -59,7 +63,8 @@ public record ResolvedRecipients(
         nowhere.isEmpty() ? Set.of() : Set.of(address),
         forwarders,
         Map.of(address, address),
-        ruled);
+        ruled,
+        suspended);
   }
 
   /**
@@ -74,7 +79,13 @@ public record ResolvedRecipients(
     senders.putAll(forwarders);
     ResolvedRecipients all = withOrigin(origin);
     return new ResolvedRecipients(
-        all.accounts, all.remote, Set.of(), senders, Map.of(origin, name), all.ruled);
+        all.accounts,
+        all.remote,
+        Set.of(),
+        senders,
+        Map.of(origin, name),
+        all.ruled,
+        all.suspended);
   }
 
   /**
@@ -92,12 +103,21 @@ public record ResolvedRecipients(
             here.putIfAbsent(account, origin);
           }
         });
-    return new ResolvedRecipients(here, elsewhere, nowhere, forwarders, names, ruled);
+    return new ResolvedRecipients(here, elsewhere, nowhere, forwarders, names, ruled, suspended);
   }
 
   /** What its domain calls an address. */
   public MailAddress name(MailAddress address) {
     return names.getOrDefault(address, address);
+  }
+
+  /** Whether all destinations are suspended accounts that defer their mail. */
+  public boolean defersMail() {
+    return remote.isEmpty()
+        && !accounts.isEmpty()
+        && accounts.keySet().stream()
+            .allMatch(
+                account -> suspended.containsKey(account) && suspended.get(account).defersMail());
   }
 
   /** Whether nobody is there. */

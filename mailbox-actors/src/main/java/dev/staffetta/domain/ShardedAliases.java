@@ -79,7 +79,14 @@ final class ShardedAliases implements Aliases {
   private CompletionStage<List<MailAddress>> checked(
       MailAddress address, List<MailAddress> targets) {
     List<CompletableFuture<MailAddress>> checks =
-        targets.stream().map(target -> checked(address, target).toCompletableFuture()).toList();
+        targets.stream()
+            .map(
+                target ->
+                    recipients
+                        .withoutAliasDomain(target)
+                        .thenCompose(meant -> checked(address, meant))
+                        .toCompletableFuture())
+            .toList();
     return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> checks.stream().map(CompletableFuture::join).toList())
         .thenCompose(kept -> index.add(address.domain(), kept, false).thenApply(indexed -> kept));
@@ -142,7 +149,7 @@ final class ShardedAliases implements Aliases {
   @Override
   public CompletionStage<Forward> extendForward(Forward forward) {
     return forward(forward, false)
-        .thenCompose(done -> recipients.resolve(address(forward.account())))
+        .thenCompose(done -> recipients.resolve(forward.account().mailAddress()))
         .thenApply(
             now ->
                 now instanceof AddressResolution.Forwarded there
@@ -151,7 +158,7 @@ final class ShardedAliases implements Aliases {
   }
 
   private CompletionStage<Void> forward(Forward forward, boolean replaces) {
-    return DONE.thenApply(start -> ours(address(forward.account())))
+    return DONE.thenApply(start -> ours(forward.account().mailAddress()))
         .thenCompose(
             name ->
                 checked(name, forward.targets())
@@ -166,10 +173,6 @@ final class ShardedAliases implements Aliases {
                                         replaces,
                                         replyTo))))
         .thenAccept(isNew -> {});
-  }
-
-  private static MailAddress address(AccountId account) {
-    return new MailAddress(account.localPart(), account.domain());
   }
 
   @Override
@@ -193,7 +196,7 @@ final class ShardedAliases implements Aliases {
   @Override
   public CompletionStage<Void> removeForward(AccountId account) {
     ContentId operation = ContentId.random();
-    return DONE.thenApply(start -> ours(address(account)))
+    return DONE.thenApply(start -> ours(account.mailAddress()))
         .thenCompose(
             name ->
                 domain(

@@ -5,6 +5,7 @@ import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.BulkAccountCreator;
 import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.CredentialTags;
 import dev.staffetta.account.auth.SessionRevoker;
 import dev.staffetta.account.password.PasswordHash;
@@ -16,14 +17,16 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.Suspensions;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +76,12 @@ public final class ShardedDirectory implements Directory {
   private final DirectoryListing listing;
   private final Materializer materializer;
   private final ShardedDkimKeys dkimKeys;
+  private final AccountAddresses addresses;
+  private final DomainSettingsStore domainSettings;
+  private final AccountRegistrar registrar;
+  private final AccountRenamer renamer;
+  private final ShardedAliasDomains aliasDomains;
+  private final Suspensions suspensions;
 
   /** What is known of a name's owner beside his accounts and mail, and is not the next one's. */
   public interface ChangeListener {
@@ -91,6 +100,8 @@ public final class ShardedDirectory implements Directory {
       SessionRevoker revocations,
       BulkAccountCreator newAccounts,
       RecipientResolver recipients,
+      AccountAddresses addresses,
+      DomainSettingsStore domainSettings,
       Quotas quotas,
       ChangeListener memories) {
     this.shards = shards;
@@ -113,6 +124,26 @@ public final class ShardedDirectory implements Directory {
             store, listing, new RollingUpgradeGate(system), index, materializer);
     keysMigration.start();
     this.dkimKeys = new ShardedDkimKeys(shards, Clock.systemUTC());
+    this.addresses = addresses;
+    this.domainSettings = domainSettings;
+    RollingUpgradeGate gate = new RollingUpgradeGate(system);
+    DomainRequests requests = new DomainRequests(shards);
+    this.registrar = new AccountRegistrar(store, shards, addresses, gate);
+    this.renamer =
+        new AccountRenamer(requests, addresses, index, migration, revocations, Clock.systemUTC());
+    this.aliasDomains = new ShardedAliasDomains(requests, domainSettings, gate);
+    this.suspensions = new ShardedSuspensions(requests, domainSettings, renamer, revocations, gate);
+    renamer.start();
+  }
+
+  /** Renames, suspensions and alias domains. */
+  public Identities identities() {
+    return new Identities(renamer, suspensions, aliasDomains);
+  }
+
+  /** Lists accounts in their domains. */
+  public AccountRegistrar registrar() {
+    return registrar;
   }
 
   @Override
@@ -145,6 +176,7 @@ public final class ShardedDirectory implements Directory {
   public CompletionStage<Void> removeDomain(String domain) {
     ContentId operation = ContentId.random();
     return checked(() -> AccountAddressValidator.domain(domain))
+        .thenCompose(name -> aliasDomains.beforeRemoval(name).thenApply(done -> name))
         .thenCompose(
             name ->
                 either(
@@ -167,9 +199,9 @@ public final class ShardedDirectory implements Directory {
             hash ->
                 addAccount(
                     account,
-                    () ->
+                    listed ->
                         account(
-                            account,
+                            listed,
                             replyTo ->
                                 new AccountCommand.Create(operation, hash.toString(), replyTo))));
   }
@@ -181,7 +213,7 @@ public final class ShardedDirectory implements Directory {
               AccountAddressValidator.requireValid(account);
               return PasswordHash.weak(requirePassword(password));
             })
-        .thenCompose(hash -> addAccount(account, () -> newAccounts.create(account, hash)));
+        .thenCompose(hash -> addAccount(account, listed -> newAccounts.create(listed, hash)));
   }
 
   @Override
@@ -197,19 +229,18 @@ public final class ShardedDirectory implements Directory {
                               "the password hash has an unknown scheme, or takes too long to verify;"
                                   + " 'staffetta account import --help' lists the schemes"));
             })
-        .thenCompose(hash -> addAccount(account, () -> newAccounts.create(account, hash)));
+        .thenCompose(hash -> addAccount(account, listed -> newAccounts.create(listed, hash)));
   }
 
   private CompletionStage<Void> addAccount(
-      AccountId account, Supplier<CompletionStage<Boolean>> create) {
+      AccountId account, Function<AccountId, CompletionStage<Boolean>> create) {
     return withIndex(() -> index.beforeCreation(account))
+        .thenCompose(done -> registrar.listNew(account.address()))
         .thenCompose(
-            done ->
+            listed ->
                 either(
-                    domain(
-                        account.domain(),
-                        replyTo -> new DomainCommand.AddAccount(account.localPart(), replyTo)),
-                    create,
+                    CompletableFuture.completedStage(listed.isNew()),
+                    () -> create.apply(listed.account()),
                     new Refusal(
                         Refusal.Code.ALREADYEXISTS, "the account " + account + " exists already")));
   }
@@ -230,23 +261,38 @@ public final class ShardedDirectory implements Directory {
         .thenApply(
             localParts ->
                 localParts.stream()
-                    .map(
-                        localPart ->
-                            new AccountId(localPart + "@" + domain.toLowerCase(Locale.ROOT)))
+                    .map(entry -> DomainCommand.ListAccounts.parse(entry, domain))
                     .toList());
   }
 
   @Override
   public CompletionStage<Optional<AccountId>> findAccount(MailAddress address) {
-    String localPart = AccountId.fold(address.localPart());
-    return recipients
-        .resolve(address)
-        .thenApply(found -> found.owner().filter(account -> account.localPart().equals(localPart)));
+    return addresses
+        .byAddress(address)
+        .thenApply(found -> found.map(AccountLocator.LocatedAccount::account));
   }
 
   @Override
   public CompletionStage<AccountId> withCurrentAddress(AccountId account) {
-    return CompletableFuture.completedStage(account);
+    return addresses.withCurrentAddress(account);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isSuspended(AccountId account) {
+    return addresses
+        .byKey(account)
+        .thenApply(found -> found.filter(AccountLocator.LocatedAccount::isSuspended).isPresent());
+  }
+
+  @Override
+  public CompletionStage<List<MailAddress>> aliasDomainAddresses(AccountId account) {
+    return domainSettings
+        .cached(account.domain())
+        .thenApply(
+            settings ->
+                settings.aliasDomains().stream()
+                    .map(domain -> new MailAddress(account.localPart(), domain))
+                    .toList());
   }
 
   @Override
@@ -295,6 +341,7 @@ public final class ShardedDirectory implements Directory {
               AccountAddressValidator.requireValid(account);
               return account;
             })
+        .thenCompose(renamer::settled)
         .thenCompose(valid -> withIndex(() -> index.beforeRemoval(valid)).thenApply(done -> valid))
         .thenCompose(
             valid ->
@@ -303,7 +350,9 @@ public final class ShardedDirectory implements Directory {
                     () ->
                         domain(
                             valid.domain(),
-                            replyTo -> new DomainCommand.RemoveAccount(valid.localPart(), replyTo)),
+                            replyTo ->
+                                new DomainCommand.RemoveAccount(
+                                    valid.localPart(), valid.key(), replyTo)),
                     new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + valid)))
         // Also when it takes longer than anybody waits: the removal goes on by itself.
         .whenComplete((done, failure) -> revocations.revoke(account))
@@ -324,10 +373,13 @@ public final class ShardedDirectory implements Directory {
                                     after -> {
                                       Stream.concat(before.stream(), after.stream())
                                           .distinct()
-                                          .map(target -> new AccountId(target.toString()))
-                                          .forEach(memories::changed);
+                                          .forEach(this::notifyOwner);
                                       return answer;
                                     })));
+  }
+
+  private void notifyOwner(MailAddress target) {
+    recipients.resolve(target).thenAccept(found -> found.owner().ifPresent(memories::changed));
   }
 
   /** Where an alias leads; nowhere, if that cannot be told: then the change is, but to nobody. */

@@ -1,5 +1,6 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.rules.FilterSettingsStore;
 import dev.staffetta.sharding.EntitySharding;
@@ -18,27 +19,45 @@ import java.util.concurrent.CompletionStage;
 public final class SieveFlagUpdater implements FilterSettingsStore.FilteredAccountRegistry {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
-  private final EntitySharding shards;
+  private final DomainRequests domains;
+  private final AccountAddresses addresses;
 
-  public SieveFlagUpdater(EntitySharding shards) {
-    this.shards = shards;
+  public SieveFlagUpdater(EntitySharding shards, AccountAddresses addresses) {
+    this.domains = new DomainRequests(shards);
+    this.addresses = addresses;
   }
 
   @Override
   public CompletionStage<Void> begin(AccountId account, long time) {
-    return shards
-        .<DomainCommand, Boolean>ask(
-            shards.entity(ShardedDirectory.DOMAINS, account.domain()),
-            replyTo -> new DomainCommand.EnableFiltering(account.localPart(), time, replyTo))
+    return addresses
+        .withCurrentAddress(account)
+        .thenCompose(
+            current ->
+                domains.<Boolean>ask(
+                    current.domain(),
+                    replyTo ->
+                        new DomainCommand.EnableFiltering(current.localPart(), time, replyTo)))
         .thenCompose(hadNone -> hadNone ? AccountLookupCache.awaitLeaseExpiry() : DONE);
   }
 
+  /** Nothing is cleared for a removed account, whose address may be another's by now. */
   @Override
   public CompletionStage<Void> end(AccountId account, long time) {
-    return shards
-        .<DomainCommand, Boolean>ask(
-            shards.entity(ShardedDirectory.DOMAINS, account.domain()),
-            replyTo -> new DomainCommand.DisableFiltering(account.localPart(), time, replyTo))
-        .thenAccept(ended -> {});
+    return addresses
+        .byKey(account)
+        .thenCompose(
+            found ->
+                found
+                    .map(AccountLocator.LocatedAccount::account)
+                    .map(
+                        current ->
+                            domains
+                                .<Boolean>ask(
+                                    current.domain(),
+                                    replyTo ->
+                                        new DomainCommand.DisableFiltering(
+                                            current.localPart(), time, replyTo))
+                                .thenAccept(ended -> {}))
+                    .orElse(DONE));
   }
 }

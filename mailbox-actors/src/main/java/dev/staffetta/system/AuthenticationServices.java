@@ -1,6 +1,7 @@
 package dev.staffetta.system;
 
 import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.Authenticator;
 import dev.staffetta.account.auth.SessionRevoker;
 import dev.staffetta.account.auth.ShardedAccounts;
@@ -41,6 +42,7 @@ final class AuthenticationServices implements AutoCloseable {
       EntitySharding shards,
       EntitySharding.Timeouts timeout,
       AccountSettings settings,
+      AccountLocator locator,
       Authenticator.AccountProvisioner newcomers,
       Clock clock,
       MeterRegistry registry) {
@@ -48,7 +50,8 @@ final class AuthenticationServices implements AutoCloseable {
     this.revocations = new SessionRevoker(system);
     CredentialStore logins = new CredentialStore(system, shards);
     Authenticator entrance =
-        new Authenticator(system, logins, passwords, revocations, settings, newcomers, registry);
+        new Authenticator(
+            system, logins, locator, passwords, revocations, settings, newcomers, registry);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,

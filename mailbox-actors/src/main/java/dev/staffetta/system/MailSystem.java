@@ -25,6 +25,7 @@ import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes;
@@ -234,6 +235,11 @@ public final class MailSystem implements AutoCloseable {
 
   public Directory directory() {
     return parts.directory;
+  }
+
+  /** Renames, suspensions and alias domains. */
+  public Identities identities() {
+    return parts.directory.identities();
   }
 
   public DomainSettingsStore domainSettings() {

@@ -11,6 +11,7 @@ import dev.staffetta.delivery.ClusterDeliveryService;
 import dev.staffetta.delivery.DeliveringDsnSender;
 import dev.staffetta.delivery.DeliveryFanOut;
 import dev.staffetta.delivery.NodeSpool;
+import dev.staffetta.domain.AccountAddresses;
 import dev.staffetta.domain.AddressResolution;
 import dev.staffetta.domain.RecipientResolver;
 import dev.staffetta.domain.ShardedDirectory;
@@ -40,7 +41,6 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
-import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.EmailIndex;
@@ -111,7 +111,7 @@ final class MailSystemWiring implements AutoCloseable {
   final FilterSettingsStore rules;
   final ReplicaTextIndex texts;
   final ClusterDeliveryService deliveries;
-  final Directory directory;
+  final ShardedDirectory directory;
   final DomainSettingsStore domainSettings;
   final Spool spool;
   final DkimSigningService signatures;
@@ -165,16 +165,21 @@ final class MailSystemWiring implements AutoCloseable {
                 shards.ask(
                     shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
                     MailboxCommand.DeleteEmpty::new));
+    this.notes =
+        new BroadcastingAccountNoteStore(
+            system, StoredAccountNoteStore.start(system, store, clock));
+    RecipientResolver recipients = new RecipientResolver(system, store, shards);
+    AccountAddresses addresses = new AccountAddresses(recipients, notes);
     this.logins =
         new AuthenticationServices(
             system,
             shards,
             timeout,
             settings.accounts(),
+            addresses,
             this::addAccount,
             clock,
             metering.registry());
-    RecipientResolver recipients = new RecipientResolver(system, store, shards);
     this.domainSettings =
         new ShardedDomainSettings(shards, recipients, new RollingUpgradeGate(system));
     Quotas quotas = new StoredQuotas(store, shards, settings.accounts().quota());
@@ -184,6 +189,7 @@ final class MailSystemWiring implements AutoCloseable {
             shards,
             settings.incoming().learning(),
             contents,
+            addresses::withCurrentAddress,
             StandardInboundChecker.externalTrainer(system, settings.incoming(), outside.names()),
             Materializer.matFromSystem(system),
             clock,
@@ -199,6 +205,8 @@ final class MailSystemWiring implements AutoCloseable {
             logins.revocations(),
             new BulkAccountCreator(system, shards, settings.accounts(), clock),
             recipients,
+            addresses,
+            domainSettings,
             quotas,
             new ShardedDirectory.ChangeListener() {
               @Override
@@ -213,12 +221,9 @@ final class MailSystemWiring implements AutoCloseable {
             });
     this.signatures =
         new ShardedDkimSigningService(shards, clock, Materializer.matFromSystem(system));
-    this.notes =
-        new BroadcastingAccountNoteStore(
-            system, StoredAccountNoteStore.start(system, store, clock));
     this.rules =
         new FilterSettingsStore(
-            notes, new SieveFlagUpdater(shards), new RollingUpgradeGate(system)::isDone);
+            notes, new SieveFlagUpdater(shards, addresses), new RollingUpgradeGate(system)::isDone);
     this.deliveries =
         new ClusterDeliveryService(
             recipients,

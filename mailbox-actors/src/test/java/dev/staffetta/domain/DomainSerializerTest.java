@@ -6,10 +6,12 @@ import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.GoldenFiles;
 import java.io.NotSerializableException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
@@ -26,6 +28,10 @@ class DomainSerializerTest {
           Map.entry(
               "settings-changed.1",
               new DomainChange.SettingsChanged(new DomainSettings(Map.of("a", "1")))),
+          Map.entry(
+              "suspension-changed.1",
+              new DomainChange.SuspensionChanged(
+                  "alice", Optional.of(new Suspension(true, false)))),
           Map.entry("removed.1", new DomainChange.Removed()),
           Map.entry("account-added.1", new DomainChange.AccountAdded("alice")),
           Map.entry("account-removed.1", new DomainChange.AccountRemoved("bob")),
@@ -100,6 +106,18 @@ class DomainSerializerTest {
 
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
     assertThat(state.toString()).doesNotContain("hunter2");
+  }
+
+  @Test
+  void snapshotHasAccountKeysAndSuspensions() throws NotSerializableException {
+    DomainChange renamed = new DomainChange.AccountAdded("new", "old@example.org", "old");
+    DomainState state =
+        new DomainChange.SuspensionChanged("new", Optional.of(new Suspension(false, true)))
+            .applyTo(renamed.applyTo(DomainState.absent("example.com")));
+
+    assertThat(serializer.fromBinary(serializer.toBinary(renamed), "account-added.1"))
+        .isEqualTo(renamed);
+    assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
   }
 
   @Test

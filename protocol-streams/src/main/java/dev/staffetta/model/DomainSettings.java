@@ -139,8 +139,40 @@ public record DomainSettings(Map<String, String> values) {
           OPERATOR,
           "Server that gets the mail for addresses that do not exist here. Default: it is refused.");
 
+  public static final DomainSetting<Suspension> SUSPENSION =
+      define(
+          "suspension",
+          new SettingType<>(
+              "choice",
+              "keep or defer",
+              List.of("keep", "defer"),
+              Suspension::parse,
+              Suspension::inbound),
+          INTERNAL,
+          "What happens to inbound mail while the domain is suspended.");
+
+  public static final DomainSetting<String> ALIAS_OF =
+      define("alias-of", SettingType.TEXT, INTERNAL, "The target of this alias domain.");
+
+  public static final DomainSetting<List<String>> ALIAS_DOMAINS =
+      define(
+          "alias-domains",
+          new SettingType<>(
+              "text",
+              "domains with commas between them",
+              List.of(),
+              text -> Optional.of(List.of(text.split(",", -1))),
+              names -> String.join(",", names)),
+          INTERNAL,
+          "The alias domains of this domain.");
+
   public DomainSettings {
     values = Map.copyOf(values);
+  }
+
+  /** The domains that are, or are about to be, aliases of this one. */
+  public List<String> aliasDomains() {
+    return get(ALIAS_DOMAINS).orElse(List.of());
   }
 
   /** The settings that people can see and change, in the order in which they are shown. */

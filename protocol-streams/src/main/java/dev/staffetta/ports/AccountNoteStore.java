@@ -23,6 +23,7 @@ public interface AccountNoteStore {
           "answers",
           "duplicates",
           "identities",
+          "identity",
           "metadata",
           PUSH,
           "rules",

@@ -11,6 +11,10 @@ import java.util.concurrent.CompletionStage;
  * limit.
  */
 public interface Accounts {
+
+  /** The text of the refusal that a suspended account gets for a right password. */
+  String SUSPENDED = "the account is suspended, contact your administrator";
+
   /**
    * Lets a session in that knows the password, and ends it when that is changed or the account
    * removed. Takes as long for an unknown user as for a wrong password.

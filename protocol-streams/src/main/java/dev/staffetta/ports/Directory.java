@@ -26,6 +26,9 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
   /** Refused with {@link Refusal.Code#CANNOT} while the domain has accounts. */
   CompletionStage<Void> removeDomain(String domain);
 
+  /**
+   * Only the address of the id counts; {@link #findAccount} tells which key the account has got.
+   */
   CompletionStage<Void> addAccount(AccountId account, String password);
 
   /**
@@ -61,8 +64,14 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
                     () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + address)));
   }
 
-  /** The same account with the address that it has now; unchanged if it does not exist. */
+  /** The same account with the address that it has now, or had last. */
   CompletionStage<AccountId> withCurrentAddress(AccountId account);
+
+  /** Whether the account, or its domain, is suspended. */
+  CompletionStage<Boolean> isSuspended(AccountId account);
+
+  /** The account's address in each alias domain of its domain. */
+  CompletionStage<List<MailAddress>> aliasDomainAddresses(AccountId account);
 
   CompletionStage<Void> setPassword(AccountId account, String password);
 

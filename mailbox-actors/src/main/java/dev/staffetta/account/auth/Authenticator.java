@@ -11,6 +11,7 @@ import dev.staffetta.config.AccountSettings;
 import dev.staffetta.config.LdapSettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import dev.staffetta.ports.AppPasswords.AppPassword;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -51,6 +52,7 @@ public final class Authenticator {
   private static final AccountId NOBODY = new AccountId("nobody@invalid");
 
   private final CredentialStore stored;
+  private final AccountLocator locator;
   private final PasswordVerifier passwords;
   private final SessionRevoker revocations;
   private final BruteForceGuard gate;
@@ -73,12 +75,14 @@ public final class Authenticator {
   public Authenticator(
       ActorSystem<?> system,
       CredentialStore stored,
+      AccountLocator locator,
       PasswordVerifier passwords,
       SessionRevoker revocations,
       AccountSettings settings,
       AccountProvisioner newcomers,
       MeterRegistry meters) {
     this.stored = stored;
+    this.locator = locator;
     this.passwords = passwords;
     this.revocations = revocations;
     this.gate = new BruteForceGuard(system, settings.throttle(), meters);
@@ -104,9 +108,15 @@ public final class Authenticator {
    * Who wants in.
    *
    * @param user as the client sent it
-   * @param account that it means; empty: none could
+   * @param account that it means, with its key once it has been located; empty: none could
    */
-  record LoginAttempt(String user, Optional<AccountId> account, InetAddress client) {}
+  record LoginAttempt(String user, Optional<AccountId> account, InetAddress client) {
+
+    /** Attempts are throttled by the address that was typed, before anything is looked up. */
+    Optional<AccountId> typed() {
+      return account.map(Authenticator::asTyped);
+    }
+  }
 
   /**
    * A visitor who has given a password that is right.
@@ -127,7 +137,7 @@ public final class Authenticator {
    *
    * @param isElsewhere whether a directory elsewhere has a say, which may change its mind unheard
    */
-  private record PasswordMatch(Credentials credentials, boolean isElsewhere) {}
+  private record PasswordMatch(AccountId account, Credentials credentials, boolean isElsewhere) {}
 
   /** Who says that this is his name. */
   LoginAttempt loginAttempt(String user, InetAddress client) {
@@ -143,7 +153,7 @@ public final class Authenticator {
 
   /** Lets a visitor try when he may. Logged if he is refused: so can be seen who guesses. */
   <T> CompletionStage<T> attempt(LoginAttempt visitor, Supplier<CompletionStage<T>> attempt) {
-    return gate.attempt(visitor.account(), visitor.client(), attempt)
+    return gate.attempt(visitor.typed(), visitor.client(), attempt)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -169,27 +179,67 @@ public final class Authenticator {
   CompletionStage<VerifiedLogin> identify(LoginAttempt visitor, String password) {
     long began = System.nanoTime();
     boolean isPossible = password.length() <= MAX_PASSWORD_LENGTH;
-    String tried = isPossible ? password : "";
-    return visitor
-        .account()
-        .filter(account -> isPossible)
-        .map(stored::find)
-        .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
+    if (visitor.account().isEmpty() || !isPossible) {
+      return identify(visitor, Optional.empty(), isPossible ? password : "", began);
+    }
+    AccountId typed = visitor.account().get();
+    // Nearly every account's key is its address, so both lookups run at once.
+    CompletionStage<Optional<Credentials>> guess = stored.find(typed);
+    return locator
+        .byAddress(typed.mailAddress())
         .thenCompose(
-            known -> {
-              Optional<AppPassword> app = known.flatMap(all -> all.logins().appPassword(tried));
-              return (app.isPresent()
-                      ? verifyPerson(visitor, known.orElseThrow())
-                      : verify(visitor, known, tried))
+            found -> {
+              if (found.isEmpty()) {
+                return guess.thenCompose(
+                    unused -> identify(visitor, Optional.empty(), password, began));
+              }
+              AccountId account = found.get().account();
+              LoginAttempt located =
+                  new LoginAttempt(visitor.user(), Optional.of(account), visitor.client());
+              return (account.equals(typed) ? guess : stored.find(account))
+                  .thenCompose(known -> identify(located, known, password, began))
                   .thenApply(
-                      right ->
-                          new VerifiedLogin(
-                              visitor.account().orElseThrow(),
-                              right.credentials(),
-                              app,
-                              right.isElsewhere() ? Optional.of(loginLasts) : Optional.empty(),
-                              began));
+                      login -> {
+                        requireNotSuspended(found.get());
+                        return login;
+                      });
             });
+  }
+
+  private CompletionStage<VerifiedLogin> identify(
+      LoginAttempt visitor, Optional<Credentials> known, String tried, long began) {
+    Optional<AppPassword> app = known.flatMap(all -> all.logins().appPassword(tried));
+    return (app.isPresent()
+            ? verifyPerson(visitor, known.orElseThrow())
+            : verify(visitor, known, tried))
+        .thenApply(
+            right ->
+                new VerifiedLogin(
+                    right.account(),
+                    right.credentials(),
+                    app,
+                    right.isElsewhere() ? Optional.of(loginLasts) : Optional.empty(),
+                    began));
+  }
+
+  /** The account of a browser's valid token, at its current address. */
+  CompletionStage<AccountId> locate(AccountId account) {
+    return locator
+        .byKey(account)
+        .thenApply(
+            found -> requireNotSuspended(found.orElseThrow(Authenticator::loggedOutRefusal)));
+  }
+
+  /** Not a failed attempt: neither the throttle nor the fail2ban filter counts this refusal. */
+  private static AccountId requireNotSuspended(AccountLocator.LocatedAccount found) {
+    if (found.isSuspended()) {
+      throw new Refusal(Refusal.Code.NOPERM, Accounts.SUSPENDED);
+    }
+    return found.account();
+  }
+
+  private static AccountId asTyped(AccountId account) {
+    return new AccountId(account.address());
   }
 
   /** Whether the account's user has logged in by the LDAP directory, which so has the say. */
@@ -200,19 +250,20 @@ public final class Authenticator {
   /** An app password opens nothing any more when its owner has left the directory. */
   private CompletionStage<PasswordMatch> verifyPerson(LoginAttempt visitor, Credentials known) {
     if (!isDirectoryAccount(known)) {
-      return CompletableFuture.completedStage(new PasswordMatch(known, false));
+      return CompletableFuture.completedStage(
+          new PasswordMatch(visitor.account().orElseThrow(), known, false));
     }
     return elsewhere
         .get()
         .hasUser(
             visitor.account().orElseThrow(),
-            gate.hashingPriority(visitor.account(), visitor.client()))
+            gate.hashingPriority(visitor.typed(), visitor.client()))
         .thenApply(
             isThere -> {
               if (!isThere) {
                 throw recordFailure(visitor);
               }
-              return new PasswordMatch(known, true);
+              return new PasswordMatch(visitor.account().orElseThrow(), known, true);
             });
   }
 
@@ -222,25 +273,25 @@ public final class Authenticator {
     Optional<PasswordHash> hash = known.flatMap(all -> PasswordHash.parse(all.passwordHash()));
     AccountId account = visitor.account().orElse(NOBODY);
     if (elsewhere.filter(ldap -> ldap.isFresh(account, hash, tried)).isPresent()) {
-      return CompletableFuture.completedStage(new PasswordMatch(known.orElseThrow(), true));
+      return CompletableFuture.completedStage(
+          new PasswordMatch(account, known.orElseThrow(), true));
     }
-    Requester standing = gate.hashingPriority(visitor.account(), visitor.client());
+    Requester standing = gate.hashingPriority(visitor.typed(), visitor.client());
     return passwords
         .verify(account, hash, tried, standing)
         .thenCompose(
             isRight -> {
               if (!isRight) {
-                return verifyElsewhere(visitor, known, tried, standing)
-                    .thenApply(right -> new PasswordMatch(right, true));
+                return verifyElsewhere(visitor, known, tried, standing);
               }
               hash.filter(passwords::isOutdated)
                   .ifPresent(old -> stored.upgradeHash(account, old, passwords.hash(tried)));
               return CompletableFuture.completedStage(
-                  new PasswordMatch(known.orElseThrow(), false));
+                  new PasswordMatch(account, known.orElseThrow(), false));
             });
   }
 
-  private CompletionStage<Credentials> verifyElsewhere(
+  private CompletionStage<PasswordMatch> verifyElsewhere(
       LoginAttempt visitor, Optional<Credentials> known, String tried, Requester standing) {
     if (elsewhere.isEmpty() || visitor.account().isEmpty()) {
       throw recordFailure(visitor);
@@ -258,13 +309,16 @@ public final class Authenticator {
                 throw recordFailure(visitor);
               }
               return known
-                  .map(CompletableFuture::completedStage)
+                  .map(
+                      right ->
+                          CompletableFuture.completedStage(
+                              new PasswordMatch(visitor.account().get(), right, true)))
                   .orElseGet(() -> welcome(visitor, tried, standing, newcomers.get()));
             });
   }
 
   /** Of two first logins at once one makes the account. */
-  private CompletionStage<Credentials> welcome(
+  private CompletionStage<PasswordMatch> welcome(
       LoginAttempt visitor, String tried, Requester standing, AccountProvisioner makes) {
     AccountId account = visitor.account().orElseThrow();
     return makes
@@ -278,20 +332,28 @@ public final class Authenticator {
               }
               return account;
             })
-        .thenCompose(stored::find)
+        .thenCompose(typed -> locator.byAddress(typed.mailAddress()))
+        .thenApply(found -> requireNotSuspended(found.orElseThrow(() -> recordFailure(visitor))))
+        .thenCompose(created -> rememberFirstLogin(visitor, created, tried, standing));
+  }
+
+  private CompletionStage<PasswordMatch> rememberFirstLogin(
+      LoginAttempt visitor, AccountId account, String tried, Requester standing) {
+    return stored
+        .find(account)
         .thenCompose(
             found -> {
               Credentials made = found.orElseThrow(() -> recordFailure(visitor));
               return elsewhere
                   .orElseThrow()
                   .remember(account, made, tried, standing)
-                  .thenApply(done -> made);
+                  .thenApply(done -> new PasswordMatch(account, made, true));
             });
   }
 
   /** Counts a wrong password, or code; how it is refused. */
   Refusal recordFailure(LoginAttempt visitor) {
-    gate.recordFailure(visitor.account(), visitor.client());
+    gate.recordFailure(visitor.typed(), visitor.client());
     return new Refusal(Refusal.Code.NOPERM, LOGIN_FAILED);
   }
 
@@ -322,7 +384,7 @@ public final class Authenticator {
     if (watched.isEmpty()) {
       return Optional.empty();
     }
-    gate.recordSuccess(account, client);
+    gate.recordSuccess(asTyped(account), client);
     Runnable left = watched.get();
     if (lasts.isEmpty()) {
       return Optional.of(new AuthenticatedSession(account, left));

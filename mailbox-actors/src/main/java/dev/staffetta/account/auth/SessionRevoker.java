@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -30,7 +31,10 @@ public final class SessionRevoker {
   /** When something was revoked, for as long as a login may take. */
   private final Map<Credential, Long> revokedNanos = new ConcurrentHashMap<>();
 
+  private final Map<String, Long> revokedDomainNanos = new ConcurrentHashMap<>();
+
   private final ActorRef<Topic.Command<SessionRevocation>> everywhere;
+  private final ActorRef<Topic.Command<DomainSessionRevocation>> domainsEverywhere;
 
   /**
    * What opens an account.
@@ -44,31 +48,42 @@ public final class SessionRevoker {
   /** One that came; no two are equal, though the same object may end both. */
   private static final class WatchedSession {
     private final Set<String> means;
+    private final String domain;
     private final Runnable end;
 
-    WatchedSession(Set<String> means, Runnable end) {
+    WatchedSession(Set<String> means, String domain, Runnable end) {
+      this.domain = domain;
       this.means = means;
       this.end = end;
     }
   }
 
   public SessionRevoker(ActorSystem<?> system) {
-    everywhere =
+    everywhere = subscribe(system, SessionRevocation.class, "revocations", this::end);
+    domainsEverywhere =
+        subscribe(system, DomainSessionRevocation.class, "domain-revocations", this::endDomain);
+  }
+
+  private static <T> ActorRef<Topic.Command<T>> subscribe(
+      ActorSystem<?> system, Class<T> type, String name, Consumer<T> handle) {
+    ActorRef<Topic.Command<T>> topic =
+        system.systemActorOf(Topic.create(type, name), name, Props.empty());
+    ActorRef<T> here =
         system.systemActorOf(
-            Topic.create(SessionRevocation.class, "revocations"), "revocations", Props.empty());
-    ActorRef<SessionRevocation> here =
-        system.systemActorOf(
-            Behaviors.receive(SessionRevocation.class)
-                .onMessage(
-                    SessionRevocation.class,
-                    revoked -> {
-                      end(revoked);
-                      return Behaviors.same();
-                    })
-                .build(),
-            "revocations-here",
+            Behaviors.<T>receiveMessage(
+                revoked -> {
+                  handle.accept(revoked);
+                  return Behaviors.same();
+                }),
+            name + "-here",
             Props.empty());
-    everywhere.tell(Topic.subscribe(here));
+    topic.tell(Topic.subscribe(here));
+    return topic;
+  }
+
+  /** Ends the sessions of a domain's accounts. Each node looks through its open sessions only. */
+  public void revokeDomain(String domain) {
+    domainsEverywhere.tell(Topic.publish(new DomainSessionRevocation(domain)));
   }
 
   /** Has the account's sessions end. */
@@ -95,7 +110,7 @@ public final class SessionRevoker {
    * @return to be run when the session has ended; empty: it was revoked
    */
   Optional<Runnable> watch(AccountId account, Set<String> means, long since, Runnable end) {
-    WatchedSession session = new WatchedSession(means, end);
+    WatchedSession session = new WatchedSession(means, account.domain(), end);
     sessions.compute(
         account,
         (key, before) -> {
@@ -112,8 +127,10 @@ public final class SessionRevoker {
                   return all.isEmpty() ? null : all;
                 });
     // Noted first and looked then, as end does the other way round: one of both sees the other.
-    if (Stream.concat(Stream.of(Credential.ANY), means.stream())
-        .map(one -> revokedNanos.get(new Credential(account, one)))
+    if (Stream.concat(
+            Stream.concat(Stream.of(Credential.ANY), means.stream())
+                .map(one -> revokedNanos.get(new Credential(account, one))),
+            Stream.ofNullable(revokedDomainNanos.get(account.domain())))
         .anyMatch(last -> last != null && last - since > 0)) {
       left.run();
       return Optional.empty();
@@ -135,5 +152,16 @@ public final class SessionRevoker {
       log.info("{}: credential revoked, closing {} sessions", revoked.account(), ended.size());
       ended.forEach(session -> session.end.run());
     }
+  }
+
+  private void endDomain(DomainSessionRevocation revoked) {
+    long now = System.nanoTime();
+    revokedDomainNanos.values().removeIf(then -> now - then > MAX_LOGIN_DURATION.toNanos());
+    revokedDomainNanos.put(revoked.domain(), now);
+    sessions.values().stream()
+        .flatMap(Set::stream)
+        .filter(session -> session.domain.equals(revoked.domain()))
+        .toList()
+        .forEach(session -> session.end.run());
   }
 }

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * {@link BrowserSessions} over the {@link dev.staffetta.account.Account} entities. A token is the
- * account's address plus a random part, of which the account stores only a digest. Any node can
+ * account's key plus a random part, of which the account stores only a digest. Any node can
  * therefore find a token's account, and the stored data cannot be used to log in.
  */
 public final class ShardedBrowserSessions implements BrowserSessions {
@@ -142,12 +142,17 @@ public final class ShardedBrowserSessions implements BrowserSessions {
                   credentials
                       .flatMap(all -> all.logins().browserSession(token.digest(), clock.instant()))
                       .orElseThrow(Authenticator::loggedOutRefusal);
-              return admit(token, page, client, began, end)
-                  .map(
-                      admitted ->
-                          admitted.withCredential(CredentialIds.ofBrowserSession(page.token())))
-                  .map(CompletableFuture::completedStage)
-                  .orElseGet(() -> resume(token, client, end));
+              return entrance
+                  .locate(token.account())
+                  .thenCompose(
+                      account ->
+                          admit(new Token(account, token.secret()), page, client, began, end)
+                              .map(
+                                  admitted ->
+                                      admitted.withCredential(
+                                          CredentialIds.ofBrowserSession(page.token())))
+                              .map(CompletableFuture::completedStage)
+                              .orElseGet(() -> resume(token, client, end)));
             });
   }
 
@@ -192,8 +197,9 @@ public final class ShardedBrowserSessions implements BrowserSessions {
         return Optional.empty();
       }
       try {
-        byte[] address = Base64.getUrlDecoder().decode(text.substring(0, dot));
-        return AccountAddressValidator.account(new String(address, StandardCharsets.UTF_8))
+        byte[] key = Base64.getUrlDecoder().decode(text.substring(0, dot));
+        return Optional.of(AccountId.ofKey(new String(key, StandardCharsets.UTF_8)))
+            .filter(account -> AccountAddressValidator.account(account.address()).isPresent())
             .map(account -> new Token(account, text.substring(dot + 1)));
       } catch (IllegalArgumentException e) {
         return Optional.empty();
@@ -206,8 +212,8 @@ public final class ShardedBrowserSessions implements BrowserSessions {
 
     @Override
     public String toString() {
-      byte[] address = account.address().getBytes(StandardCharsets.UTF_8);
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(address) + "." + secret;
+      byte[] key = account.key().getBytes(StandardCharsets.UTF_8);
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(key) + "." + secret;
     }
   }
 }

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -65,6 +66,7 @@ public final class SpamFilterService {
   private final EntitySharding shards;
   private final IncomingSettings.SpamTraining settings;
   private final ContentStore contents;
+  private final Function<AccountId, CompletionStage<AccountId>> currentAddress;
   private final ContactTracker contacts;
   private final ExternalTrainer others;
   private final Materializer materializer;
@@ -90,6 +92,7 @@ public final class SpamFilterService {
       EntitySharding shards,
       IncomingSettings.SpamTraining settings,
       ContentStore contents,
+      Function<AccountId, CompletionStage<AccountId>> currentAddress,
       ContactTracker contacts,
       ExternalTrainer others,
       Materializer materializer,
@@ -97,6 +100,7 @@ public final class SpamFilterService {
     this.shards = shards;
     this.settings = settings;
     this.contents = contents;
+    this.currentAddress = currentAddress;
     this.contacts = contacts;
     this.others = others;
     this.materializer = materializer;
@@ -113,12 +117,14 @@ public final class SpamFilterService {
    * Makes this node ready to remember what readers teach, and whom they write to.
    *
    * @param contents of the mail that they judge
+   * @param currentAddress tells whose shared filter an account trains
    * @param others who learn from it too
    */
   public static SpamFilterService start(
       EntitySharding shards,
       IncomingSettings.SpamTraining settings,
       ContentStore contents,
+      Function<AccountId, CompletionStage<AccountId>> currentAddress,
       ExternalTrainer others,
       Materializer materializer,
       Clock clock,
@@ -128,6 +134,7 @@ public final class SpamFilterService {
             shards,
             settings,
             contents,
+            currentAddress,
             ContactTracker.start(shards, places),
             others,
             materializer,
@@ -404,7 +411,11 @@ public final class SpamFilterService {
                 found.get(0).isEmpty()
                     ? CompletableFuture.completedStage(Optional.empty())
                     : featuresOf(reader, content, found.get(0).get())
-                        .thenCompose(message -> read(reader, content, message, isJunk))
+                        .thenCompose(
+                            message ->
+                                currentAddress
+                                    .apply(reader)
+                                    .thenCompose(named -> read(named, content, message, isJunk)))
                         .thenApply(Optional::of));
   }
 

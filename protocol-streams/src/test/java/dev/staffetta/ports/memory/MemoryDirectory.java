@@ -219,4 +219,14 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
   public CompletionStage<AccountId> withCurrentAddress(AccountId account) {
     return CompletableFuture.completedStage(account);
   }
+
+  @Override
+  public CompletionStage<Boolean> isSuspended(AccountId account) {
+    return CompletableFuture.completedStage(false);
+  }
+
+  @Override
+  public CompletionStage<List<MailAddress>> aliasDomainAddresses(AccountId account) {
+    return CompletableFuture.completedStage(List.of());
+  }
 }

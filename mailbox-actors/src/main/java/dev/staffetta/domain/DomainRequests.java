@@ -1,0 +1,40 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Sends commands to domain entities by name. */
+record DomainRequests(EntitySharding shards) {
+
+  <R> CompletionStage<R> ask(
+      String domain, Function<ActorRef<EntityReply<R>>, DomainCommand> command) {
+    return shards.ask(shards.entity(ShardedDirectory.DOMAINS, domain), command);
+  }
+
+  /** What its domain holds now for an address; empty: no account has it. */
+  CompletionStage<Optional<AccountEntry>> entryAt(MailAddress address) {
+    return this.<AccountEntry>ask(
+            address.domain(),
+            replyTo -> new DomainCommand.GetAccountEntry(address.localPart(), replyTo))
+        .handle(
+            (entry, failure) -> {
+              if (failure != null && Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+                throw Refusal.of(failure);
+              }
+              return Optional.ofNullable(entry);
+            });
+  }
+
+  /** The same; empty too if another account has the address. */
+  CompletionStage<Optional<AccountEntry>> entryOf(AccountId account) {
+    return entryAt(account.mailAddress())
+        .thenApply(found -> found.filter(entry -> entry.key().equals(account.key())));
+  }
+}
