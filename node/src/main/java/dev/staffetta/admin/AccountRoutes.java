@@ -2,6 +2,7 @@ package dev.staffetta.admin;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Quotas;
 import java.util.List;
 import java.util.Locale;
@@ -19,10 +20,12 @@ final class AccountRoutes {
 
   List<Endpoint> endpoints() {
     return List.of(
-        Endpoint.get("/v1/accounts", "listAccounts", "List accounts")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(PerDomainLister.DOMAIN)
-            .returnsList(String.class, this::list),
+        new DirectoryListRoute<AccountId>(
+                directory::listing, DirectoryListing::accounts, AccountId::address)
+            .serve(
+                Endpoint.get("/v1/accounts", "listAccounts", "List accounts"),
+                String.class,
+                AccountId::address),
         Endpoint.post(
                 "/v1/accounts/import", "importAccounts", "Add accounts from up to 100 lines of CSV")
             .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
@@ -72,12 +75,6 @@ final class AccountRoutes {
                 LastLoginResponse.class,
                 request ->
                     directory.lastLogin(request.account()).thenApply(LastLoginResponse::of)));
-  }
-
-  private CompletionStage<List<String>> list(AdminRequest request) {
-    return new PerDomainLister(directory)
-        .list(request, directory::accounts)
-        .thenApply(all -> all.stream().map(AccountId::address).toList());
   }
 
   private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {

@@ -3,9 +3,9 @@ package dev.staffetta.admin;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Admin API routes for aliases, account forwarding and postmasters. PUT replaces the targets; POST
@@ -13,12 +13,12 @@ import java.util.concurrent.CompletionStage;
  */
 final class AliasRoutes {
   private final Directory directory;
-  private final PerDomainLister domains;
+
   private final PostmasterLookup postmasters;
 
   AliasRoutes(Directory directory) {
     this.directory = directory;
-    this.domains = new PerDomainLister(directory);
+
     this.postmasters = new PostmasterLookup(directory);
   }
 
@@ -26,10 +26,12 @@ final class AliasRoutes {
     String alias = "/v1/aliases/{address}";
     String forward = "/v1/forwards/{account}";
     return List.of(
-        Endpoint.get("/v1/aliases", "listAliases", "List aliases")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(PerDomainLister.DOMAIN)
-            .returnsList(AliasBody.class, this::listAliases),
+        new DirectoryListRoute<Aliases.Alias>(
+                directory::listing, DirectoryListing::aliases, item -> item.address().toString())
+            .serve(
+                Endpoint.get("/v1/aliases", "listAliases", "List aliases"),
+                AliasBody.class,
+                AliasBody::of),
         Endpoint.put(alias, "setAlias", "Create an alias, or replace its targets")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(TargetsBody.class, "targets")
@@ -46,10 +48,13 @@ final class AliasRoutes {
         Endpoint.delete(alias, "removeAlias", "Remove an alias")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returnsNothing(request -> directory.removeAlias(request.address())),
-        Endpoint.get("/v1/forwards", "listForwards", "List the accounts whose mail is forwarded")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .query(PerDomainLister.DOMAIN)
-            .returnsList(ForwardBody.class, this::listForwards),
+        new DirectoryListRoute<Aliases.Forward>(
+                directory::listing, DirectoryListing::forwards, item -> item.account().address())
+            .serve(
+                Endpoint.get(
+                    "/v1/forwards", "listForwards", "List the accounts whose mail is forwarded"),
+                ForwardBody.class,
+                ForwardBody::of),
         Endpoint.put(forward, "setForward", "Forward an account's mail, replacing any targets")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(TargetsBody.class, "targets", "keep")
@@ -79,18 +84,6 @@ final class AliasRoutes {
                     directory
                         .postmaster(request.domain())
                         .thenApply(PostmasterLookup.PostmasterBody::of)));
-  }
-
-  private CompletionStage<List<AliasBody>> listAliases(AdminRequest request) {
-    return domains
-        .list(request, directory::aliases)
-        .thenApply(all -> all.stream().map(AliasBody::of).toList());
-  }
-
-  private CompletionStage<List<ForwardBody>> listForwards(AdminRequest request) {
-    return domains
-        .list(request, directory::forwards)
-        .thenApply(all -> all.stream().map(ForwardBody::of).toList());
   }
 
   private static List<MailAddress> targets(AdminRequest request) {

@@ -2,6 +2,7 @@ package dev.staffetta.admin;
 
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DkimKeys;
 import dev.staffetta.zone.DomainCheckReport;
 import dev.staffetta.zone.DomainDnsAdvisor;
@@ -25,10 +26,11 @@ final class DomainRoutes {
   List<Endpoint> endpoints() {
     String domain = "/v1/domains/{domain}";
     return List.of(
-        Endpoint.get("/v1/domains", "listDomains", "List the caller's domains")
-            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-            .returnsList(
-                String.class, request -> new PerDomainLister(directory).domains(request.caller())),
+        new DirectoryListRoute<String>(directory::listing, DirectoryListing::domains, name -> name)
+            .serve(
+                Endpoint.get("/v1/domains", "listDomains", "List the caller's domains"),
+                String.class,
+                name -> name),
         Endpoint.put(domain, "addDomain", "Add a domain")
             .returnsNothing(request -> directory.addDomain(request.domain())),
         Endpoint.delete(domain, "removeDomain", "Remove a domain that has no accounts")

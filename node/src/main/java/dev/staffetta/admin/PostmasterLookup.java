@@ -2,6 +2,7 @@ package dev.staffetta.admin;
 
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,16 +51,22 @@ public final class PostmasterLookup {
 
   CompletionStage<PostmasterList> list() {
     return directory
-        .domains()
+        .listing()
+        .domains(DirectoryListing.Query.ALL.withLimit(MAX_DOMAINS))
         .thenCompose(
-            names -> {
+            page -> {
               List<CompletableFuture<Optional<PostmasterBody>>> asked =
-                  names.stream().limit(MAX_DOMAINS).map(this::soon).toList();
+                  page.items().stream().map(this::soon).toList();
+              CompletionStage<Long> domains =
+                  page.next().isEmpty()
+                      ? CompletableFuture.completedStage((long) asked.size())
+                      : directory.listing().totals().thenApply(DirectoryListing.Totals::domains);
               return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(
-                      done ->
+                  .thenCombine(
+                      domains,
+                      (done, count) ->
                           new PostmasterList(
-                              names.size(),
+                              count.intValue(),
                               asked.stream().flatMap(one -> one.join().stream()).toList()));
             });
   }

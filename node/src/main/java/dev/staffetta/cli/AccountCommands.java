@@ -62,9 +62,14 @@ final class AccountCommands implements Runnable {
               paramLabel = "DOMAIN",
               arity = "0..1",
               description = "List only the accounts in this domain.")
-          Optional<String> domain)
+          Optional<String> domain,
+      @Option(
+              names = "--prefix",
+              paramLabel = "TEXT",
+              description = "List only the addresses that begin with this.")
+          Optional<String> prefix)
       throws CommandFailedException {
-    access.client().accounts().names(domain).forEach(spec.commandLine().getOut()::println);
+    access.client().accounts().forEach(domain, prefix, spec.commandLine().getOut()::println);
   }
 
   @Command(

@@ -68,11 +68,17 @@ final class AliasCommand implements Runnable {
               paramLabel = "DOMAIN",
               arity = "0..1",
               description = "List only the aliases in this domain.")
-          Optional<String> domain)
+          Optional<String> domain,
+      @Option(
+              names = "--prefix",
+              paramLabel = "TEXT",
+              description = "List only the aliases that begin with this.")
+          Optional<String> prefix)
       throws CommandFailedException {
-    for (AliasesClient.Alias alias : access.client().addresses().aliases(domain)) {
-      spec.commandLine().getOut().println(text(alias));
-    }
+    access
+        .client()
+        .addresses()
+        .forEachAlias(domain, prefix, alias -> spec.commandLine().getOut().println(text(alias)));
   }
 
   @Command(name = "remove", description = "Remove an alias.")

@@ -73,8 +73,15 @@ final class DomainCommands implements Runnable {
   }
 
   @Command(name = "list", description = "List domains, one per line.")
-  void list(@Mixin AdminApiOptions access) throws CommandFailedException {
-    access.client().domains().names().forEach(spec.commandLine().getOut()::println);
+  void list(
+      @Mixin AdminApiOptions access,
+      @Option(
+              names = "--prefix",
+              paramLabel = "TEXT",
+              description = "List only the names that begin with this.")
+          Optional<String> prefix)
+      throws CommandFailedException {
+    access.client().domains().forEach(prefix, spec.commandLine().getOut()::println);
   }
 
   @Command(

@@ -124,7 +124,7 @@ final class DomainProvisioner {
   private void make(
       AdminClient admin, String domain, Optional<String> account, Optional<String> password)
       throws CommandFailedException {
-    boolean isNew = !admin.domains().names().contains(domain);
+    boolean isNew = !admin.domains().exists(domain);
     if (isNew) {
       admin.domains().add(domain);
     }

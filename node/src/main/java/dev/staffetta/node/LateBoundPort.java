@@ -6,13 +6,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A port (interface) whose implementation is bound once the node has joined its cluster. Until
  * then, callers are told to retry later. Thread-safe.
  *
- * @param <P> the port, whose every method answers by a stage
+ * @param <P> the port, whose every method returns a stage or another such port
  */
 final class LateBoundPort<P> {
   private final AtomicReference<Optional<P>> there = new AtomicReference<>(Optional.empty());
@@ -41,6 +42,9 @@ final class LateBoundPort<P> {
     boolean isQuestion = method.getDeclaringClass() != Object.class;
     Optional<P> answering = there.get();
     if (isQuestion && answering.isEmpty()) {
+      if (method.getReturnType() != CompletionStage.class) {
+        return new LateBoundPort<>(method.getReturnType()).port();
+      }
       return CompletableFuture.failedStage(
           new Refusal(
               Refusal.Code.UNAVAILABLE, "this node is not in its cluster yet, try again later"));

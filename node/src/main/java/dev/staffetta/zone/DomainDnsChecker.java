@@ -175,10 +175,11 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
 
   private CompletionStage<ZoneInputs> facts(String domain) {
     return directory
-        .domains()
+        .listing()
+        .hasDomain(domain)
         .thenCompose(
-            domains ->
-                domains.contains(domain)
+            exists ->
+                exists
                     ? directory.dkimKeys(domain)
                     : CompletableFuture.failedStage(
                         new Refusal(

@@ -33,6 +33,11 @@ public interface DirectoryListing {
 
   CompletionStage<Page<Aliases.Forward>> forwards(Query query);
 
+  /** Whether a domain is hosted here. */
+  default CompletionStage<Boolean> hasDomain(String domain) {
+    return domains(Query.ALL.withDomain(domain)).thenApply(page -> !page.items().isEmpty());
+  }
+
   /** How many domains and accounts the cluster has. */
   CompletionStage<Totals> totals();
 

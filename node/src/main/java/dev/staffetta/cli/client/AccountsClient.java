@@ -1,16 +1,17 @@
 package dev.staffetta.cli.client;
 
-import static dev.staffetta.cli.client.AdminConnection.query;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.AccountImporter;
 import dev.staffetta.admin.AdminJson;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The admin API client for accounts. */
 public final class AccountsClient {
@@ -39,7 +40,15 @@ public final class AccountsClient {
 
   /** Accounts of a domain, or of all. */
   public List<String> names(Optional<String> domain) throws CommandFailedException {
-    return node.getStrings("/v1/accounts" + query(domain));
+    List<String> names = new ArrayList<>();
+    forEach(domain, Optional.empty(), names::add);
+    return names;
+  }
+
+  /** Passes on the addresses that begin with a prefix, or all, as they arrive. */
+  public void forEach(Optional<String> domain, Optional<String> prefix, Consumer<String> action)
+      throws CommandFailedException {
+    node.forEach("/v1/accounts", domain, prefix, String[].class, action);
   }
 
   public void add(String address, String password) throws CommandFailedException {

@@ -2,6 +2,8 @@ package dev.staffetta.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.DirectoryListRoute;
+import dev.staffetta.ports.DirectoryListing;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -15,10 +17,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,11 +61,36 @@ final class AdminConnection {
     }
   }
 
-  /** A list of texts. */
-  List<String> getStrings(String path) throws CommandFailedException {
-    List<String> texts = new ArrayList<>();
-    AdminJson.read(call("GET", path), JsonNode.class).forEach(text -> texts.add(text.asText()));
-    return texts;
+  /**
+   * Passes on the items of a list page by page. A node of the previous release sends them all at
+   * once.
+   */
+  <T> void forEach(
+      String path,
+      Optional<String> domain,
+      Optional<String> prefix,
+      Class<T[]> type,
+      Consumer<T> action)
+      throws CommandFailedException {
+    String first =
+        path
+            + query(
+                Stream.of(
+                    parameter("domain", domain),
+                    parameter("prefix", prefix),
+                    Optional.of("limit=" + DirectoryListing.MAX_LIMIT)));
+    Optional<String> next = Optional.of(first);
+    while (next.isPresent()) {
+      HttpResponse<String> page = send(request(next.get()).timeout(TIMEOUT));
+      if (page.statusCode() / 100 != 2) {
+        throw refused(page.body(), page.statusCode());
+      }
+      List.of(AdminJson.read(page.body(), type)).forEach(action);
+      next =
+          page.headers()
+              .firstValue(DirectoryListRoute.NEXT_CURSOR)
+              .map(cursor -> first + "&after=" + cursor);
+    }
   }
 
   /** Asks without a body. */

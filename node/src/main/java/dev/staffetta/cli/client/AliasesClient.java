@@ -1,12 +1,13 @@
 package dev.staffetta.cli.client;
 
-import static dev.staffetta.cli.client.AdminConnection.query;
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
 import dev.staffetta.admin.AdminJson;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The admin API client for aliases and account forwarding. */
 public final class AliasesClient {
@@ -19,9 +20,10 @@ public final class AliasesClient {
   /** An alias and where it leads. */
   public record Alias(String address, List<String> targets) {}
 
-  public List<Alias> aliases(Optional<String> domain) throws CommandFailedException {
-    String answer = node.call("GET", "/v1/aliases" + query(domain));
-    return List.of(AdminJson.read(answer, Alias[].class));
+  /** Passes on the aliases that begin with a prefix, or all, as they arrive. */
+  public void forEachAlias(Optional<String> domain, Optional<String> prefix, Consumer<Alias> action)
+      throws CommandFailedException {
+    node.forEach("/v1/aliases", domain, prefix, Alias[].class, action);
   }
 
   /** Leads an address to these and nobody else. */
@@ -47,8 +49,9 @@ public final class AliasesClient {
   public record Forward(String address, List<String> targets, boolean keep) {}
 
   public List<Forward> forwards(Optional<String> domain) throws CommandFailedException {
-    String answer = node.call("GET", "/v1/forwards" + query(domain));
-    return List.of(AdminJson.read(answer, Forward[].class));
+    List<Forward> forwards = new ArrayList<>();
+    node.forEach("/v1/forwards", domain, Optional.empty(), Forward[].class, forwards::add);
+    return forwards;
   }
 
   /**

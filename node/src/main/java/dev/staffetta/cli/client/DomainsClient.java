@@ -6,10 +6,12 @@ import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.PostmasterLookup;
 import dev.staffetta.zone.DomainCheckReport;
 import dev.staffetta.zone.DomainZone;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The admin API client for domains. */
 public final class DomainsClient {
@@ -20,7 +22,21 @@ public final class DomainsClient {
   }
 
   public List<String> names() throws CommandFailedException {
-    return node.getStrings("/v1/domains");
+    List<String> names = new ArrayList<>();
+    forEach(Optional.empty(), names::add);
+    return names;
+  }
+
+  /** Passes on the names that begin with a prefix, or all, as they arrive. */
+  public void forEach(Optional<String> prefix, Consumer<String> action)
+      throws CommandFailedException {
+    node.forEach("/v1/domains", Optional.empty(), prefix, String[].class, action);
+  }
+
+  public boolean exists(String domain) throws CommandFailedException {
+    List<String> names = new ArrayList<>();
+    forEach(Optional.of(domain), names::add);
+    return names.contains(domain);
   }
 
   public void add(String domain) throws CommandFailedException {
