@@ -1,6 +1,7 @@
 package dev.staffetta.domain;
 
 import com.google.protobuf.ByteString;
+import dev.staffetta.certificate.CertificateCheck;
 import dev.staffetta.journal.KeyChangingEvent.KeyChange;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The keys that list domains, accounts, aliases and forwards. They are in their domain's partition
@@ -106,9 +108,9 @@ final class DirectoryKeys {
   /** How an event of a domain changes its keys. */
   static List<KeyChange> changes(String domain, DomainChange event) {
     if (event instanceof DomainChange.Created) {
-      return added(domain(domain));
+      return with(added(domain(domain)), firstCertificateCheck(domain).put());
     } else if (event instanceof DomainChange.Removed) {
-      return removed(domain(domain));
+      return with(removed(domain(domain)), firstCertificateCheck(domain).delete());
     } else if (event instanceof DomainChange.AccountAdded account) {
       return added(account(new AccountId(account.localPart() + "@" + domain, account.key())));
     } else if (event instanceof DomainChange.AccountRemoved account) {
@@ -123,6 +125,15 @@ final class DirectoryKeys {
       return delete(Kind.FORWARD, account.localPart() + "@" + domain);
     }
     return List.of();
+  }
+
+  /** Has ACME, now or once it is enabled, look whether a new domain needs a certificate. */
+  static CertificateCheck firstCertificateCheck(String domain) {
+    return CertificateCheck.now(CertificateCheck.Queue.DISCOVERY, domain);
+  }
+
+  private static List<KeyChange> with(List<KeyChange> changes, KeyChange another) {
+    return Stream.concat(changes.stream(), Stream.of(another)).toList();
   }
 
   /** The changes that list and count a new domain or account. */

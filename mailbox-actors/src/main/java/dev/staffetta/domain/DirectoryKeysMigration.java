@@ -209,6 +209,9 @@ final class DirectoryKeysMigration {
         }
       }
     }
+    if (missing.contains(DirectoryKeys.domain(domain))) {
+      changes.add(List.of(DirectoryKeys.firstCertificateCheck(domain).put()));
+    }
     missing.forEach(entry -> changes.add(entry.put()));
     return Lists.partition(changes, CHANGES_PER_BATCH).stream()
         .map(

@@ -2,6 +2,7 @@ package dev.staffetta.acme;
 
 import dev.staffetta.certificate.CertificateStore;
 import dev.staffetta.config.AcmeSettings;
+import dev.staffetta.listen.OnDemandCertificates;
 import dev.staffetta.listen.ServerCertificateProvider;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,6 +65,7 @@ public final class AcmeCertificateManager implements AutoCloseable {
    * Begins; returns when the listeners have what there is, unless the cluster takes too long.
    *
    * @param wanted names of each certificate, the most important first
+   * @param domains whose certificates are kept apart once all nodes are upgraded
    * @param isMine whether this node is the one that asks
    */
   public static AcmeCertificateManager start(
@@ -71,7 +73,9 @@ public final class AcmeCertificateManager implements AutoCloseable {
       CertificateStore common,
       ServerCertificateProvider listeners,
       Supplier<CompletionStage<List<List<String>>>> wanted,
+      HostedDomains domains,
       BooleanSupplier isMine) {
+    listeners.useOnDemand(new OnDemandCertificates(new DomainCertificateLoader(domains)));
     AcmeCertificateManager certificates = new AcmeCertificateManager(common, listeners);
     certificates.look();
     var unusedLook =
@@ -83,9 +87,16 @@ public final class AcmeCertificateManager implements AutoCloseable {
     CertificateRenewer keeper =
         new CertificateRenewer(
             settings, certificates.papers, wanted, isMine, InstantSource.system());
+    DomainCertificateRenewer ofDomains =
+        new DomainCertificateRenewer(
+            settings, certificates.papers, domains, isMine, InstantSource.system());
     var unusedKeep =
         certificates.keeping.scheduleWithFixedDelay(
-            () -> certificates.keep(keeper, isMine.getAsBoolean()),
+            () ->
+                certificates.keep(
+                    keeper,
+                    Optional.of(ofDomains).filter(any -> domains.isUpgraded().getAsBoolean()),
+                    isMine.getAsBoolean()),
             1,
             POLL_INTERVAL.toSeconds(),
             TimeUnit.SECONDS);
@@ -93,7 +104,8 @@ public final class AcmeCertificateManager implements AutoCloseable {
   }
 
   /** At once where another node did it until now: that may have died while it asked. */
-  private void keep(CertificateRenewer keeper, boolean isMine) {
+  private void keep(
+      CertificateRenewer keeper, Optional<DomainCertificateRenewer> ofDomains, boolean isMine) {
     boolean isTime = !wasMine || System.nanoTime() - keptNanos >= RENEWAL_CHECK_INTERVAL.toNanos();
     wasMine = isMine;
     if (!isMine || !isTime) {
@@ -101,7 +113,12 @@ public final class AcmeCertificateManager implements AutoCloseable {
     }
     try {
       keeper.renewIfNeeded();
+      if (ofDomains.isPresent()) {
+        ofDomains.get().renewDue();
+      }
       keptNanos = System.nanoTime();
+    } catch (IOException e) {
+      log.info("Renewal of the domains' certificates has to wait: {}", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {

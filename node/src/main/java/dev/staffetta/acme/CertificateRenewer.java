@@ -79,20 +79,29 @@ final class CertificateRenewer {
     }
   }
 
-  private void renewIfNeeded(List<String> names) throws InterruptedException {
+  /** When a certificate is to be renewed, as far as the CA says now. */
+  Instant renewalTime(X509Certificate certificate) throws InterruptedException {
+    return renewals.due(certificate, clock.instant());
+  }
+
+  /**
+   * Orders a certificate for these names unless there is a good one; returns when to look again.
+   */
+  Instant renewIfNeeded(List<String> names) throws InterruptedException {
     String first = names.get(0);
     Instant now = clock.instant();
     if (now.isBefore(notBefore.getOrDefault(first, Instant.MIN))) {
-      return;
+      return notBefore.get(first);
     }
     try {
       Optional<String> own = papers.read(AcmeEntryNames.CERTIFICATE + first);
-      if (own.isPresent() && isGood(own.get(), names, now)) {
-        return;
+      Optional<String> there =
+          own.isPresent() && isGood(own.get(), names, now) ? own : lasting(names).or(() -> own);
+      if (there.isPresent() && isGood(there.get(), names, now)) {
+        return renewalTime(PemCodec.chain(there.get()).get(0));
       }
-      Optional<String> there = lasting(names).or(() -> own);
-      if ((there.isPresent() && isGood(there.get(), names, now)) || !refused.mayRetry(first, now)) {
-        return;
+      if (!refused.mayRetry(first, now)) {
+        return now.plus(FAILURE_BACKOFF);
       }
       log.info("requesting a certificate for {}", String.join(", ", names));
       AcmeClient.IssuedCertificate issued = authority.issue(names, there);
@@ -100,11 +109,14 @@ final class CertificateRenewer {
       authority.close(issued);
       refused.reset(first);
       log.info("obtained a certificate for {}", String.join(", ", names));
+      return RenewalSchedule.twoThirds(PemCodec.chain(issued.text()).get(0));
     } catch (BlockingCertificateStore.ClusterUnavailableException e) {
       // Partitions change their leaders: the next look goes on where this one stopped.
       log.info("the certificate for {} has to wait: {}", first, e.getMessage());
+      return now;
     } catch (IOException | AcmeException | RuntimeException e) {
       failed(names, now, e);
+      return notBefore.get(first);
     }
   }
 

@@ -58,6 +58,7 @@ public final class ServerCertificateProvider {
   private List<ServerCertificate> shared = List.of();
 
   private Map<String, ServerCertificate> answers = Map.of();
+  private Optional<OnDemandCertificates> onDemand = Optional.empty();
 
   private ServerCertificateProvider(
       Optional<CertificateFiles> watched, Optional<String> hostName, Current current) {
@@ -101,6 +102,19 @@ public final class ServerCertificateProvider {
       Map<String, String> texts, Map<String, String> challenges) {
     shared = List.copyOf(parsed(texts).values());
     answers = parsed(challenges);
+    selectAgain();
+  }
+
+  /**
+   * Loads certificates for the names that neither the configured nor the cluster's certificates
+   * cover.
+   */
+  public synchronized void useOnDemand(OnDemandCertificates certificates) {
+    onDemand = Optional.of(certificates);
+    selectAgain();
+  }
+
+  private void selectAgain() {
     try {
       ServerCertificate before = current.certificate();
       current = select(before);
@@ -114,7 +128,7 @@ public final class ServerCertificateProvider {
 
   /** Combines the cluster's certificates with the configured one, or else the one in use. */
   private Current select(ServerCertificate own) throws InvalidCertificateException {
-    if (shared.isEmpty() && answers.isEmpty()) {
+    if (shared.isEmpty() && answers.isEmpty() && onDemand.isEmpty()) {
       return Current.of(own);
     }
     List<ServerCertificate> all = new ArrayList<>(shared);
@@ -131,9 +145,12 @@ public final class ServerCertificateProvider {
       reserved.addAll(SniKeyManager.names(own));
       hostName.map(name -> name.toLowerCase(Locale.ROOT)).ifPresent(reserved::add);
     }
+    Optional<OnDemandCertificates> others = onDemand;
     return new Current(
         all.get(0),
-        ServerCertificate.context(new SniKeyManager(all, reserved, answers)),
+        ServerCertificate.context(
+            new SniKeyManager(
+                all, reserved, answers, name -> others.flatMap(source -> source.find(name)))),
         !answers.isEmpty());
   }
 

@@ -1,16 +1,20 @@
 package dev.staffetta.listen;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
@@ -30,17 +34,30 @@ final class SniKeyManager extends X509ExtendedKeyManager {
   private final Map<String, ServerCertificate> byAlias = new HashMap<>();
   private final Map<String, String> byName = new HashMap<>();
   private final Set<String> reserved;
+  private final Function<String, Optional<ServerCertificate>> onDemand;
+
+  /**
+   * Holds a certificate that was loaded on demand until its handshake has fetched it by its alias.
+   */
+  private final Cache<String, ServerCertificate> loaded =
+      CacheBuilder.newBuilder()
+          .maximumSize(OnDemandCertificates.MAX_CACHED)
+          .expireAfterWrite(Duration.ofMinutes(1))
+          .build();
 
   /**
    * @param certificates at least one
    * @param reserved names and wildcards that get the first certificate even if another one matches
    *     better
    * @param challenges answers to an authority, by name
+   * @param onDemand finds the certificate for any other name
    */
   SniKeyManager(
       List<ServerCertificate> certificates,
       Set<String> reserved,
-      Map<String, ServerCertificate> challenges) {
+      Map<String, ServerCertificate> challenges,
+      Function<String, Optional<ServerCertificate>> onDemand) {
+    this.onDemand = onDemand;
     this.reserved = Set.copyOf(reserved);
     for (int i = 0; i < certificates.size(); i++) {
       String alias = Integer.toString(i);
@@ -75,8 +92,11 @@ final class SniKeyManager extends X509ExtendedKeyManager {
         CHALLENGE.equals(engine.getHandshakeApplicationProtocol())
             ? challenge(asked.orElse(""))
             : asked.flatMap(this::alias).orElse("0");
-    ServerCertificate chosen = byAlias.get(alias);
-    return chosen != null && chosen.key().getAlgorithm().equals(keyType) ? alias : null;
+    return certificate(alias)
+            .filter(chosen -> chosen.key().getAlgorithm().equals(keyType))
+            .isPresent()
+        ? alias
+        : null;
   }
 
   private static Optional<String> asked(SSLSession session) {
@@ -95,17 +115,29 @@ final class SniKeyManager extends X509ExtendedKeyManager {
       return Optional.empty();
     }
     return Optional.ofNullable(byName.get(name))
-        .or(() -> Optional.ofNullable(byName.get(wildcard)));
+        .or(() -> Optional.ofNullable(byName.get(wildcard)))
+        .or(() -> onDemand.apply(name).map(this::register));
+  }
+
+  private String register(ServerCertificate certificate) {
+    String alias = certificate.leaf().getSerialNumber() + " " + names(certificate);
+    loaded.put(alias, certificate);
+    return alias;
+  }
+
+  private Optional<ServerCertificate> certificate(String alias) {
+    return Optional.ofNullable(byAlias.get(alias))
+        .or(() -> Optional.ofNullable(loaded.getIfPresent(alias)));
   }
 
   @Override
   public PrivateKey getPrivateKey(String alias) {
-    return byAlias.get(alias).key();
+    return certificate(alias).orElseThrow().key();
   }
 
   @Override
   public X509Certificate[] getCertificateChain(String alias) {
-    return byAlias.get(alias).chain().toArray(X509Certificate[]::new);
+    return certificate(alias).orElseThrow().chain().toArray(X509Certificate[]::new);
   }
 
   @Override

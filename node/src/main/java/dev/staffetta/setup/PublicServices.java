@@ -1,11 +1,14 @@
 package dev.staffetta.setup;
 
 import dev.staffetta.acme.AcmeCertificateManager;
+import dev.staffetta.acme.HostedDomains;
 import dev.staffetta.certificate.CertificateStore;
+import dev.staffetta.certificate.DomainCertificateStore;
 import dev.staffetta.config.Settings;
 import dev.staffetta.listen.ServerCertificateProvider;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.relay.route.UncachedDnsResolver;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.zone.CertificateNameFinder;
@@ -63,16 +66,24 @@ public record PublicServices(
         system,
         settings.domains().checkInterval(),
         check,
-        mail.directory()::domains,
+        mail.directory().listing()::domains,
         () -> store.leads(0),
         meters);
     if (settings.acme().directory().isPresent()) {
+      CertificateNameFinder names =
+          new CertificateNameFinder(clientHost, mail.directory(), nodes, registry, dns);
+      RollingUpgradeGate upgrade = new RollingUpgradeGate(system);
       AcmeCertificateManager common =
           AcmeCertificateManager.start(
               settings.acme(),
               mail.certificateStore(),
               certificates,
-              new CertificateNameFinder(clientHost, mail.directory(), nodes, registry, dns)::find,
+              () -> names.findShared(!upgrade.isDone()),
+              new HostedDomains(
+                  mail.directory().listing(),
+                  new DomainCertificateStore(store),
+                  names::find,
+                  upgrade::isDoneAndUp),
               () -> store.leads(0));
       system.getWhenTerminated().thenRun(common::close);
     }

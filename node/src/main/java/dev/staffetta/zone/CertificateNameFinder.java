@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,34 +40,48 @@ public final class CertificateNameFinder {
     this.dns = dns;
   }
 
-  /** For one certificate each: the nodes' own names first, then those of each domain. */
-  public CompletionStage<List<List<String>>> find() {
+  /**
+   * The names of the certificates that the shared entity keeps: the nodes' own first.
+   *
+   * @param withDomains whether each domain's follow, as nodes of the previous release expect
+   */
+  public CompletionStage<List<List<String>>> findShared(boolean withDomains) {
+    CompletionStage<List<String>> domains =
+        withDomains ? directory.domains() : CompletableFuture.completedStage(List.of());
     return hosts
         .current()
-        .thenCombine(directory.domains(), (known, domains) -> served(known.awake(), domains))
+        .thenCombine(
+            domains,
+            (known, names) -> {
+              List<List<String>> wanted = new ArrayList<>();
+              wanted.add(
+                  Stream.concat(known.awake().stream().map(MailHost::name), Stream.of(clientHost))
+                      .distinct()
+                      .sorted()
+                      .toList());
+              names.forEach(domain -> wanted.add(DomainHostNames.of(domain)));
+              Set<InetAddress> own = addresses(known.awake());
+              UncachedDnsResolver.LookupSession look = dns.newSession();
+              return DnsRecordVerifier.all(
+                  wanted.stream().map(some -> served(some, own, look)).toList());
+            })
         .thenCompose(found -> found);
   }
 
-  private CompletionStage<List<List<String>>> served(List<MailHost> nodes, List<String> domains) {
-    Set<InetAddress> own =
-        nodes.stream()
-            .flatMap(host -> host.addresses().stream())
-            .map(InetAddresses::forString)
-            .collect(Collectors.toSet());
-    List<List<String>> wanted = new ArrayList<>();
-    wanted.add(
-        Stream.concat(nodes.stream().map(MailHost::name), Stream.of(clientHost))
-            .distinct()
-            .sorted()
-            .toList());
-    for (String domain : domains) {
-      wanted.add(
-          Stream.of("autoconfig.", "autodiscover.", "mta-sts.")
-              .map(host -> host + domain)
-              .toList());
-    }
-    UncachedDnsResolver.LookupSession look = dns.newSession();
-    return DnsRecordVerifier.all(wanted.stream().map(names -> served(names, own, look)).toList());
+  /** The names of one domain's certificate. */
+  public CompletionStage<List<String>> find(String domain) {
+    return hosts
+        .current()
+        .thenCompose(
+            known ->
+                served(DomainHostNames.of(domain), addresses(known.awake()), dns.newSession()));
+  }
+
+  private static Set<InetAddress> addresses(List<MailHost> nodes) {
+    return nodes.stream()
+        .flatMap(host -> host.addresses().stream())
+        .map(InetAddresses::forString)
+        .collect(Collectors.toSet());
   }
 
   private static CompletionStage<List<String>> served(

@@ -1,5 +1,6 @@
 package dev.staffetta.zone;
 
+import dev.staffetta.ports.DirectoryListing;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -11,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +32,12 @@ public final class DomainDnsMonitor {
   /** Domains that are told of by name, of those in trouble. */
   private static final int MAX_REPORTED_DOMAINS = 100;
 
+  /** Bounds the DNS queries of a round, however many domains there are. */
+  static final int DOMAINS_PER_ROUND = 200;
+
   private final DomainDnsAdvisor advice;
-  private final Supplier<CompletionStage<List<String>>> domains;
+  private final Function<DirectoryListing.Query, CompletionStage<DirectoryListing.Page<String>>>
+      domains;
   private final BooleanSupplier isMine;
   private final MultiGauge gauge;
   private final MultiGauge deprecatedGauge;
@@ -40,13 +46,16 @@ public final class DomainDnsMonitor {
   /** What was wrong with each domain, as one text; none: nothing was. */
   private volatile Map<String, String> before = Map.of();
 
+  /** The next round begins after this domain. */
+  private volatile String cursor = "";
+
   /**
-   * @param domains all that there are
+   * @param domains lists them
    * @param isMine whether this node is the one that looks
    */
   DomainDnsMonitor(
       DomainDnsAdvisor advice,
-      Supplier<CompletionStage<List<String>>> domains,
+      Function<DirectoryListing.Query, CompletionStage<DirectoryListing.Page<String>>> domains,
       BooleanSupplier isMine,
       MeterRegistry meters) {
     this.advice = advice;
@@ -67,7 +76,7 @@ public final class DomainDnsMonitor {
       ActorSystem<?> system,
       Duration interval,
       DomainDnsAdvisor advice,
-      Supplier<CompletionStage<List<String>>> domains,
+      Function<DirectoryListing.Query, CompletionStage<DirectoryListing.Page<String>>> domains,
       BooleanSupplier isMine,
       MeterRegistry meters) {
     if (!interval.isZero()) {
@@ -79,7 +88,10 @@ public final class DomainDnsMonitor {
     }
   }
 
-  /** Looks at all domains, unless the last look still goes on. */
+  /**
+   * Checks the next domains and those that are reported as wrong, unless the last round is still
+   * running.
+   */
   CompletionStage<Void> checkAll() {
     if (!isMine.getAsBoolean()) {
       tell(Map.of());
@@ -91,14 +103,19 @@ public final class DomainDnsMonitor {
     Map<String, DomainCheckReport> reports = new HashMap<>();
     CompletionStage<Void> inTurn =
         domains
-            .get()
+            .apply(DirectoryListing.Query.ALL.withAfter(cursor).withLimit(DOMAINS_PER_ROUND))
             .thenCompose(
-                all ->
-                    all.stream()
-                        .reduce(
-                            CompletableFuture.<Void>completedStage(null),
-                            (last, domain) -> last.thenCompose(done -> checkAll(domain, reports)),
-                            (one, other) -> other));
+                page -> {
+                  cursor = page.next().orElse("");
+                  return Stream.concat(
+                          page.items().stream(),
+                          before.keySet().stream().sorted().limit(MAX_REPORTED_DOMAINS))
+                      .distinct()
+                      .reduce(
+                          CompletableFuture.<Void>completedStage(null),
+                          (last, domain) -> last.thenCompose(done -> checkAll(domain, reports)),
+                          (one, other) -> other);
+                });
     return inTurn.handle(
         (done, failure) -> {
           if (failure == null) {

@@ -35,6 +35,7 @@ import java.time.Instant;
  * 61  account 0                                         how many it may have, 8 bytes
  * 62, 63                                                which aliases lead to an address (dev.staffetta.domain)
  * 64, 65                                                lists of domains and addresses (dev.staffetta.domain)
+ * 66, 67                                                certificates of domains (dev.staffetta.certificate)
  * 70  persistence id 0  modseq (8)  UID (4)             a message went out of sight then, or came back
  * 71  account 0  content id (16)                        the thread that a mail was put into
  * 80  account 0  name 0                                 a note of an account (dev.staffetta.store.notes)

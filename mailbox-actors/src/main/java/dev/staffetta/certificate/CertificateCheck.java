@@ -1,0 +1,75 @@
+package dev.staffetta.certificate;
+
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
+import dev.staffetta.journal.KeyChangingEvent.KeyChange;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+
+/**
+ * An entry of the date index that says when a domain's certificate is to be looked at. It is stored
+ * in the domain's partition.
+ *
+ * <pre>
+ * 67  queue (1)  milliseconds since 1970 (8)  domain        the value is the number of attempts (1)
+ * </pre>
+ *
+ * @param attempts how often a new domain's host names were found not to lead here
+ */
+public record CertificateCheck(Queue queue, Instant due, String domain, int attempts) {
+  private static final byte KIND = 0x67;
+  private static final int NAME_START = 2 + Long.BYTES;
+
+  /** Each has its own share of the work, so that a bulk import delays no renewal. */
+  public enum Queue {
+    /** The domain has a certificate. */
+    RENEWAL('R'),
+    /** A client asked for one of its names, and there was no certificate. */
+    REQUEST('Q'),
+    /** The domain is new. */
+    DISCOVERY('D');
+
+    private final byte tag;
+
+    Queue(char tag) {
+      this.tag = (byte) tag;
+    }
+  }
+
+  /** A check that is due at once; repeating it adds no second one. */
+  public static CertificateCheck now(Queue queue, String domain) {
+    return new CertificateCheck(queue, Instant.EPOCH, domain, 0);
+  }
+
+  public KeyChange put() {
+    return KeyChange.put(key(), new byte[] {(byte) attempts});
+  }
+
+  public KeyChange delete() {
+    return KeyChange.delete(key());
+  }
+
+  static KeyRange dueBefore(Queue queue, Instant now) {
+    return new KeyRange(
+        new byte[] {KIND, queue.tag}, new CertificateCheck(queue, now, "", 0).key());
+  }
+
+  static CertificateCheck parse(Queue queue, KeyValueScan.Pair pair) {
+    byte[] key = pair.key();
+    return new CertificateCheck(
+        queue,
+        Instant.ofEpochMilli(ByteBuffer.wrap(key).getLong(2)),
+        new String(key, NAME_START, key.length - NAME_START, StandardCharsets.UTF_8),
+        pair.value()[0]);
+  }
+
+  private byte[] key() {
+    return Bytes.concat(
+        new byte[] {KIND, queue.tag},
+        Longs.toByteArray(due.toEpochMilli()),
+        domain.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,190 @@
+package dev.staffetta.acme;
+
+import static dev.staffetta.acme.BlockingCertificateStore.await;
+
+import com.google.common.collect.Comparators;
+import dev.staffetta.certificate.CertificateCheck;
+import dev.staffetta.certificate.CertificateCheck.Queue;
+import dev.staffetta.config.AcmeSettings;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Orders and renews the certificates of hosted domains. It looks only at the domains whose {@link
+ * CertificateCheck} is due, and removes a check only together with adding the next, so another node
+ * resumes after a crash. Used by one thread, which may block.
+ */
+final class DomainCertificateRenewer {
+  /** Of each queue, in one round. */
+  static final int MAX_CHECKS = 100;
+
+  private static final Logger log = LoggerFactory.getLogger(DomainCertificateRenewer.class);
+
+  /**
+   * After a domain was added, its DNS records may follow; later, a client's request starts a check.
+   */
+  private static final List<Duration> DISCOVERY_DELAYS =
+      List.of(
+          Duration.ofMinutes(1),
+          Duration.ofMinutes(4),
+          Duration.ofMinutes(25),
+          Duration.ofHours(2),
+          Duration.ofHours(12),
+          Duration.ofDays(2));
+
+  /** The CA may bring a renewal forward (RFC 9773), so it is asked this often. */
+  private static final Duration MAX_RENEWAL_DELAY = Duration.ofDays(1);
+
+  private static final Duration RETRY_DELAY = Duration.ofHours(1);
+
+  /** The cluster's own certificate is renewed between rounds. */
+  private static final Duration MAX_ROUND = Duration.ofMinutes(5);
+
+  private final AcmeSettings settings;
+  private final BlockingCertificateStore shared;
+  private final HostedDomains domains;
+  private final BooleanSupplier isMine;
+  private final InstantSource clock;
+
+  /**
+   * @param isMine whether this node is the one that orders
+   */
+  DomainCertificateRenewer(
+      AcmeSettings settings,
+      BlockingCertificateStore shared,
+      HostedDomains domains,
+      BooleanSupplier isMine,
+      InstantSource clock) {
+    this.settings = settings;
+    this.shared = shared;
+    this.domains = domains;
+    this.isMine = isMine;
+    this.clock = clock;
+  }
+
+  /** Does one round of the checks that are due, taking from the queues in turn. */
+  void renewDue() throws IOException, InterruptedException {
+    moveSharedEntries();
+    Instant start = clock.instant();
+    List<List<CertificateCheck>> queues = new ArrayList<>();
+    for (Queue queue : Queue.values()) {
+      queues.add(await(domains.certificates().due(queue, start, MAX_CHECKS)));
+    }
+    for (int i = 0; i < MAX_CHECKS; i++) {
+      for (List<CertificateCheck> queue : queues) {
+        if (i < queue.size()
+            && isMine.getAsBoolean()
+            && clock.instant().isBefore(start.plus(MAX_ROUND))) {
+          await(domains.certificates().finish(queue.get(i), checkOrPostpone(queue.get(i))));
+        }
+      }
+    }
+  }
+
+  /** Moves what the previous release kept in the shared entity. An entry is deleted there last. */
+  private void moveSharedEntries() throws IOException, InterruptedException {
+    for (String name : shared.names("")) {
+      Optional<String> domain = DomainEntries.ownerOf(name);
+      if (domain.isPresent() && await(domains.listing().hasDomain(domain.get()))) {
+        Optional<String> text = shared.read(name);
+        if (text.isPresent() && entriesOf(domain.get()).read(name).isEmpty()) {
+          entriesOf(domain.get()).write(name, text.get());
+        }
+        await(domains.certificates().schedule(CertificateCheck.now(Queue.RENEWAL, domain.get())));
+        shared.delete(name);
+      }
+    }
+  }
+
+  /** One domain's damaged entry must not hold up the others. */
+  private Optional<CertificateCheck> checkOrPostpone(CertificateCheck check)
+      throws IOException, InterruptedException {
+    try {
+      return check(check);
+    } catch (BlockingCertificateStore.ClusterUnavailableException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      log.warn("Cannot check the certificate of {}; retrying in an hour", check.domain(), e);
+      return renewal(check.domain(), clock.instant().plus(RETRY_DELAY));
+    }
+  }
+
+  /** Returns the next check. */
+  private Optional<CertificateCheck> check(CertificateCheck check)
+      throws IOException, InterruptedException {
+    String domain = check.domain();
+    DomainEntries entries = entriesOf(domain);
+    if (!await(domains.listing().hasDomain(domain))) {
+      deleteAll(entries);
+      return Optional.empty();
+    }
+    CertificateRenewer renewer =
+        new CertificateRenewer(
+            settings, entries, () -> CompletableFuture.completedStage(List.of()), isMine, clock);
+    Optional<X509Certificate> current = newestValid(entries);
+    Instant due = current.isPresent() ? renewer.renewalTime(current.get()) : Instant.MIN;
+    Instant now = clock.instant();
+    if (check.queue() == Queue.RENEWAL && now.isBefore(due)) {
+      return renewal(domain, due);
+    }
+    List<String> names = await(domains.servedNames().apply(domain));
+    if (!names.isEmpty()) {
+      return renewal(domain, renewer.renewIfNeeded(names));
+    }
+    if (current.isPresent()) {
+      // DNS may be failing only for now.
+      return renewal(domain, Comparators.max(due, now.plus(RETRY_DELAY)));
+    }
+    return check.queue() == Queue.DISCOVERY && check.attempts() < DISCOVERY_DELAYS.size()
+        ? Optional.of(
+            new CertificateCheck(
+                Queue.DISCOVERY,
+                now.plus(DISCOVERY_DELAYS.get(check.attempts())),
+                domain,
+                check.attempts() + 1))
+        : Optional.empty();
+  }
+
+  private Optional<CertificateCheck> renewal(String domain, Instant due) {
+    return Optional.of(
+        new CertificateCheck(
+            Queue.RENEWAL,
+            Comparators.min(due, clock.instant().plus(MAX_RENEWAL_DELAY)),
+            domain,
+            0));
+  }
+
+  private Optional<X509Certificate> newestValid(DomainEntries entries)
+      throws IOException, InterruptedException {
+    List<X509Certificate> all = new ArrayList<>();
+    for (String text :
+        await(domains.certificates().entries(entries.domain(), AcmeEntryNames.CERTIFICATE))
+            .values()) {
+      all.add(PemCodec.chain(text).get(0));
+    }
+    return all.stream()
+        .filter(one -> one.getNotAfter().toInstant().isAfter(clock.instant()))
+        .max(Comparator.comparing(X509Certificate::getNotAfter));
+  }
+
+  private static void deleteAll(DomainEntries entries) throws IOException, InterruptedException {
+    for (String name : entries.names("")) {
+      entries.delete(name);
+    }
+  }
+
+  private DomainEntries entriesOf(String domain) {
+    return new DomainEntries(domain, domains.certificates(), shared);
+  }
+}

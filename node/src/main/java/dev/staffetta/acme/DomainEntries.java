@@ -1,0 +1,61 @@
+package dev.staffetta.acme;
+
+import dev.staffetta.certificate.DomainCertificateStore;
+import dev.staffetta.zone.DomainHostNames;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The certificate store as one domain sees it: its own certificates, orders and failures, and the
+ * cluster's account and challenge responses.
+ */
+record DomainEntries(String domain, DomainCertificateStore own, BlockingCertificateStore shared)
+    implements BlockingCertificateStore {
+  private static final List<String> OWN_PREFIXES =
+      List.of(AcmeEntryNames.CERTIFICATE, AcmeEntryNames.ORDER, AcmeEntryNames.REFUSED);
+
+  /** The domain that an entry belongs to, by its name; empty: it is the cluster's. */
+  static Optional<String> ownerOf(String name) {
+    return OWN_PREFIXES.stream()
+        .filter(name::startsWith)
+        .findFirst()
+        .flatMap(prefix -> DomainHostNames.domainOf(name.substring(prefix.length())));
+  }
+
+  @Override
+  public Optional<String> read(String name)
+      throws ClusterUnavailableException, InterruptedException {
+    return isOwn(name)
+        ? Optional.ofNullable(BlockingCertificateStore.await(own.entries(domain, name)).get(name))
+        : shared.read(name);
+  }
+
+  @Override
+  public List<String> names(String beginning)
+      throws ClusterUnavailableException, InterruptedException {
+    return List.copyOf(BlockingCertificateStore.await(own.entries(domain, beginning)).keySet());
+  }
+
+  @Override
+  public void write(String name, String text)
+      throws ClusterUnavailableException, InterruptedException {
+    if (isOwn(name)) {
+      BlockingCertificateStore.await(own.put(domain, name, text));
+    } else {
+      shared.write(name, text);
+    }
+  }
+
+  @Override
+  public void delete(String name) throws ClusterUnavailableException, InterruptedException {
+    if (isOwn(name)) {
+      BlockingCertificateStore.await(own.remove(domain, name));
+    } else {
+      shared.delete(name);
+    }
+  }
+
+  private static boolean isOwn(String name) {
+    return ownerOf(name).isPresent();
+  }
+}
