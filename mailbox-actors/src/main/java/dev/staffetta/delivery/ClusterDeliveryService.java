@@ -151,6 +151,9 @@ public final class ClusterDeliveryService implements DeliveryService {
               if (resolution instanceof AddressResolution.NoSuchDomain) {
                 return CompletableFuture.completedStage(RecipientStatus.REMOTE);
               }
+              if (resolution.defersMail()) {
+                return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
+              }
               if (resolution instanceof AddressResolution.Account found) {
                 return localIfRoom(found.account());
               }
@@ -172,6 +175,9 @@ public final class ClusterDeliveryService implements DeliveryService {
             all -> {
               if (all.isEmpty()) {
                 return CompletableFuture.completedStage(RecipientStatus.UNKNOWN);
+              }
+              if (all.defersMail()) {
+                return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
               }
               // Where others are behind it too, they are to have their mail.
               return all.remote().isEmpty() && all.accounts().size() == 1
@@ -367,6 +373,7 @@ public final class ClusterDeliveryService implements DeliveryService {
     return new SieveDelivery.Arrival(
         account,
         all.ruled().contains(account),
+        all.suspended().containsKey(account),
         mail.envelope(),
         recipient,
         all.expanded().contains(recipient),

@@ -36,6 +36,7 @@ record SieveDelivery(
    * A message that has arrived for an account whose mail is filtered.
    *
    * @param hasFilters whether the account has filters of its own
+   * @param isSuspended whether it sends nothing: no redirect, auto-reply or notification
    * @param recipient whom the sender named
    * @param isForOthers whether that address leads to others, too
    * @param sendOn redirects a version of it in the account's name; fails if nobody is there
@@ -43,6 +44,7 @@ record SieveDelivery(
   record Arrival(
       AccountId account,
       boolean hasFilters,
+      boolean isSuspended,
       Envelope envelope,
       MailAddress recipient,
       boolean isForOthers,

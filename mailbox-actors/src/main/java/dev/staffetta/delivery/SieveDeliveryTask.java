@@ -206,6 +206,9 @@ final class SieveDeliveryTask {
    * message also keeps local recipients from seeing its sender as verified.
    */
   private CompletionStage<Void> redirect(HeaderEdits edits, List<MailAddress> targets) {
+    if (mail.isSuspended()) {
+      throw new Refusal(Refusal.Code.NOPERM, "a suspended account redirects nothing");
+    }
     HeaderEdits marked =
         edits.isEmpty()
             ? edits
@@ -248,6 +251,9 @@ final class SieveDeliveryTask {
   }
 
   private CompletionStage<Void> sendAutomaticMessages() {
+    if (mail.isSuspended()) {
+      return DONE;
+    }
     CompletionStage<Void> all = DONE;
     for (AutomaticMessage message : result.automaticMessages()) {
       all =

@@ -21,11 +21,13 @@ public record SieveInput(
     SpooledMessage message,
     SieveMessage.SpamStatus spamStatus,
     Instant now) {
-  /** The account's address, with the detail if the sender named one of its plus addresses. */
+  /**
+   * The account's address, with the detail if the sender named one of its plus addresses, also in
+   * an alias domain.
+   */
   MailAddress finalRecipient() {
-    boolean isPlusAddress =
-        recipient.domain().equals(account.domain())
-            && AccountId.fold(recipient.localPart()).startsWith(account.localPart() + "+");
-    return isPlusAddress ? recipient : new MailAddress(account.localPart(), account.domain());
+    return AccountId.fold(recipient.localPart()).startsWith(account.localPart() + "+")
+        ? new MailAddress(recipient.localPart(), account.domain())
+        : account.mailAddress();
   }
 }

@@ -192,7 +192,14 @@ final class WebPushDispatcher {
       synchronized (this) {
         states = now;
       }
-      PushSubscriptions.withoutRevoked(account, ports)
+      ports
+          .directory()
+          .isSuspended(account)
+          .thenCompose(
+              isSuspended ->
+                  isSuspended
+                      ? CompletableFuture.completedStage(PushSubscriptions.read(Optional.empty()))
+                      : PushSubscriptions.withoutRevoked(account, ports))
           .thenCompose(
               all -> {
                 CompletionStage<Void> told = CompletableFuture.completedStage(null);

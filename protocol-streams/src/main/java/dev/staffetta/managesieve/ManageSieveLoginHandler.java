@@ -1,6 +1,7 @@
 package dev.staffetta.managesieve;
 
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.sasl.PlainCredentials;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -58,7 +59,9 @@ final class ManageSieveLoginHandler {
 
   private static void refused(ManageSieveStepBuilder turn, Refusal refusal) {
     if (refusal.code() == Refusal.Code.NOPERM) {
-      failed(turn, "invalid user name or password");
+      failed(
+          turn,
+          Accounts.isSuspension(refusal) ? Accounts.SUSPENDED : "invalid user name or password");
     } else {
       turn.no(refusal);
     }

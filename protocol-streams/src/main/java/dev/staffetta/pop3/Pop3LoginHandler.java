@@ -2,6 +2,7 @@ package dev.staffetta.pop3;
 
 import dev.staffetta.model.Refusal;
 import dev.staffetta.pop3.Pop3State.Client;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.sasl.PlainCredentials;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -96,7 +97,9 @@ final class Pop3LoginHandler {
     if (client.failedLogins() >= turn.settings().maxFailedLogins()) {
       turn.end(Optional.of(Pop3ResponseCode.AUTH), "too many failed logins");
     } else {
-      turn.err(Optional.of(Pop3ResponseCode.AUTH), "invalid user name or password");
+      turn.err(
+          Optional.of(Pop3ResponseCode.AUTH),
+          Accounts.isSuspension(refusal) ? Accounts.SUSPENDED : "invalid user name or password");
     }
   }
 }

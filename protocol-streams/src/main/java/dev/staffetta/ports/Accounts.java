@@ -2,6 +2,7 @@ package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.Refusal;
 import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -14,6 +15,11 @@ public interface Accounts {
 
   /** The text of the refusal that a suspended account gets for a right password. */
   String SUSPENDED = "the account is suspended, contact your administrator";
+
+  /** Whether a login was refused only because the account is suspended, which its user may know. */
+  static boolean isSuspension(Refusal refusal) {
+    return SUSPENDED.equals(refusal.getMessage());
+  }
 
   /**
    * Lets a session in that knows the password, and ends it when that is changed or the account

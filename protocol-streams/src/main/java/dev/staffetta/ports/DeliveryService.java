@@ -14,6 +14,8 @@ public interface DeliveryService {
      * An account here that has used up its quota; what is delivered to it all the same is taken.
      */
     FULL,
+    /** Suspended, and senders are to try again later; what is delivered all the same is taken. */
+    SUSPENDED,
     /**
      * Stands for the sender of a mail that went on from here: takes what comes back of it, from the
      * null sender and for nobody else besides.

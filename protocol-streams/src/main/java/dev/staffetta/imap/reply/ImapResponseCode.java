@@ -11,6 +11,7 @@ public record ImapResponseCode(String text) {
   public static final ImapResponseCode NONE = new ImapResponseCode("");
   public static final ImapResponseCode AUTHENTICATIONFAILED =
       new ImapResponseCode("AUTHENTICATIONFAILED");
+  public static final ImapResponseCode CONTACTADMIN = new ImapResponseCode("CONTACTADMIN");
   public static final ImapResponseCode AUTHORIZATIONFAILED =
       new ImapResponseCode("AUTHORIZATIONFAILED");
   public static final ImapResponseCode BADCHARSET =

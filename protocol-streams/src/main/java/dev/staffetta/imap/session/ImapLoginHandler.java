@@ -4,6 +4,7 @@ import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.sasl.PlainCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import java.nio.charset.StandardCharsets;
@@ -88,6 +89,8 @@ final class ImapLoginHandler {
   private static void refused(ImapStepBuilder turn, Refusal refusal) {
     if (refusal.code() == Refusal.Code.UNAVAILABLE) {
       turn.no(refusal);
+    } else if (Accounts.isSuspension(refusal)) {
+      failed(turn, ImapResponseCode.CONTACTADMIN, Accounts.SUSPENDED);
     } else {
       // Whether the user or the password was wrong is nobody's business (RFC 5530 3).
       failed(turn, ImapResponseCode.AUTHENTICATIONFAILED, "Invalid user name or password");

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -47,8 +48,15 @@ record SenderIdentities(Map<String, ObjectNode> all) {
         .directory()
         .aliases(account.domain())
         .thenCombine(
+            ports.directory().aliasDomainAddresses(account),
+            (aliases, inAliasDomains) ->
+                Stream.concat(
+                        addresses(account, aliases).stream(),
+                        inAliasDomains.stream().map(MailAddress::toString))
+                    .toList())
+        .thenCombine(
             ports.notes().read(account, NOTE_NAME),
-            (aliases, note) -> of(addresses(account, aliases), read(note)));
+            (addresses, note) -> of(account, addresses, read(note)));
   }
 
   /** The account's address, and the aliases that lead to it, also through other aliases. */
@@ -75,10 +83,10 @@ record SenderIdentities(Map<String, ObjectNode> all) {
     return AccountId.fold(address.localPart()) + "@" + address.domain();
   }
 
-  private static SenderIdentities of(List<String> addresses, ObjectNode set) {
+  private static SenderIdentities of(AccountId account, List<String> addresses, ObjectNode set) {
     Map<String, ObjectNode> all = new LinkedHashMap<>();
     for (String address : addresses) {
-      String id = idOf(address);
+      String id = idOf(account, address);
       ObjectNode identity = newIdentity(id, address, false);
       if (set.get(id) instanceof ObjectNode changed) {
         identity.setAll(changed);
@@ -93,7 +101,15 @@ record SenderIdentities(Map<String, ObjectNode> all) {
     return new SenderIdentities(all);
   }
 
-  private static String idOf(String address) {
+  /** The account's own identity is named by its key, so its name and signature survive a rename. */
+  private static String idOf(AccountId account, String address) {
+    if (address.equals(account.address())) {
+      return hashedId(account.key());
+    }
+    return hashedId(address.equals(account.key()) ? "former " + address : address);
+  }
+
+  private static String hashedId(String address) {
     return "I"
         + Hashing.sha256().hashString(address, StandardCharsets.UTF_8).toString().substring(0, 16);
   }

@@ -50,7 +50,11 @@ public final class SubmissionScheduler {
   /** Has this node send what is due. */
   public static void start(JmapPorts ports, Clock clock) {
     SubmissionScheduler outbox = new SubmissionScheduler(ports, clock);
-    ports.notes().onDue(SubmissionLog.NOTE_NAME, outbox::look);
+    ports
+        .notes()
+        .onDue(
+            SubmissionLog.NOTE_NAME,
+            account -> ports.directory().withCurrentAddress(account).thenCompose(outbox::look));
   }
 
   /** When a mail that is to be sent then must be looked at. */
@@ -213,7 +217,7 @@ public final class SubmissionScheduler {
 
   /** The client that wrote it may be gone: its writer gets a report, as from other servers. */
   private CompletionStage<Void> tell(AccountId account, ObjectNode submission, String why) {
-    MailAddress writer = new MailAddress(account.localPart(), account.domain());
+    MailAddress writer = account.mailAddress();
     List<RecipientReport> recipients = new ArrayList<>();
     submission
         .path("envelope")

@@ -16,6 +16,10 @@ final class RcptHandler {
   private static final SmtpReply FULL =
       SmtpReply.of(452, "4.2.2", "the recipient's mailbox is full, try again later");
 
+  /** RFC 3463 3.3: mailbox disabled, not accepting messages. */
+  private static final SmtpReply SUSPENDED =
+      SmtpReply.of(450, "4.2.1", "the recipient's mailbox is suspended, try again later");
+
   private final SmtpStepBuilder turn;
   private final SmtpTransaction transaction;
   private final MailAddress address;
@@ -46,6 +50,7 @@ final class RcptHandler {
     switch (found.kind()) {
       case LOCAL -> taking.take(transaction.hasAccount(found.address()));
       case FULL -> turn.emit(FULL);
+      case SUSPENDED -> turn.emit(SUSPENDED);
       case RETURN -> taking.takeReturn();
       case UNKNOWN -> taking.refuseUnknown();
       case REMOTE -> taking.takeOrRefuseRemote();

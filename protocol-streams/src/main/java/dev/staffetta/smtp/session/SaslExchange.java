@@ -1,6 +1,7 @@
 package dev.staffetta.smtp.session;
 
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.sasl.CredentialDecoder;
 import dev.staffetta.sasl.PlainCredentials;
 import dev.staffetta.smtp.framing.SmtpFrame;
@@ -122,7 +123,13 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
     if (refusal.code() == Refusal.Code.UNAVAILABLE) {
       turn.emit(SmtpReply.of(454, "4.7.0", "temporary authentication failure, try again later"));
     } else {
-      turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", "invalid user name or password"));
+      turn.refuseAuthentication(
+          SmtpReply.of(
+              535,
+              "5.7.8",
+              Accounts.isSuspension(refusal)
+                  ? Accounts.SUSPENDED
+                  : "invalid user name or password"));
     }
   }
 

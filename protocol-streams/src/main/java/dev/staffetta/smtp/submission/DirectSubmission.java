@@ -6,6 +6,7 @@ import dev.staffetta.model.Envelope;
 import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.InboundChecker;
@@ -173,6 +174,17 @@ public final class DirectSubmission {
   }
 
   private CompletionStage<Void> checkSender(AccountId account, MailAddress sender) {
+    return service
+        .directory()
+        .isSuspended(account)
+        .thenCompose(
+            isSuspended ->
+                isSuspended
+                    ? refused(RejectionReason.SENDER, Accounts.SUSPENDED)
+                    : checkAddress(account, sender));
+  }
+
+  private CompletionStage<Void> checkAddress(AccountId account, MailAddress sender) {
     return service.settings().submissionFromAnySender()
         ? CompletableFuture.completedStage(null)
         : SenderAuthorization.mayUse(sender, account, service.directory())
@@ -218,7 +230,7 @@ public final class DirectSubmission {
 
   private boolean isTaken(DeliveryService.RecipientStatus kind) {
     return switch (kind) {
-      case LOCAL, FULL -> true;
+      case LOCAL, FULL, SUSPENDED -> true;
       case REMOTE -> service.deliveries().isRelaying();
       case UNKNOWN, RETURN -> false;
     };
