@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param remindAfter before an entity that does not answer is asked again
  * @param renewAfter before a session's subscription is renewed although nothing seems to have
  *     happened
+ * @param undelete how deleted mail is kept
  */
 public record MailboxSettings(
     int maxMessages,
@@ -27,7 +28,8 @@ public record MailboxSettings(
     int snapshotEvery,
     Duration idleTimeout,
     Duration remindAfter,
-    Duration renewAfter) {
+    Duration renewAfter,
+    UndeleteSettings undelete) {
 
   public MailboxSettings {
     if (maxMessages < 1 || maxCopied < 1 || removedAtATime < 1 || flaggedAtATime < 1) {
@@ -52,6 +54,7 @@ public record MailboxSettings(
         section.getInt("snapshot-every"),
         section.getDuration("idle-timeout"),
         section.getDuration("retry-interval"),
-        section.getDuration("renew-interval"));
+        section.getDuration("renew-interval"),
+        UndeleteSettings.from(section.getConfig("undelete")));
   }
 }

@@ -253,6 +253,43 @@ public sealed interface AccountChange extends StateChange<AccountState> {
     }
   }
 
+  /** The account is removed, but keeps its mailboxes and credentials so that it can be restored. */
+  record Retained() implements AccountChange, KeyChangingEvent {
+    /** The notes that have something run or sent in the account's name. */
+    private static final List<String> ACTIVE_NOTES =
+        List.of("answers", AccountNoteStore.PUSH, "search", "submissions");
+
+    @Override
+    public AccountState applyTo(AccountState state) {
+      return state.retained();
+    }
+
+    @Override
+    public List<KeyChange> keys(String persistenceId) {
+      String account = EntityPartitioner.nameOf(persistenceId);
+      List<KeyChange> keys = new ArrayList<>();
+      for (String name : ACTIVE_NOTES) {
+        keys.add(KeyChange.delete(StoreKeys.note(account, name)));
+        keys.add(KeyChange.delete(StoreKeys.accountWithNote(name, account)));
+      }
+      return keys;
+    }
+
+    /** It comes before the purge that frees the space. */
+    @Override
+    public boolean freesSpace() {
+      return true;
+    }
+  }
+
+  /** A retained account is active again. */
+  record Reinstated() implements AccountChange {
+    @Override
+    public AccountState applyTo(AccountState state) {
+      return state.reinstated();
+    }
+  }
+
   /** A POP3 session has the maildrop. */
   record MaildropLocked(ContentId lease) implements AccountChange {
     @Override

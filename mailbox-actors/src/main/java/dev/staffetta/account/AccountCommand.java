@@ -149,6 +149,37 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
+  /** Removes the account but keeps all of it; answered with whether it was active. */
+  record Retain(ContentId operation, ActorRef<EntityReply<Boolean>> replyTo)
+      implements Deduplicated<Boolean> {
+    @Override
+    public CommandDecision<AccountChange, Boolean> decideFirst(
+        AccountState state, AccountContext context) {
+      return AccountDecisions.retain(state);
+    }
+
+    @Override
+    public CommandDecision<AccountChange, Boolean> repeat(AccountState state, long number) {
+      return CommandDecision.answer(true);
+    }
+  }
+
+  /** Makes a retained account active again. */
+  record Reinstate(ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
+    @Override
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+      return AccountDecisions.reinstate(state, context);
+    }
+  }
+
+  /** Ends the retention of an account; its mailboxes are deleted after the answer. */
+  record Erase(ActorRef<EntityReply<Done>> replyTo) implements Change<Done> {
+    @Override
+    public CommandDecision<AccountChange, Done> decide(AccountState state, AccountContext context) {
+      return AccountDecisions.erase(state);
+    }
+  }
+
   /** RFC 9051 6.3.4. */
   record CreateFolder(
       ContentId operation,

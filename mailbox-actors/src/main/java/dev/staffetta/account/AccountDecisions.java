@@ -43,6 +43,11 @@ final class AccountDecisions {
     if (state.stage() == Stage.ACTIVE) {
       return CommandDecision.answer(false);
     }
+    if (!isKeyFree(state)) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "the removal of " + state.id() + " was interrupted; remove it again, or undelete it");
+    }
     if (!state.chores().isEmpty()) {
       throw new Refusal(
           Refusal.Code.UNAVAILABLE, state.id() + " is still being removed, try again in a moment");
@@ -119,6 +124,29 @@ final class AccountDecisions {
         : CommandDecision.later(List.of());
   }
 
+  static CommandDecision<AccountChange, Boolean> retain(AccountState state) {
+    return state.stage() == Stage.ACTIVE
+        ? CommandDecision.answer(true, List.of(new AccountChange.Retained()))
+        : CommandDecision.answer(false);
+  }
+
+  static CommandDecision<AccountChange, Done> reinstate(
+      AccountState state, AccountContext context) {
+    if (state.stage() != Stage.RETAINED) {
+      requireActive(state);
+      return CommandDecision.answer(Done.getInstance());
+    }
+    List<AccountChange> changes = new ArrayList<>(renewal(state, context));
+    changes.add(new AccountChange.Reinstated());
+    return CommandDecision.answer(Done.getInstance(), changes);
+  }
+
+  static CommandDecision<AccountChange, Done> erase(AccountState state) {
+    return state.stage() == Stage.RETAINED
+        ? done(new AccountChange.Removed())
+        : CommandDecision.answer(Done.getInstance());
+  }
+
   /** It was removed; its mail may still be on its way out. */
   static CommandDecision<AccountChange, Boolean> removeAgain(AccountState state) {
     return state.stage() == Stage.REMOVED && !state.chores().isEmpty()
@@ -160,7 +188,7 @@ final class AccountDecisions {
 
   /** Whether no account has this key, under whatever address. */
   static boolean isKeyFree(AccountState state) {
-    return state.stage() != Stage.ACTIVE;
+    return state.stage() == Stage.ABSENT || state.stage() == Stage.REMOVED;
   }
 
   static void requireActive(AccountState state) {

@@ -163,6 +163,18 @@ public final class AccountSerializer extends VersionedSerializer {
         AccountProto.Removed.parser(),
         change -> new AccountChange.Removed());
     registerCodec(
+        "retained.1",
+        AccountChange.Retained.class,
+        change -> AccountProto.Retained.getDefaultInstance(),
+        AccountProto.Retained.parser(),
+        change -> new AccountChange.Retained());
+    registerCodec(
+        "reinstated.1",
+        AccountChange.Reinstated.class,
+        change -> AccountProto.Reinstated.getDefaultInstance(),
+        AccountProto.Reinstated.parser(),
+        change -> new AccountChange.Reinstated());
+    registerCodec(
         "snapshot.1",
         AccountState.class,
         AccountCodec::snapshot,

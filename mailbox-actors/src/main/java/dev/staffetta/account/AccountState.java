@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * The state of an account. Immutable; a new state results only from applying an {@link
  * AccountChange}.
  *
- * @param passwordHash a PHC string; empty unless ACTIVE
+ * @param passwordHash a PHC string; empty unless ACTIVE or RETAINED
  * @param folders by name; names that are only parents have no mailbox
  * @param subscriptions names, whether they exist or not
  * @param nextNumber of the next mailbox; a number is never used again, but INBOX's
@@ -58,7 +58,11 @@ record AccountState(
     ABSENT,
     ACTIVE,
     /** Gone; its mailboxes may still be on their way out. */
-    REMOVED
+    REMOVED,
+    /** Removed, but kept whole so that it can be restored. Nobody can use it. */
+    RETAINED,
+    /** Gone after it was retained. Its key is never used again. */
+    ERASED
   }
 
   /** A name. */
@@ -263,12 +267,25 @@ record AccountState(
         copy -> copy.chores = chores.stream().filter(other -> !other.equals(chore)).toList());
   }
 
+  AccountState retained() {
+    return copy(
+        copy -> {
+          copy.stage = Stage.RETAINED;
+          copy.maildropLease = Optional.empty();
+          copy.logins = logins.withoutBrowserSessions();
+        });
+  }
+
+  AccountState reinstated() {
+    return copy(copy -> copy.stage = Stage.ACTIVE);
+  }
+
   AccountState removed() {
     List<MailboxTask> result = new ArrayList<>(chores);
     folders.values().forEach(folder -> result.addAll(deletion(folder)));
     return copy(
         copy -> {
-          copy.stage = Stage.REMOVED;
+          copy.stage = stage == Stage.RETAINED ? Stage.ERASED : Stage.REMOVED;
           copy.passwordHash = "";
           copy.folders = new TreeMap<>();
           copy.subscriptions = new TreeSet<>();

@@ -30,6 +30,14 @@ public final class ShardedFolders implements Folders {
   private final EntitySharding shards;
   private final RollingUpgradeGate upgrade;
   private final Function<MailboxId, CompletionStage<Boolean>> closing;
+  private final DeletionRecorder recorder;
+
+  /** Records a folder that is about to be deleted, so that it can be restored. */
+  @FunctionalInterface
+  public interface DeletionRecorder {
+    CompletionStage<Void> record(
+        AccountId account, Function<FolderTree, Optional<MailboxId>> which);
+  }
 
   /**
    * @param closing deletes a mailbox if nothing is in it, and says whether it has
@@ -37,10 +45,12 @@ public final class ShardedFolders implements Folders {
   public ShardedFolders(
       EntitySharding shards,
       RollingUpgradeGate upgrade,
-      Function<MailboxId, CompletionStage<Boolean>> closing) {
+      Function<MailboxId, CompletionStage<Boolean>> closing,
+      DeletionRecorder recorder) {
     this.shards = shards;
     this.upgrade = upgrade;
     this.closing = closing;
+    this.recorder = recorder;
   }
 
   @Override
@@ -63,9 +73,14 @@ public final class ShardedFolders implements Folders {
   @Override
   public CompletionStage<Void> delete(AccountId account, String name) {
     ContentId operation = ContentId.random();
-    return done(
-        shards.ask(
-            entity(account), replyTo -> new AccountCommand.DeleteFolder(operation, name, replyTo)));
+    return recorder
+        .record(account, tree -> tree.mailbox(name))
+        .thenCompose(
+            recorded ->
+                done(
+                    shards.ask(
+                        entity(account),
+                        replyTo -> new AccountCommand.DeleteFolder(operation, name, replyTo))));
   }
 
   /**
@@ -76,9 +91,13 @@ public final class ShardedFolders implements Folders {
   @Override
   public CompletionStage<Boolean> destroy(
       AccountId account, String name, Optional<MailboxId> mailbox, boolean withMessages) {
-    return (withMessages
-            ? CompletableFuture.completedStage(true)
-            : mailbox.map(this::close).orElse(CompletableFuture.completedStage(true)))
+    return recorder
+        .record(account, tree -> mailbox)
+        .thenCompose(
+            recorded ->
+                withMessages
+                    ? CompletableFuture.completedStage(true)
+                    : mailbox.map(this::close).orElse(CompletableFuture.completedStage(true)))
         .thenCompose(
             isToGo ->
                 isToGo ? destroy(account, name, mailbox) : CompletableFuture.completedStage(false));

@@ -7,6 +7,8 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.StateChange;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +40,15 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     @Override
     public DomainState applyTo(DomainState state) {
       return state.emptied(false);
+    }
+
+    /** Tells the removed accounts of this domain from those of a later one of the same name. */
+    @Override
+    public List<KeyChange> keys(String persistenceId) {
+      List<KeyChange> keys = new ArrayList<>(DomainChange.super.keys(persistenceId));
+      keys.add(
+          KeyChange.add(UndeleteKeys.domainGeneration(EntityPartitioner.nameOf(persistenceId)), 1));
+      return keys;
     }
 
     @Override

@@ -88,6 +88,9 @@ public final class ShardedDirectory implements Directory {
     /** Forgets what is known of a domain that is gone. May be repeated. */
     CompletionStage<Done> forgetDomain(String domain);
 
+    /** Called before an account is removed; says whether it is to be kept for undelete. */
+    CompletionStage<Boolean> beforeRemoval(AccountId account);
+
     /** Told of each account that has another quota, or other aliases that lead to it. */
     void changed(AccountId account);
   }
@@ -335,28 +338,39 @@ public final class ShardedDirectory implements Directory {
 
   @Override
   public CompletionStage<Void> removeAccount(AccountId account) {
-    ContentId operation = ContentId.random();
     return checked(
             () -> {
               AccountAddressValidator.requireValid(account);
               return account;
             })
         .thenCompose(renamer::settled)
-        .thenCompose(valid -> withIndex(() -> index.beforeRemoval(valid)).thenApply(done -> valid))
         .thenCompose(
             valid ->
-                either(
-                    account(valid, replyTo -> new AccountCommand.Remove(operation, replyTo)),
-                    () ->
-                        domain(
-                            valid.domain(),
-                            replyTo ->
-                                new DomainCommand.RemoveAccount(
-                                    valid.localPart(), valid.key(), replyTo)),
-                    new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + valid)))
+                memories.beforeRemoval(valid).thenCompose(isKept -> removeAccount(valid, isKept)))
         // Also when it takes longer than anybody waits: the removal goes on by itself.
         .whenComplete((done, failure) -> revocations.revoke(account))
         .thenCompose(done -> AccountLookupCache.awaitLeaseExpiry());
+  }
+
+  private CompletionStage<Void> removeAccount(AccountId account, boolean isKept) {
+    ContentId operation = ContentId.random();
+    return withIndex(() -> index.beforeRemoval(account))
+        .thenCompose(
+            done ->
+                either(
+                    account(
+                        account,
+                        replyTo ->
+                            isKept
+                                ? new AccountCommand.Retain(operation, replyTo)
+                                : new AccountCommand.Remove(operation, replyTo)),
+                    () ->
+                        domain(
+                            account.domain(),
+                            replyTo ->
+                                new DomainCommand.RemoveAccount(
+                                    account.localPart(), account.key(), replyTo)),
+                    new Refusal(Refusal.Code.NONEXISTENT, "there is no account " + account)));
   }
 
   /** Changes an alias, and has all accounts told that it led to, or leads to now. */

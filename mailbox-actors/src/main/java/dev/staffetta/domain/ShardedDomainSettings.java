@@ -8,8 +8,10 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * {@link DomainSettingsStore} over the domain entities. Settings are read by an address lookup,
@@ -19,15 +21,21 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
   private final EntitySharding shards;
   private final DomainSettingsCache cache;
   private final RollingUpgradeGate upgrade;
+  private final BiFunction<String, Set<String>, CompletionStage<Void>> afterChange;
 
   /**
    * @param recipients fills the cache as it resolves addresses
+   * @param afterChange is given the domain and the names of the settings of each change
    */
   public ShardedDomainSettings(
-      EntitySharding shards, RecipientResolver recipients, RollingUpgradeGate upgrade) {
+      EntitySharding shards,
+      RecipientResolver recipients,
+      RollingUpgradeGate upgrade,
+      BiFunction<String, Set<String>, CompletionStage<Void>> afterChange) {
     this.shards = shards;
     this.cache = recipients.settingsCache();
     this.upgrade = upgrade;
+    this.afterChange = afterChange;
   }
 
   @Override
@@ -74,7 +82,8 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
         .<DomainCommand, Boolean>ask(
             shards.entity(ShardedDirectory.DOMAINS, name),
             replyTo -> new DomainCommand.ChangeSettings(changes, replyTo))
-        .thenCompose(changed -> lookUp(name))
+        .thenCompose(changed -> afterChange.apply(name, changes.keySet()))
+        .thenCompose(done -> lookUp(name))
         .thenApply(refreshed -> true);
   }
 

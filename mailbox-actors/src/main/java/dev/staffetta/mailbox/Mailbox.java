@@ -20,6 +20,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.CommandBatch;
 import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
@@ -27,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -131,7 +134,11 @@ public final class Mailbox
   private void goOn(MailboxState state) {
     offers.move(state);
     if (state.stage() == Stage.DELETED && !state.messages().isEmpty()) {
-      enqueue(new PurgeNextBatch(context.getSystem().ignoreRef()));
+      ActorRef<EntityReply<Done>> nobody = context.getSystem().ignoreRef();
+      context.pipeToSelf(
+          neighbours.retentionOfDeleted(id),
+          (retention, failure) ->
+              failure == null ? new PurgeNextBatch(retention, nobody) : Signal.UNANSWERED);
     }
   }
 

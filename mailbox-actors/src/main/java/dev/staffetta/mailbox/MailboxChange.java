@@ -15,6 +15,7 @@ import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.sharding.StateChange;
 import dev.staffetta.store.content.ContentReference;
 import dev.staffetta.store.content.SmallContent;
+import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ public sealed interface MailboxChange
     for (VisibilityChange passage : passages()) {
       keys.add(VisibilityChangeLog.put(persistenceId, passage, Instant.now()));
     }
+    RetentionKeys.arrival(persistenceId, this).ifPresent(keys::add);
     return keys;
   }
 
@@ -320,25 +322,35 @@ public sealed interface MailboxChange
   }
 
   /**
-   * Messages are gone for ever.
+   * Messages are gone from the mailbox.
    *
    * @param freed octets that they had
+   * @param retained records by which they can be restored, written in the event's batch
    */
   record Expunged(
       long modseq,
       UidSet uids,
       List<ContentReference> stops,
       long freed,
-      List<VisibilityChange> passages)
+      List<VisibilityChange> passages,
+      List<DeletedMessage> retained)
       implements MailboxChange {
     public Expunged {
+      retained = List.copyOf(retained);
       stops = List.copyOf(stops);
       passages = List.copyOf(passages);
     }
 
     /** As it is read back. */
     public Expunged(long modseq, UidSet uids, List<ContentReference> stops, long freed) {
-      this(modseq, uids, stops, freed, List.of());
+      this(modseq, uids, stops, freed, List.of(), List.of());
+    }
+
+    @Override
+    public List<KeyChange> keys(String persistenceId) {
+      List<KeyChange> keys = new ArrayList<>(MailboxChange.super.keys(persistenceId));
+      RetentionKeys.deletion(persistenceId, retained).ifPresent(keys::add);
+      return keys;
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
 import dev.staffetta.store.content.SmallContent;
+import dev.staffetta.store.deleted.Retention;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -149,9 +150,20 @@ public sealed interface MailboxCommand extends EntityMessage {
    */
   record Stored(long modseq, UidSet modified, OptionalLong next) implements EntityMessage {}
 
-  /** Removes messages; of many only the first part. */
-  record Expunge(Mailboxes.Expunge which, ActorRef<EntityReply<Expunged>> replyTo)
+  /**
+   * Removes messages; of many only the first part.
+   *
+   * @param retention empty: they cannot be restored
+   */
+  record Expunge(
+      Mailboxes.Expunge which,
+      Optional<Retention> retention,
+      ActorRef<EntityReply<Expunged>> replyTo)
       implements Change<Expunged> {
+    public Expunge(Mailboxes.Expunge which, ActorRef<EntityReply<Expunged>> replyTo) {
+      this(which, Optional.empty(), replyTo);
+    }
+
     @Override
     public CommandDecision<MailboxChange, Expunged> decide(
         MailboxState state, MailboxLimits limits) {
@@ -333,10 +345,11 @@ public sealed interface MailboxCommand extends EntityMessage {
   }
 
   /** Lets the next messages of a deleted mailbox go. */
-  record PurgeNextBatch(ActorRef<EntityReply<Done>> replyTo) implements Change<Done>, LocalOnly {
+  record PurgeNextBatch(Optional<Retention> retention, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done>, LocalOnly {
     @Override
     public CommandDecision<MailboxChange, Done> decide(MailboxState state, MailboxLimits limits) {
-      return MailboxDecisions.purgeNextBatch(state, limits);
+      return MailboxDecisions.purgeNextBatch(state, retention, limits);
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.CommandDecision;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.store.content.ContentReference;
+import dev.staffetta.store.deleted.Retention;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -80,7 +81,7 @@ final class MailboxDecisions {
     long modseq = message.modseq();
     if (command.replaced() > 0 && state.messages().find(command.replaced()).isPresent()) {
       modseq++;
-      changes.add(expunged(modseq, state.messages(), UidSet.of(command.replaced())));
+      changes.add(expunged(modseq, state, UidSet.of(command.replaced()), Optional.empty()));
     }
     boolean lacksKeywords =
         flags.keywords().names().size() < FlagSet.of(command.flags()).keywords().names().size();
@@ -221,7 +222,8 @@ final class MailboxDecisions {
     }
     long modseq = state.highestModseq() + 1;
     return CommandDecision.answer(
-        new Expunged(modseq, taken, isWhole), List.of(expunged(modseq, table, taken)));
+        new Expunged(modseq, taken, isWhole),
+        List.of(expunged(modseq, state, taken, command.retention())));
   }
 
   /** The messages that an expunge looks at. */
@@ -335,7 +337,7 @@ final class MailboxDecisions {
    * Messages on their way elsewhere stay until they are there, or cannot go: nobody deleted them.
    */
   static CommandDecision<MailboxChange, Done> purgeNextBatch(
-      MailboxState state, MailboxLimits limits) {
+      MailboxState state, Optional<Retention> retention, MailboxLimits limits) {
     MessageTable table = state.messages();
     if (state.stage() != Stage.DELETED || table.isEmpty()) {
       return CommandDecision.answer(Done.getInstance());
@@ -349,7 +351,7 @@ final class MailboxDecisions {
     if (uids.isEmpty()) {
       return CommandDecision.later(List.of());
     }
-    MailboxChange change = expunged(state.highestModseq() + 1, table, uids);
+    MailboxChange change = expunged(state.highestModseq() + 1, state, uids, retention);
     return uids.size() == table.size()
         ? CommandDecision.answer(Done.getInstance(), List.of(change))
         : CommandDecision.later(List.of(change));
@@ -377,9 +379,16 @@ final class MailboxDecisions {
     }
   }
 
-  private static MailboxChange expunged(long modseq, MessageTable table, UidSet uids) {
+  private static MailboxChange expunged(
+      long modseq, MailboxState state, UidSet uids, Optional<Retention> retention) {
+    MessageTable table = state.messages();
     return new MailboxChange.Expunged(
-        modseq, uids, references(table, uids), size(table, uids), gone(modseq, table, uids));
+        modseq,
+        uids,
+        references(table, uids),
+        size(table, uids),
+        gone(modseq, table, uids),
+        RetentionKeys.records(state, uids, retention));
   }
 
   /** What has \Deleted is out of sight already. */

@@ -8,6 +8,7 @@ import dev.staffetta.mailbox.MailboxCommand.GetStatus;
 import dev.staffetta.mailbox.MailboxCommand.GetView;
 import dev.staffetta.mailbox.MailboxCommand.Move;
 import dev.staffetta.mailbox.MailboxCommand.StoreFlags;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.Keywords;
@@ -24,6 +25,7 @@ import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.deleted.Retention;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
@@ -50,21 +53,25 @@ public final class ShardedMailboxes implements Mailboxes {
   private final EntitySharding.Timeouts timeout;
   private final StoredContentStore contents;
   private final Duration renewAfter;
+  private final Function<AccountId, CompletionStage<Optional<Retention>>> retentions;
 
   /**
    * @param renewAfter before a subscription is renewed although nothing seems to have happened
+   * @param retentions for how long the messages are kept that an account expunges now
    */
   public ShardedMailboxes(
       ActorSystem<?> system,
       EntitySharding shards,
       EntitySharding.Timeouts timeout,
       StoredContentStore contents,
-      Duration renewAfter) {
+      Duration renewAfter,
+      Function<AccountId, CompletionStage<Optional<Retention>>> retentions) {
     this.system = system;
     this.shards = shards;
     this.timeout = timeout;
     this.contents = contents;
     this.renewAfter = renewAfter;
+    this.retentions = retentions;
   }
 
   @Override
@@ -116,7 +123,7 @@ public final class ShardedMailboxes implements Mailboxes {
     return append(id, uid, message, flags, internalDate)
         .thenCompose(
             appended ->
-                expunge(id, new Expunge.Exactly(UidSet.of(uid)))
+                expunge(id, new Expunge.Exactly(UidSet.of(uid)), Optional.empty(), List.of())
                     .handle(
                         (expunged, failure) ->
                             failure != null || expunged.uids().isEmpty()
@@ -250,12 +257,16 @@ public final class ShardedMailboxes implements Mailboxes {
 
   @Override
   public CompletionStage<Expunged> expunge(MailboxId id, Expunge which) {
-    return expunge(id, which, List.of());
+    return retentions
+        .apply(id.account())
+        .thenCompose(retention -> expunge(id, which, retention, List.of()));
   }
 
-  private CompletionStage<Expunged> expunge(MailboxId id, Expunge which, List<UidSet> before) {
+  private CompletionStage<Expunged> expunge(
+      MailboxId id, Expunge which, Optional<Retention> retention, List<UidSet> before) {
     CompletionStage<MailboxCommand.Expunged> first =
-        shards.ask(entity(id), replyTo -> new MailboxCommand.Expunge(first(which), replyTo));
+        shards.ask(
+            entity(id), replyTo -> new MailboxCommand.Expunge(first(which), retention, replyTo));
     return first.thenCompose(
         expunged -> {
           List<UidSet> all = new ArrayList<>(before);
@@ -264,7 +275,7 @@ public final class ShardedMailboxes implements Mailboxes {
           return rest.isEmpty()
               ? CompletableFuture.completedStage(
                   new Expunged(expunged.modseq(), UidSets.union(all)))
-              : expunge(id, rest.get(), all);
+              : expunge(id, rest.get(), retention, all);
         });
   }
 

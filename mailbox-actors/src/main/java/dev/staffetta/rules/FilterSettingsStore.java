@@ -60,6 +60,16 @@ public final class FilterSettingsStore {
     return notes.read(account, AccountFilterSettings.NOTE).thenApply(AccountFilterSettings::of);
   }
 
+  /** Tells the domain of an account that is listed again whether the account has filters. */
+  public CompletionStage<Void> announce(AccountId account) {
+    return of(account)
+        .thenCompose(
+            rules ->
+                rules.isActive()
+                    ? known.begin(account, rules.time())
+                    : CompletableFuture.completedStage(null));
+  }
+
   /** The scripts among them. */
   public SieveScriptStore scripts() {
     return new SieveScriptStore() {

@@ -17,6 +17,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.EntityHostFactory;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.undelete.Undelete;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,8 @@ record MailEntityStarter(
     Optional<MailAddress> postmaster,
     EntitySharding shards,
     EntityHostFactory places,
-    ReplicaMailboxFinder mailboxFinder) {
+    ReplicaMailboxFinder mailboxFinder,
+    Undelete undelete) {
   /**
    * Makes this node ready to have them.
    *
@@ -48,7 +50,8 @@ record MailEntityStarter(
             Mailbox.create(
                 mailboxId(entity.getEntityId()),
                 settings.mailboxes(),
-                new ShardedCollaborators.ForMailbox(shards, mailboxFinder, places.of(entity))));
+                new ShardedCollaborators.ForMailbox(
+                    shards, mailboxFinder, undelete, places.of(entity))));
     shards.start(
         Account.TYPE,
         AccountCommand.Signal.STOP,

@@ -45,6 +45,7 @@ import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.SmtpTransport;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.undelete.Undelete;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -227,6 +228,11 @@ public final class MailSystem implements AutoCloseable {
   /** The allow and block lists of accounts. */
   public SenderListStore senderLists() {
     return parts.rules.senderLists();
+  }
+
+  /** Deleted mail and removed accounts that can be restored. */
+  public Undelete undelete() {
+    return parts.undelete;
   }
 
   public DeliveryService deliveries() {

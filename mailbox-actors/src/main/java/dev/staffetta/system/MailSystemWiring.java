@@ -1,5 +1,6 @@
 package dev.staffetta.system;
 
+import dev.staffetta.account.AccountRetention;
 import dev.staffetta.account.BulkAccountCreator;
 import dev.staffetta.account.ReplicaMailboxFinder;
 import dev.staffetta.account.ShardedFolders;
@@ -69,6 +70,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.notes.StoredAccountNoteStore;
+import dev.staffetta.undelete.Undelete;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -124,6 +126,7 @@ final class MailSystemWiring implements AutoCloseable {
   final ClusterNodeService nodes;
   final CertificateStore papers;
   final WeakHashUpgrader strongerPasswords;
+  final Undelete undelete;
 
   MailSystemWiring(
       ActorSystem<?> system,
@@ -156,7 +159,13 @@ final class MailSystemWiring implements AutoCloseable {
     this.texts = ReplicaTextIndex.start(store, contents, spoolDirectory.resolveSibling("search"));
     this.contents = new IndexedContentStore(contents, texts);
     this.mailboxes =
-        new ShardedMailboxes(system, shards, timeout, contents, settings.mailboxes().renewAfter());
+        new ShardedMailboxes(
+            system,
+            shards,
+            timeout,
+            contents,
+            settings.mailboxes().renewAfter(),
+            account -> undelete().retention(account));
     this.folders =
         new ShardedFolders(
             shards,
@@ -164,7 +173,8 @@ final class MailSystemWiring implements AutoCloseable {
             mailbox ->
                 shards.ask(
                     shards.entity(ShardedMailboxes.TYPE, mailbox.toString()),
-                    MailboxCommand.DeleteEmpty::new));
+                    MailboxCommand.DeleteEmpty::new),
+            (account, which) -> undelete().beforeFolderDeletion(account, which));
     this.notes =
         new BroadcastingAccountNoteStore(
             system, StoredAccountNoteStore.start(system, store, clock));
@@ -181,7 +191,11 @@ final class MailSystemWiring implements AutoCloseable {
             clock,
             metering.registry());
     this.domainSettings =
-        new ShardedDomainSettings(shards, recipients, new RollingUpgradeGate(system));
+        new ShardedDomainSettings(
+            shards,
+            recipients,
+            new RollingUpgradeGate(system),
+            (domain, names) -> undelete().afterSettingsChange(domain, names));
     Quotas quotas = new StoredQuotas(store, shards, settings.accounts().quota());
     this.imports = new ShardedMailboxImports(system, shards, store, contents, mailboxes, quotas);
     this.readers =
@@ -215,6 +229,11 @@ final class MailSystemWiring implements AutoCloseable {
               }
 
               @Override
+              public CompletionStage<Boolean> beforeRemoval(AccountId account) {
+                return undelete().beforeAccountRemoval(account);
+              }
+
+              @Override
               public void changed(AccountId account) {
                 told.accept(account);
               }
@@ -224,6 +243,21 @@ final class MailSystemWiring implements AutoCloseable {
     this.rules =
         new FilterSettingsStore(
             notes, new SieveFlagUpdater(shards, addresses), new RollingUpgradeGate(system)::isDone);
+    this.undelete =
+        new Undelete(
+            system,
+            settings.mailboxes().undelete(),
+            new Undelete.Dependencies(
+                store,
+                directory,
+                domainSettings,
+                folders,
+                mailboxes,
+                contents,
+                rules,
+                new AccountRetention(shards, logins.passwords())),
+            new RollingUpgradeGate(system)::isDone,
+            clock);
     this.deliveries =
         new ClusterDeliveryService(
             recipients,
@@ -272,7 +306,8 @@ final class MailSystemWiring implements AutoCloseable {
             postmaster(settings.delivery()),
             shards,
             places,
-            new ReplicaMailboxFinder(system, store))
+            new ReplicaMailboxFinder(system, store),
+            undelete)
         .start(mailboxes, account -> forget(store, account), clock);
     ShardedRelayQueues relay =
         ShardedRelayQueues.start(
@@ -346,6 +381,12 @@ final class MailSystemWiring implements AutoCloseable {
             logins.passwords(),
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
+    undelete.start();
+  }
+
+  /** For the components that undelete is built on, which are constructed before it. */
+  private Undelete undelete() {
+    return undelete;
   }
 
   /** What is known of an account's owner beside his mail. */

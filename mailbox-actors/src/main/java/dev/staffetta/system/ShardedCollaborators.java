@@ -21,8 +21,11 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
+import dev.staffetta.store.deleted.Retention;
+import dev.staffetta.undelete.Undelete;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +92,10 @@ final class ShardedCollaborators {
 
   /** Whom a mailbox talks to. */
   record ForMailbox(
-      EntitySharding shards, ReplicaMailboxFinder replica, EntityHost<MailboxCommand> place)
+      EntitySharding shards,
+      ReplicaMailboxFinder replica,
+      Undelete undelete,
+      EntityHost<MailboxCommand> place)
       implements MailboxCollaborators {
     @Override
     public CompletionStage<OptionalLong> uidValidity(MailboxId mailbox) {
@@ -106,6 +112,11 @@ final class ShardedCollaborators {
       return shards.ask(
           shards.entity(Account.TYPE, mailbox.account().key()),
           replyTo -> new AccountCommand.FindMailbox(mailbox.number(), replyTo));
+    }
+
+    @Override
+    public CompletionStage<Optional<Retention>> retentionOfDeleted(MailboxId mailbox) {
+      return undelete.retentionOfDeleted(mailbox);
     }
 
     @Override

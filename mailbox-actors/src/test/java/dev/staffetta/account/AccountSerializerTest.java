@@ -111,6 +111,8 @@ class AccountSerializerTest {
           Map.entry("recipients-submitted.1", new AccountChange.RecipientsSubmitted(2_980_000, 25)),
           Map.entry("renewed.1", new AccountChange.Renewed(1, 2)),
           Map.entry("removed.1", new AccountChange.Removed()),
+          Map.entry("retained.1", new AccountChange.Retained()),
+          Map.entry("reinstated.1", new AccountChange.Reinstated()),
           Map.entry("rewritten.1", new AccountChange.Rewritten(STATE, 1, 17)),
           Map.entry("snapshot.1", STATE));
 

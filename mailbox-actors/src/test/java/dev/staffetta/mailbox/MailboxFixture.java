@@ -18,6 +18,7 @@ import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.FakePlace;
+import dev.staffetta.store.deleted.Retention;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -88,6 +89,11 @@ abstract class MailboxFixture {
       questions.add(question);
       answer.ifPresent(question::complete);
       return question;
+    }
+
+    @Override
+    public CompletionStage<Optional<Retention>> retentionOfDeleted(MailboxId mailbox) {
+      return CompletableFuture.completedStage(Optional.empty());
     }
 
     @Override

@@ -32,7 +32,7 @@ class RollingUpgradeGateTest {
       assertThat(upgrade.orRefuse(() -> CompletableFuture.completedStage("done")))
           .isCompletedExceptionally();
       // Without shards: nothing may reach the account.
-      Folders folders = new ShardedFolders(null, upgrade, null);
+      Folders folders = new ShardedFolders(null, upgrade, null, null);
       AccountId alice = new AccountId("alice@example.com");
       Optional<SpecialUse> important = Optional.of(SpecialUse.IMPORTANT);
       assertThat(folders.create(alice, "A", important)).isCompletedExceptionally();

@@ -53,6 +53,7 @@ class LayersTest {
     "dev.staffetta.relay..",
     "dev.staffetta.sharding..",
     "dev.staffetta.placement..",
+    "dev.staffetta.undelete..",
     "dev.staffetta.system..",
     "dev.staffetta.store..",
     "dev.staffetta.journal.."

@@ -114,7 +114,7 @@ public final class ContentBatchWriter {
   }
 
   /** Has a content looked at after the grace time. */
-  void scheduleSweep(ContentId content) {
+  public void scheduleSweep(ContentId content) {
     Instant due = now.plus(grace);
     batch.put(StoreKeys.sweep(due, content), new byte[0]);
     batch.put(StoreKeys.newestSweep(content), time(due));

@@ -1,0 +1,57 @@
+package dev.staffetta.account;
+
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.account.password.PasswordVerifier;
+import dev.staffetta.account.password.SaltedDigest;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** The steps at an account's entity of restoring or erasing it after its removal. Thread-safe. */
+public final class AccountRetention {
+  private final EntitySharding shards;
+  private final PasswordVerifier passwords;
+
+  public AccountRetention(EntitySharding shards, PasswordVerifier passwords) {
+    this.shards = shards;
+    this.passwords = passwords;
+  }
+
+  /** Wraps a weak password hash, which no background job does while an account is removed. */
+  public CompletionStage<Done> strengthenPassword(AccountId account) {
+    return this.<String>ask(account, AccountCommand.GetPasswordHash::new)
+        .thenCompose(
+            stored ->
+                PasswordHash.parse(stored).orElse(null) instanceof SaltedDigest weak
+                    ? passwords.wrap(weak).thenCompose(strong -> replace(account, stored, strong))
+                    : CompletableFuture.completedStage(Done.getInstance()));
+  }
+
+  /** Makes a retained account active again. May be repeated. */
+  public CompletionStage<Done> reinstate(AccountId account) {
+    return ask(account, AccountCommand.Reinstate::new);
+  }
+
+  /** Starts to delete the mailboxes and notes of a retained account. May be repeated. */
+  public CompletionStage<Done> erase(AccountId account) {
+    return ask(account, AccountCommand.Erase::new);
+  }
+
+  private CompletionStage<Done> replace(AccountId account, String stored, PasswordHash hash) {
+    return ask(
+        account,
+        replyTo ->
+            new AccountCommand.ChangePassword(hash.toString(), Optional.of(stored), replyTo));
+  }
+
+  private <R> CompletionStage<R> ask(
+      AccountId account, Function<ActorRef<EntityReply<R>>, AccountCommand> command) {
+    return shards.ask(shards.entity(Account.TYPE, account.key()), command);
+  }
+}

@@ -1,0 +1,97 @@
+package dev.staffetta.store.deleted;
+
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * An entry of the index by date that drives all expiry. It is only a key, so it never changes, and
+ * running it twice or needlessly does no harm.
+ *
+ * @param name the key of an account; for {@link Kind#SCAN_DOMAIN}, a domain
+ * @param argument depends on the kind
+ */
+public record DueTask(Instant due, String name, Kind kind, String argument) {
+  /** What is to be done. The code is stored. */
+  public enum Kind {
+    /** Erases the deleted messages whose ids begin with the argument. */
+    ERASE_MESSAGES('m'),
+    /** Erases the deleted folder whose mailbox number is the argument. */
+    ERASE_FOLDER('f'),
+    /** Erases a removed account. */
+    ERASE_ACCOUNT('a'),
+    /** Completes an interrupted restore, and enforces the limit on deleted mail. */
+    CHECK_ACCOUNT('c'),
+    /** Expunges old messages if their folder expires; the argument is an {@link Arrival}. */
+    EXPIRE_FOLDER('e'),
+    /** Schedules the expiry of Trash and Junk for the accounts after the argument, a cursor. */
+    SCAN_DOMAIN('d');
+
+    private final char code;
+
+    Kind(char code) {
+      this.code = code;
+    }
+  }
+
+  /** All messages of a mailbox up to a UID had arrived in it at a time. */
+  public record Arrival(long mailbox, long uid, Instant time) {
+    /** The argument of a task of the kind {@link Kind#EXPIRE_FOLDER}. */
+    public static Arrival of(DueTask task) {
+      String[] numbers = task.argument().split(" ", -1);
+      return new Arrival(
+          Long.parseLong(numbers[0]),
+          Long.parseLong(numbers[1]),
+          Instant.ofEpochMilli(Long.parseLong(numbers[2])));
+    }
+
+    public DueTask task(String accountKey, Instant due) {
+      return new DueTask(
+          due, accountKey, Kind.EXPIRE_FOLDER, mailbox + " " + uid + " " + time.toEpochMilli());
+    }
+  }
+
+  /** The keys of all tasks that are due. */
+  public static KeyRange dueBefore(Instant now) {
+    return new KeyRange(new byte[] {UndeleteKeys.DUE}, prefix(now));
+  }
+
+  /** The task of a key; empty if a later release wrote it. */
+  public static Optional<DueTask> parse(byte[] key) {
+    int begin = 1 + Long.BYTES;
+    String text = new String(key, begin, key.length - begin, StandardCharsets.UTF_8);
+    int end = text.indexOf('\0');
+    Instant due = Instant.ofEpochMilli(ByteBuffer.wrap(key).getLong(1));
+    return Arrays.stream(Kind.values())
+        .filter(kind -> kind.code == text.charAt(end + 1))
+        .findFirst()
+        .map(kind -> new DueTask(due, text.substring(0, end), kind, text.substring(end + 2)));
+  }
+
+  public AccountId account() {
+    return AccountId.ofKey(name);
+  }
+
+  public byte[] key() {
+    return Bytes.concat(
+        prefix(due),
+        UndeleteKeys.text(name),
+        (kind.code + argument).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Schedules it in a batch of the partition of its name. */
+  public void writeTo(WriteBatch.Builder batch) {
+    batch.put(key(), new byte[0]);
+  }
+
+  private static byte[] prefix(Instant time) {
+    return Bytes.concat(new byte[] {UndeleteKeys.DUE}, Longs.toByteArray(time.toEpochMilli()));
+  }
+}

@@ -1,0 +1,224 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.Quotas;
+import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.undelete.DeletedMailReader.Entry;
+import dev.staffetta.undelete.DeletedMailReader.Page;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Lists, restores and purges the deleted folders and messages of an existing account. Each call
+ * does a few seconds of work at most, says where to continue, and may be repeated. Thread-safe.
+ */
+public final class DeletedMail {
+  /** The maximum number of items in one page of a list. */
+  public static final int MAX_LISTED = 1000;
+
+  private static final Duration TIME_PER_CALL = Duration.ofSeconds(2);
+
+  private final RetentionPolicy policy;
+  private final DeletedMailReader reader;
+  private final DeletedFolders folders;
+  private final MessageRestorer restorer;
+  private final MessageEraser eraser;
+  private final ContentStore contents;
+  private final Quotas quotas;
+
+  /**
+   * A page of a list: folders first, then messages, the most recently deleted first.
+   *
+   * @param next the cursor of the next page; empty: this is the last
+   */
+  public record Listing(List<DeletedItem> items, Optional<String> next) {}
+
+  /**
+   * What one call restored.
+   *
+   * @param folders the deleted folders that exist again
+   * @param overQuota messages that stay deleted because they do not fit the quota
+   * @param next the cursor to continue with; empty: the restore is complete
+   */
+  public record Restored(
+      long messages, long bytes, List<String> folders, long overQuota, Optional<String> next) {}
+
+  /**
+   * What one call erased.
+   *
+   * @param hasMore whether the call has to be repeated
+   */
+  public record Purged(long messages, boolean hasMore) {}
+
+  DeletedMail(
+      RetentionPolicy policy,
+      DeletedMailReader reader,
+      DeletedFolders folders,
+      MessageRestorer restorer,
+      MessageEraser eraser,
+      ContentStore contents,
+      Quotas quotas) {
+    this.policy = policy;
+    this.reader = reader;
+    this.folders = folders;
+    this.restorer = restorer;
+    this.eraser = eraser;
+    this.contents = contents;
+    this.quotas = quotas;
+  }
+
+  /** For how long what an account deletes now is kept; zero: not at all. */
+  public CompletionStage<Duration> retention(AccountId account) {
+    return policy.isUpgraded()
+        ? policy.period(account)
+        : CompletableFuture.completedStage(Duration.ZERO);
+  }
+
+  /** Lists at most {@code limit} items. A page may be short, or empty, although more follows. */
+  public CompletionStage<Listing> list(
+      AccountId account, Selection selection, Optional<String> cursor, int limit) {
+    if (limit < 1 || limit > MAX_LISTED) {
+      return CompletableFuture.failedStage(
+          new Refusal(Refusal.Code.CANNOT, "the limit must be from 1 to " + MAX_LISTED));
+    }
+    int maximum = selection.ids().isEmpty() ? limit : MAX_LISTED;
+    List<DeletedItem> items = new ArrayList<>();
+    return walk(
+            cursor,
+            () -> items.size() >= maximum,
+            position ->
+                reader
+                    .read(account, selection, position)
+                    .thenApply(page -> first(page, maximum - items.size()))
+                    .thenCompose(
+                        page ->
+                            describe(account, page)
+                                .thenAccept(items::addAll)
+                                .thenApply(added -> page.next())))
+        .thenApply(next -> new Listing(List.copyOf(items), next.map(Cursor::text)));
+  }
+
+  /**
+   * Restores folders and messages. Messages get new UIDs and keep their flags and dates.
+   *
+   * @param ignoresQuota otherwise messages that do not fit stay deleted, and are counted
+   */
+  public CompletionStage<Restored> restore(
+      AccountId account, Selection selection, Optional<String> cursor, boolean ignoresQuota) {
+    RestoreRun run = new RestoreRun(account, ignoresQuota, quotas, folders, restorer);
+    return policy
+        .whenUpgraded(() -> restorer.completePending(account))
+        .thenCompose(
+            done ->
+                walk(
+                    cursor,
+                    () -> false,
+                    position ->
+                        reader
+                            .read(account, selection, position)
+                            .thenCompose(
+                                page ->
+                                    run.restore(page)
+                                        .thenApply(
+                                            isComplete ->
+                                                isComplete ? page.next() : Optional.of(position)))))
+        .thenApply(run::result);
+  }
+
+  /** Erases everything that an account has deleted. */
+  public CompletionStage<Purged> purge(AccountId account) {
+    AtomicLong erased = new AtomicLong();
+    // Folders first: without its record, a mailbox that is being deleted keeps no more messages.
+    return policy
+        .whenUpgraded(() -> folders.eraseAll(account))
+        .thenCompose(
+            done ->
+                walk(
+                    Optional.empty(),
+                    () -> false,
+                    position ->
+                        eraser
+                            .purgePage(account)
+                            .thenApply(
+                                count -> {
+                                  erased.addAndGet(count);
+                                  return Optional.of(position).filter(again -> count > 0);
+                                })))
+        .thenApply(next -> new Purged(erased.get(), next.isPresent()));
+  }
+
+  /** Runs steps until the end, the time of one call is up, or there is enough; gives the rest. */
+  private CompletionStage<Optional<Cursor>> walk(
+      Optional<String> start,
+      BooleanSupplier isEnough,
+      Function<Cursor, CompletionStage<Optional<Cursor>>> step) {
+    long deadline = System.nanoTime() + TIME_PER_CALL.toNanos();
+    AtomicReference<Optional<Cursor>> rest = new AtomicReference<>();
+    return policy
+        .whenUpgraded(
+            () ->
+                RecordStore.repeat(
+                    Cursor.parse(start),
+                    position ->
+                        step.apply(position)
+                            .thenApply(
+                                next -> {
+                                  rest.set(next);
+                                  boolean isLate = System.nanoTime() - deadline > 0;
+                                  return next.filter(more -> !isLate && !isEnough.getAsBoolean());
+                                })))
+        .thenApply(done -> rest.get());
+  }
+
+  private static Page first(Page page, int count) {
+    if (page.folders().size() > count) {
+      long last = page.folders().get(count - 1).getMailbox();
+      return new Page(
+          page.folders().subList(0, count), List.of(), Optional.of(Cursor.afterFolder(last)));
+    }
+    if (page.messages().size() > count) {
+      DeletedMessage last = page.messages().get(count - 1).record();
+      return new Page(
+          List.of(), page.messages().subList(0, count), Optional.of(Cursor.afterMessage(last)));
+    }
+    return page;
+  }
+
+  private CompletionStage<List<DeletedItem>> describe(AccountId account, Page page) {
+    List<DeletedItem> items = new ArrayList<>();
+    page.folders().forEach(folder -> items.add(DeletedItem.of(folder)));
+    // The content store may answer for only the first of those that it is asked for.
+    return RecordStore.repeat(
+            page.messages(),
+            rest ->
+                rest.isEmpty()
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : contents
+                        .summariesOfExisting(
+                            account,
+                            rest.stream().map(e -> e.record().message().content()).toList())
+                        .thenApply(
+                            summaries -> {
+                              for (int i = 0; i < summaries.size(); i++) {
+                                items.add(
+                                    DeletedItem.of(
+                                        rest.get(i),
+                                        summaries.get(i).map(MessageSummary::envelope)));
+                              }
+                              List<Entry> more = rest.subList(summaries.size(), rest.size());
+                              return Optional.of(more);
+                            }))
+        .thenApply(done -> items);
+  }
+}

@@ -1,0 +1,205 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSetting;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.store.deleted.DueTask;
+import dev.staffetta.store.deleted.DueTask.Arrival;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * Expunges messages that have been in Trash or Junk for longer than their domain allows.
+ *
+ * <p>A mailbox does not know its special use, so every event that adds messages to one other than
+ * INBOX schedules a task that is due at once. Here it is dropped, or scheduled again for the date
+ * at which the messages expire. UIDs ascend, so one UID stands for all that arrived before it.
+ */
+final class FolderExpiry {
+  private static final Map<SpecialUse, DomainSetting<Duration>> SETTINGS =
+      Map.of(
+          SpecialUse.TRASH, DomainSettings.TRASH_EXPIRY,
+          SpecialUse.JUNK, DomainSettings.JUNK_EXPIRY);
+
+  /** Every node knows a domain's new settings after this time. */
+  private static final Duration SETTINGS_DELAY = Duration.ofSeconds(5);
+
+  private static final int ACCOUNTS_PER_TASK = 100;
+
+  private final RecordStore records;
+  private final RetentionPolicy policy;
+  private final Folders folders;
+  private final Mailboxes mailboxes;
+  private final DirectoryListing directory;
+
+  FolderExpiry(
+      RecordStore records,
+      RetentionPolicy policy,
+      Folders folders,
+      Mailboxes mailboxes,
+      DirectoryListing directory) {
+    this.records = records;
+    this.policy = policy;
+    this.folders = folders;
+    this.mailboxes = mailboxes;
+    this.directory = directory;
+  }
+
+  /** Handles arrivals in the mailboxes of one account. */
+  CompletionStage<Void> expire(AccountId account, List<Arrival> arrivals) {
+    Map<Long, List<Arrival>> byMailbox =
+        arrivals.stream().collect(Collectors.groupingBy(Arrival::mailbox));
+    return expiringFolders(account)
+        .thenCompose(
+            periods ->
+                RecordStore.each(
+                    periods.entrySet(),
+                    folder ->
+                        expire(
+                            folder.getKey(),
+                            folder.getValue(),
+                            byMailbox.getOrDefault(folder.getKey().number(), List.of()))));
+  }
+
+  /** Has the messages that are in a domain's Trash and Junk folders now expire too. */
+  CompletionStage<Void> onSettingsChanged(String domain, Set<String> changedNames) {
+    return SETTINGS.values().stream().anyMatch(setting -> changedNames.contains(setting.name()))
+        ? scheduleScan(domain, "", policy.now().plus(SETTINGS_DELAY))
+        : RecordStore.done();
+  }
+
+  /** Scans a page of a domain's accounts, and schedules the next page. */
+  CompletionStage<Void> scanDomain(String domain, String after) {
+    return directory
+        .accounts(
+            DirectoryListing.Query.ALL
+                .withDomain(domain)
+                .withAfter(after)
+                .withLimit(ACCOUNTS_PER_TASK))
+        .thenCompose(
+            page ->
+                RecordStore.each(page.items(), this::scanAccount)
+                    .thenCompose(
+                        done ->
+                            page.next()
+                                .map(next -> scheduleScan(domain, next, policy.now()))
+                                .orElseGet(RecordStore::done)));
+  }
+
+  /** Schedules the expiry of what is in an account's Trash and Junk, counting from now. */
+  CompletionStage<Void> scanAccount(AccountId account) {
+    return expiringFolders(account)
+        .thenCompose(
+            periods ->
+                RecordStore.each(
+                    periods.entrySet(), folder -> scanFolder(folder.getKey(), folder.getValue())));
+  }
+
+  private CompletionStage<Void> scanFolder(MailboxId mailbox, Duration period) {
+    return mailboxes
+        .status(mailbox)
+        .thenCompose(
+            status ->
+                status.messages() == 0
+                    ? RecordStore.done()
+                    : expire(
+                        mailbox,
+                        period,
+                        List.of(
+                            new Arrival(mailbox.number(), status.uidNext() - 1, policy.now()))));
+  }
+
+  private CompletionStage<Void> scheduleScan(String domain, String after, Instant due) {
+    return records
+        .schedule(new DueTask(due, domain, DueTask.Kind.SCAN_DOMAIN, after))
+        .thenAccept(written -> {});
+  }
+
+  /** None for an account that has been removed. */
+  private CompletionStage<Map<MailboxId, Duration>> expiringFolders(AccountId account) {
+    return policy
+        .domainSettings(account)
+        .thenCompose(
+            domain -> {
+              Map<SpecialUse, Duration> periods = new EnumMap<>(SpecialUse.class);
+              SETTINGS.forEach(
+                  (use, setting) ->
+                      domain
+                          .get(setting)
+                          .filter(period -> !period.isZero())
+                          .ifPresent(period -> periods.put(use, period)));
+              return periods.isEmpty()
+                  ? CompletableFuture.completedStage(Map.of())
+                  : RecordStore.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+                      .thenApply(tree -> tree.map(t -> byMailbox(t, periods)).orElse(Map.of()));
+            });
+  }
+
+  private static Map<MailboxId, Duration> byMailbox(
+      FolderTree tree, Map<SpecialUse, Duration> periods) {
+    Map<MailboxId, Duration> result = new HashMap<>();
+    for (FolderTree.Folder folder : tree.folders().values()) {
+      folder
+          .use()
+          .map(periods::get)
+          .ifPresent(period -> folder.mailbox().ifPresent(id -> result.put(id, period)));
+    }
+    return result;
+  }
+
+  private CompletionStage<Void> expire(MailboxId mailbox, Duration period, List<Arrival> arrivals) {
+    Instant cutoff = policy.now().minus(period);
+    Map<Boolean, Optional<Arrival>> byIsRecent =
+        arrivals.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    arrival -> arrival.time().isAfter(cutoff),
+                    Collectors.reducing(FolderExpiry::merge)));
+    String key = mailbox.account().key();
+    CompletionStage<?> expunged =
+        byIsRecent.get(false).isEmpty()
+            ? RecordStore.done()
+            : RecordStore.unless(
+                Refusal.Code.NONEXISTENT,
+                mailboxes.expunge(mailbox, upTo(byIsRecent.get(false).get().uid())));
+    return expunged.thenCompose(
+        done ->
+            byIsRecent
+                .get(true)
+                .map(
+                    recent ->
+                        records
+                            .schedule(recent.task(key, recent.time().plus(period)))
+                            .thenAccept(written -> {}))
+                .orElseGet(RecordStore::done));
+  }
+
+  /** Never has a message expire early. */
+  private static Arrival merge(Arrival one, Arrival other) {
+    return new Arrival(
+        one.mailbox(),
+        Math.max(one.uid(), other.uid()),
+        one.time().isAfter(other.time()) ? one.time() : other.time());
+  }
+
+  private static Mailboxes.Expunge upTo(long uid) {
+    return new Mailboxes.Expunge.Exactly(new UidSet(List.of(new UidSet.Range(1, uid))));
+  }
+}

@@ -1,0 +1,125 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.store.deleted.DueTask;
+import dev.staffetta.store.deleted.StoredValues;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.deleted.proto.UndeleteProto.PendingRestore;
+import dev.staffetta.store.keys.WriteBatch;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Appends deleted messages to a mailbox exactly once, whoever dies and whoever runs concurrently.
+ *
+ * <p>It first writes its intent, with an operation id, under the account's one key for that. Then
+ * it appends, which the mailbox deduplicates by that id. Last it deletes the intent and the records
+ * together. Whoever finds an intent completes it, and nobody erases records while there is one.
+ */
+final class MessageRestorer {
+  /** Keeps an append well within one message between nodes. */
+  private static final int MAX_INTENT_BYTES = 48 * 1024;
+
+  /** After this time the background job completes a restore that its caller has not. */
+  private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(30);
+
+  private final RecordStore records;
+  private final Mailboxes mailboxes;
+  private final Clock clock;
+
+  MessageRestorer(RecordStore records, Mailboxes mailboxes, Clock clock) {
+    this.records = records;
+    this.mailboxes = mailboxes;
+    this.clock = clock;
+  }
+
+  /**
+   * Restores the first of some messages, as many as fit one append.
+   *
+   * @return those that were restored; none if another restore or an erasure came in between
+   */
+  CompletionStage<List<DeletedMessage>> restore(MailboxId target, List<DeletedMessage> messages) {
+    AccountId account = target.account();
+    ContentId operation = ContentId.random();
+    PendingRestore.Builder intent =
+        PendingRestore.newBuilder()
+            .setOperationHigh(operation.high())
+            .setOperationLow(operation.low())
+            .setMailbox(target.number());
+    byte[] key = UndeleteKeys.pendingRestore(account);
+    WriteBatch.Builder batch = WriteBatch.builder().requireAbsent(key);
+    int bytes = 0;
+    for (int i = 0; i < messages.size() && bytes < MAX_INTENT_BYTES; i++) {
+      intent.addMessages(messages.get(i).toProto());
+      bytes += intent.getMessages(i).getSerializedSize();
+      batch.requirePresent(messages.get(i).key(account));
+    }
+    byte[] value = intent.build().toByteArray();
+    batch.put(key, value);
+    new DueTask(clock.instant().plus(TAKEOVER_DELAY), account.key(), DueTask.Kind.CHECK_ACCOUNT, "")
+        .writeTo(batch);
+    return records
+        .write(account.key(), batch)
+        .thenCompose(
+            isWritten ->
+                isWritten
+                    ? complete(account, value)
+                    : completePending(account).thenApply(done -> List.of()));
+  }
+
+  /** Completes the account's intent if it has one, or drops it if the mailbox refuses for good. */
+  CompletionStage<Void> completePending(AccountId account) {
+    return records
+        .get(account.key(), UndeleteKeys.pendingRestore(account))
+        .thenCompose(
+            value ->
+                value.isEmpty()
+                    ? RecordStore.done()
+                    : complete(account, value.get())
+                        .thenAccept(restored -> {})
+                        .exceptionallyCompose(
+                            failure ->
+                                isTemporary(failure)
+                                    ? CompletableFuture.failedStage(failure)
+                                    : RecordStore.done()));
+  }
+
+  private CompletionStage<List<DeletedMessage>> complete(AccountId account, byte[] value) {
+    PendingRestore intent = StoredValues.parse(PendingRestore.parser(), value);
+    List<DeletedMessage> messages =
+        intent.getMessagesList().stream().map(DeletedMessage::of).toList();
+    byte[] key = UndeleteKeys.pendingRestore(account);
+    WriteBatch.Builder end =
+        WriteBatch.builder().markFreesSpace().requireEquals(key, value).delete(key);
+    return mailboxes
+        .append(
+            new MailboxId(account, intent.getMailbox()),
+            messages.stream().map(DeletedMessage::message).toList(),
+            new ContentId(intent.getOperationHigh(), intent.getOperationLow()))
+        .exceptionallyCompose(
+            failure ->
+                isTemporary(failure)
+                    ? CompletableFuture.failedStage(failure)
+                    : records
+                        .write(account.key(), end)
+                        .thenCompose(dropped -> CompletableFuture.failedStage(failure)))
+        .thenCompose(
+            appended -> {
+              messages.forEach(message -> message.deleteIn(end, account));
+              return records.write(account.key(), end);
+            })
+        .thenApply(ended -> messages);
+  }
+
+  private static boolean isTemporary(Throwable failure) {
+    return Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE;
+  }
+}

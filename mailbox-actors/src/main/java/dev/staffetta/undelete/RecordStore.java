@@ -1,0 +1,133 @@
+package dev.staffetta.undelete;
+
+import com.google.common.base.Throwables;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.deleted.DueTask;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.WriteBatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Reads and writes keys at the leader of a name's partition, from any node. Thread-safe. */
+final class RecordStore {
+  /** Records per read or write; a page of them fits one message between nodes. */
+  static final int PAGE_SIZE = 250;
+
+  private final Store store;
+
+  RecordStore(Store store) {
+    this.store = store;
+  }
+
+  /** Runs a step again and again, each time on the state that it gave, until it gives none. */
+  static <S> CompletionStage<Void> repeat(S first, Function<S, CompletionStage<Optional<S>>> step) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    repeat(first, step, done);
+    return done;
+  }
+
+  private static <S> void repeat(
+      S state, Function<S, CompletionStage<Optional<S>>> step, CompletableFuture<Void> done) {
+    CompletableFuture.completedStage(state)
+        .thenCompose(step)
+        // On another thread, so that steps which complete at once do not deepen the stack.
+        .whenCompleteAsync(
+            (next, failure) -> {
+              if (failure != null) {
+                done.completeExceptionally(failure);
+              } else if (next.isPresent()) {
+                repeat(next.get(), step, done);
+              } else {
+                done.complete(null);
+              }
+            });
+  }
+
+  /** Runs a step for each item, one after the other. */
+  static <T> CompletionStage<Void> each(Iterable<T> items, Function<T, CompletionStage<?>> step) {
+    return repeat(
+        items.iterator(),
+        rest ->
+            rest.hasNext()
+                ? step.apply(rest.next()).thenApply(done -> Optional.of(rest))
+                : CompletableFuture.completedStage(Optional.empty()));
+  }
+
+  /** Empty if the stage is refused with a code. */
+  static <T> CompletionStage<Optional<T>> unless(Refusal.Code code, CompletionStage<T> stage) {
+    return stage
+        .thenApply(Optional::ofNullable)
+        .exceptionallyCompose(
+            failure ->
+                Refusal.of(failure).code() == code
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  static CompletionStage<Void> done() {
+    return CompletableFuture.completedStage(null);
+  }
+
+  CompletionStage<Optional<byte[]>> get(String name, byte[] key) {
+    return get(name, List.of(key)).thenApply(values -> values.get(0));
+  }
+
+  CompletionStage<List<Optional<byte[]>>> get(String name, List<byte[]> keys) {
+    return keys.isEmpty()
+        ? CompletableFuture.completedStage(List.of())
+        : store.getAtLeader(store.partitionOf(name), keys);
+  }
+
+  CompletionStage<List<Optional<byte[]>>> firstKeys(String name, List<byte[]> prefixes) {
+    return prefixes.isEmpty()
+        ? CompletableFuture.completedStage(List.of())
+        : store.firstKeysAtLeader(store.partitionOf(name), prefixes);
+  }
+
+  /** The first pairs of a range, at most {@link #PAGE_SIZE}; none only if it has none. */
+  CompletionStage<List<KeyValueScan.Pair>> scan(String name, KeyRange range) {
+    return store.scanAtLeader(store.partitionOf(name), range, PAGE_SIZE);
+  }
+
+  /** Runs a step for each page of a range. */
+  CompletionStage<Void> eachPage(
+      String name, KeyRange range, Function<List<KeyValueScan.Pair>, CompletionStage<?>> step) {
+    return repeat(
+        range,
+        rest ->
+            scan(name, rest)
+                .thenCompose(
+                    page ->
+                        page.isEmpty()
+                            ? CompletableFuture.completedStage(Optional.empty())
+                            : step.apply(page)
+                                .thenApply(
+                                    done ->
+                                        Optional.of(rest.after(page.get(page.size() - 1).key())))));
+  }
+
+  /** Writes a batch, and says whether its requirements were met. */
+  CompletionStage<Boolean> write(String name, WriteBatch.Builder batch) {
+    return store
+        .writeAtLeader(store.partitionOf(name), batch.build())
+        .thenApply(written -> true)
+        .exceptionallyCompose(
+            failure ->
+                Throwables.getCausalChain(failure).stream()
+                        .anyMatch(RequirementNotMetException.class::isInstance)
+                    ? CompletableFuture.completedStage(false)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  CompletionStage<Boolean> schedule(DueTask task) {
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    task.writeTo(batch);
+    return write(task.name(), batch);
+  }
+}

@@ -1,0 +1,369 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.account.AccountAddressValidator;
+import dev.staffetta.account.AccountRetention;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.deleted.DueTask;
+import dev.staffetta.store.deleted.Retention;
+import dev.staffetta.store.deleted.UndeleteKeys;
+import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
+import dev.staffetta.undelete.RemovalRecords.Stored;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Keeps, restores and erases removed accounts. A removed account stays under its key, which no
+ * other account gets, so nothing is copied and a new owner of its address reaches none of it. Every
+ * operation may be repeated after a failure. Thread-safe.
+ */
+public final class RemovedAccounts {
+  /** A removal that has not followed its record within this time never will. */
+  private static final Duration MAX_REMOVAL_TIME = Duration.ofMinutes(10);
+
+  private final RecordStore records;
+  private final RemovalRecords removals;
+  private final RetentionPolicy policy;
+  private final DomainListings listings;
+  private final AccountRetention entities;
+  private final DeletedMail mail;
+  private final FolderExpiry expiry;
+
+  /**
+   * A removed account, as lists show it. The components are JSON fields.
+   *
+   * @param size of its mail, in bytes
+   * @param fromEarlierDomain whether its domain has been removed since, and may be another tenant's
+   */
+  public record Removal(
+      String id, String removedAt, String expiresAt, long size, boolean fromEarlierDomain) {}
+
+  /**
+   * A request to restore an account.
+   *
+   * @param id of the removal; empty: the last one, unless its domain has been removed since
+   * @param target its address from now on
+   * @param selection must not ask for a part of the account
+   * @param isOperator only operators reach the accounts of a domain that has been removed since
+   */
+  public record Restore(
+      MailAddress address,
+      Optional<String> id,
+      MailAddress target,
+      Selection selection,
+      boolean isOperator) {}
+
+  /** What one call erased, and whether it has to be repeated. */
+  public record Purged(long accounts, long messages, boolean hasMore) {}
+
+  RemovedAccounts(
+      RemovalRecords removals,
+      RetentionPolicy policy,
+      DomainListings listings,
+      AccountRetention entities,
+      DeletedMail mail,
+      FolderExpiry expiry) {
+    this.records = removals.records();
+    this.removals = removals;
+    this.policy = policy;
+    this.listings = listings;
+    this.entities = entities;
+    this.mail = mail;
+    this.expiry = expiry;
+  }
+
+  /** The refusal for an address that has neither an account nor a removed one. */
+  public static Refusal nothingAt(MailAddress address) {
+    return new Refusal(
+        Refusal.Code.NONEXISTENT,
+        "there is no account " + address + ", and no removed one that can be restored");
+  }
+
+  /** The account that has an address, unless its removal or restore was interrupted. */
+  public CompletionStage<Optional<AccountId>> findExisting(MailAddress address) {
+    return listings
+        .directory()
+        .findAccount(address)
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? CompletableFuture.completedStage(found)
+                    : removals
+                        .isActive(found.get())
+                        .thenApply(isActive -> found.filter(account -> isActive)));
+  }
+
+  /** The removed accounts of an address that can be restored, the newest first. */
+  public CompletionStage<List<Removal>> list(MailAddress address, boolean isOperator) {
+    List<Removal> shown = new ArrayList<>();
+    return policy
+        .whenUpgraded(() -> removals.domainGeneration(address.domain()))
+        .thenCompose(
+            generation ->
+                restorable(address, generation, isOperator)
+                    .thenCompose(
+                        all ->
+                            RecordStore.each(
+                                all, one -> describe(one, generation).thenAccept(shown::add))))
+        .thenApply(done -> shown);
+  }
+
+  /** Restores a removed account with its mail, UIDs, credentials and settings. */
+  public CompletionStage<AccountId> restore(Restore request) {
+    return policy
+        .whenUpgraded(() -> removals.domainGeneration(request.address().domain()))
+        .thenCompose(
+            generation ->
+                restorable(request.address(), generation, request.isOperator())
+                    .thenApply(all -> choose(request, all, generation))
+                    .thenCompose(removal -> begin(removal, request.target()))
+                    .thenCompose(removal -> complete(removal, generation)));
+  }
+
+  /** Erases the removed accounts of an address, and what its present account has deleted. */
+  public CompletionStage<Purged> purge(MailAddress address) {
+    return policy
+        .whenUpgraded(() -> removals.at(normalized(address)))
+        .thenCombine(findExisting(address), Map::entry)
+        .thenCompose(
+            found -> {
+              List<Stored> removed = found.getKey();
+              Optional<AccountId> existing = found.getValue();
+              if (!removed.isEmpty()) {
+                boolean hasMore = removed.size() > 1 || existing.isPresent();
+                return expireNow(removed.get(0))
+                    .thenCompose(this::eraseSome)
+                    .thenApply(
+                        some ->
+                            new Purged(
+                                some.hasMore() ? 0 : 1,
+                                some.messages(),
+                                hasMore || some.hasMore()));
+              }
+              return mail.purge(existing.orElseThrow(() -> nothingAt(address)))
+                  .thenApply(some -> new Purged(0, some.messages(), some.hasMore()));
+            });
+  }
+
+  /** Records an account that is about to be removed, and says whether it is to be retained. */
+  CompletionStage<Boolean> beforeRemoval(AccountId account) {
+    if (!policy.isUpgraded()) {
+      return CompletableFuture.completedStage(false);
+    }
+    return removals
+        .isActive(account)
+        .thenCompose(
+            isActive ->
+                isActive ? retention(account) : CompletableFuture.completedStage(Optional.empty()))
+        .thenCompose(
+            retention ->
+                retention.isEmpty()
+                    ? CompletableFuture.completedStage(false)
+                    : record(account, retention.get()).thenApply(written -> true));
+  }
+
+  /** Erases a removed account if its time has come. */
+  CompletionStage<?> eraseIfExpired(AccountId account) {
+    return removals
+        .isActive(account)
+        .thenCompose(
+            isActive ->
+                removals
+                    .find(account)
+                    .thenCompose(
+                        found ->
+                            found.filter(this::hasExpired).isEmpty()
+                                ? RecordStore.done()
+                                : isActive ? dropIfStale(found.get()) : erase(found.get())));
+  }
+
+  /** Without retention, an account that still has deleted mail is retained for no time. */
+  private CompletionStage<Optional<Retention>> retention(AccountId account) {
+    return policy
+        .retention(account)
+        .thenCompose(
+            retention ->
+                retention.isPresent()
+                    ? CompletableFuture.completedStage(retention)
+                    : records
+                        .firstKeys(account.key(), List.of(UndeleteKeys.all(account)))
+                        .thenApply(
+                            keys ->
+                                keys.get(0).map(any -> new Retention(policy.now(), policy.now()))));
+  }
+
+  private CompletionStage<Boolean> record(AccountId account, Retention retention) {
+    return entities
+        .strengthenPassword(account)
+        .thenCompose(done -> listings.save(account))
+        .thenCombine(
+            removals.domainGeneration(account.domain()),
+            (record, generation) ->
+                record
+                    .setDomainGeneration(generation)
+                    .setRemovedAt(retention.deletedAt().toEpochMilli())
+                    .setExpiresAt(retention.expiresAt().toEpochMilli())
+                    .build())
+        .thenCompose(record -> removals.add(account, record));
+  }
+
+  private CompletionStage<List<Stored>> restorable(
+      MailAddress address, long generation, boolean isOperator) {
+    return removals
+        .at(normalized(address))
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(removal -> !hasExpired(removal))
+                    .filter(r -> isOperator || r.record().getDomainGeneration() == generation)
+                    .toList());
+  }
+
+  private CompletionStage<Removal> describe(Stored removal, long generation) {
+    return listings
+        .directory()
+        .quota(removal.account())
+        .thenApply(
+            quota ->
+                new Removal(
+                    removal.id(),
+                    removal.retention().deletedAt().toString(),
+                    removal.retention().expiresAt().toString(),
+                    quota.used(),
+                    removal.record().getDomainGeneration() != generation));
+  }
+
+  private static Stored choose(Restore request, List<Stored> all, long generation) {
+    MailAddress address = request.address();
+    Stored removal =
+        all.stream()
+            .filter(one -> request.id().map(one.id()::equals).orElse(true))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    request.id().isEmpty() && request.target().equals(address)
+                        ? nothingAt(address)
+                        : new Refusal(
+                            Refusal.Code.NONEXISTENT,
+                            address + " has no such removed account that can be restored"));
+    if (request.id().isEmpty() && removal.record().getDomainGeneration() != generation) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          ("%s was removed before its domain was, which may have another owner now;"
+                  + " to restore it anyway, add --removal %s")
+              .formatted(address, removal.id()));
+    }
+    Selection part = request.selection();
+    if (part.folder().isPresent()
+        || !part.ids().isEmpty()
+        || part.since().filter(removal.retention().deletedAt()::isBefore).isPresent()) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "%s was removed at %s and is restored as a whole; leave out --folder, --since and --id"
+              .formatted(address, removal.retention().deletedAt()));
+    }
+    return removal;
+  }
+
+  /** Notes the target, so that an interrupted restore cannot leave the account at two addresses. */
+  private CompletionStage<Stored> begin(Stored removal, MailAddress target) {
+    AccountId wanted = removal.account().withAddress(normalized(target));
+    AccountAddressValidator.requireValid(wanted);
+    String begun = removal.record().getRestoringAs();
+    AccountId earlier = begun.isEmpty() ? removal.account() : wanted.withAddress(begun);
+    return listings
+        .directory()
+        .findAccount(earlier.mailAddress())
+        .thenCompose(
+            listed -> {
+              if (listed.equals(Optional.of(wanted))
+                  && !earlier.address().equals(wanted.address())) {
+                throw new Refusal(
+                    Refusal.Code.CANNOT,
+                    "an interrupted command left the account at %s; restore it there"
+                        .formatted(earlier));
+              }
+              return update(
+                  removal, removal.record().toBuilder().setRestoringAs(wanted.address()).build());
+            });
+  }
+
+  /** The entity comes last: until it is active, nobody logs in and the record counts. */
+  private CompletionStage<AccountId> complete(Stored removal, long generation) {
+    RemovedAccount record = removal.record();
+    AccountId account = removal.account().withAddress(record.getRestoringAs());
+    boolean hasSameAddress =
+        account.address().equals(record.getAddress()) && record.getDomainGeneration() == generation;
+    return listings
+        .restore(account, record, hasSameAddress)
+        .thenCompose(listed -> entities.reinstate(account))
+        .thenCompose(active -> removals.delete(removal))
+        .thenCompose(deleted -> expiry.scanAccount(account))
+        .thenApply(scanned -> account);
+  }
+
+  /** From then on it cannot be restored, and the background job completes what is interrupted. */
+  private CompletionStage<Stored> expireNow(Stored removal) {
+    return hasExpired(removal)
+        ? CompletableFuture.completedStage(removal)
+        : update(
+            removal,
+            removal.record().toBuilder().setExpiresAt(policy.now().toEpochMilli()).build());
+  }
+
+  private CompletionStage<Stored> update(Stored removal, RemovedAccount record) {
+    return removals
+        .replace(removal, record)
+        .thenApply(
+            updated ->
+                updated.orElseThrow(
+                    () ->
+                        new Refusal(
+                            Refusal.Code.UNAVAILABLE,
+                            removal.account() + " is being restored or erased; try again")));
+  }
+
+  private CompletionStage<Void> erase(Stored removal) {
+    return RecordStore.repeat(
+        removal,
+        same -> eraseSome(same).thenApply(some -> Optional.of(same).filter(s -> some.hasMore())));
+  }
+
+  private CompletionStage<DeletedMail.Purged> eraseSome(Stored removal) {
+    return mail.purge(removal.account())
+        .thenCompose(
+            some ->
+                some.hasMore()
+                    ? CompletableFuture.completedStage(some)
+                    : entities
+                        .erase(removal.account())
+                        .thenCompose(erased -> removals.delete(removal))
+                        .thenApply(deleted -> some));
+  }
+
+  /** The account is active: its removal has not happened, or not yet. */
+  private CompletionStage<Void> dropIfStale(Stored removal) {
+    Instant now = policy.now();
+    CompletionStage<Boolean> written =
+        removal.retention().deletedAt().plus(MAX_REMOVAL_TIME).isBefore(now)
+            ? removals.delete(removal)
+            : records.schedule(
+                new DueTask(now, removal.account().key(), DueTask.Kind.ERASE_ACCOUNT, ""));
+    return written.thenAccept(done -> {});
+  }
+
+  private boolean hasExpired(Stored removal) {
+    return removal.retention().hasExpired(policy.now());
+  }
+
+  private static String normalized(MailAddress address) {
+    return new AccountId(address.toString()).address();
+  }
+}

@@ -1,0 +1,136 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.Quotas;
+import dev.staffetta.store.deleted.DeletedMessage;
+import dev.staffetta.undelete.DeletedMailReader.Entry;
+import dev.staffetta.undelete.DeletedMailReader.Page;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One request's share of a restore, and its counts. Its steps run one after the other, so the
+ * fields need no lock.
+ */
+final class RestoreRun {
+  private final AccountId account;
+  private final boolean ignoresQuota;
+  private final Quotas quotas;
+  private final DeletedFolders folders;
+  private final MessageRestorer restorer;
+
+  private final Set<String> restoredFolders = new TreeSet<>();
+  private long messages;
+  private long bytes;
+  private long overQuota;
+
+  RestoreRun(
+      AccountId account,
+      boolean ignoresQuota,
+      Quotas quotas,
+      DeletedFolders folders,
+      MessageRestorer restorer) {
+    this.account = account;
+    this.ignoresQuota = ignoresQuota;
+    this.quotas = quotas;
+    this.folders = folders;
+    this.restorer = restorer;
+  }
+
+  /** Restores a page, and says whether that was all of it; if not, it has to be read again. */
+  CompletionStage<Boolean> restore(Page page) {
+    return RecordStore.each(
+            page.folders(),
+            folder ->
+                folders
+                    .restore(account, folder)
+                    .thenRun(() -> restoredFolders.add(folder.getName())))
+        .thenCompose(done -> withinQuota(page.messages()))
+        .thenCompose(
+            fitting ->
+                restoreMessages(fitting)
+                    .thenApply(
+                        isComplete -> {
+                          overQuota += isComplete ? page.messages().size() - fitting.size() : 0;
+                          return isComplete;
+                        }));
+  }
+
+  DeletedMail.Restored result(Optional<Cursor> next) {
+    return new DeletedMail.Restored(
+        messages, bytes, List.copyOf(restoredFolders), overQuota, next.map(Cursor::text));
+  }
+
+  private CompletionStage<List<Entry>> withinQuota(List<Entry> entries) {
+    if (ignoresQuota || entries.isEmpty()) {
+      return CompletableFuture.completedStage(entries);
+    }
+    return quotas
+        .quota(account)
+        .thenCompose(
+            quota -> {
+              List<Entry> fitting = new ArrayList<>();
+              long total = 0;
+              for (Entry entry : entries) {
+                long size = entry.record().message().size();
+                if (quota.hasRoom(total + size)) {
+                  total += size;
+                  fitting.add(entry);
+                }
+              }
+              // The domain has a limit of its own.
+              return quotas
+                  .hasRoom(account, total)
+                  .thenApply(hasRoom -> hasRoom ? fitting : List.<Entry>of());
+            });
+  }
+
+  private CompletionStage<Boolean> restoreMessages(List<Entry> entries) {
+    Map<Long, List<Entry>> byMailbox = new LinkedHashMap<>();
+    entries.forEach(
+        entry ->
+            byMailbox.computeIfAbsent(entry.record().mailbox(), n -> new ArrayList<>()).add(entry));
+    long expected = messages + entries.size();
+    return RecordStore.each(byMailbox.values(), this::restoreToOneFolder)
+        .thenApply(done -> messages == expected);
+  }
+
+  private CompletionStage<Void> restoreToOneFolder(List<Entry> entries) {
+    List<DeletedMessage> inOldOrder =
+        entries.stream()
+            .map(Entry::record)
+            .sorted(Comparator.comparingLong(record -> record.message().uid()))
+            .toList();
+    return target(entries.get(0))
+        .thenCompose(mailbox -> restorer.restore(mailbox, inOldOrder))
+        .thenAccept(
+            restored -> {
+              messages += restored.size();
+              bytes += restored.stream().mapToLong(record -> record.message().size()).sum();
+            });
+  }
+
+  private CompletionStage<MailboxId> target(Entry entry) {
+    return entry
+        .deletedFolder()
+        .map(
+            folder -> {
+              if (!folder.getRestored()) {
+                restoredFolders.add(folder.getName());
+              }
+              return folders.restore(account, folder);
+            })
+        .orElseGet(
+            () ->
+                CompletableFuture.completedStage(new MailboxId(account, entry.record().mailbox())));
+  }
+}

@@ -1,0 +1,46 @@
+package dev.staffetta.undelete;
+
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.Refusal;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Which deleted messages and folders a request means. All conditions must hold.
+ *
+ * @param folder with the folders below it
+ * @param since deleted at that time or later
+ * @param ids of messages; empty: any message, and folders too
+ * @param includesReplacedDrafts whether drafts count that a newer version has replaced
+ */
+public record Selection(
+    Optional<String> folder,
+    Optional<Instant> since,
+    List<String> ids,
+    boolean includesReplacedDrafts) {
+  public static final Selection ALL =
+      new Selection(Optional.empty(), Optional.empty(), List.of(), false);
+
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{40}");
+
+  public Selection {
+    folder = folder.map(name -> FolderTree.toNfc(FolderTree.canonical(name)));
+    ids = ids.stream().distinct().sorted().toList();
+    if (ids.size() > RecordStore.PAGE_SIZE) {
+      throw new Refusal(
+          Refusal.Code.CANNOT, "at most " + RecordStore.PAGE_SIZE + " ids can be given at a time");
+    }
+    if (!ids.stream().allMatch(ID.asMatchPredicate())) {
+      throw new Refusal(
+          Refusal.Code.CANNOT, "the id of a deleted message has 40 hexadecimal digits");
+    }
+  }
+
+  boolean includes(String name, Instant deletedAt) {
+    String path = FolderTree.toNfc(name) + FolderTree.DELIMITER;
+    return folder.map(wanted -> path.startsWith(wanted + FolderTree.DELIMITER)).orElse(true)
+        && since.filter(deletedAt::isBefore).isEmpty();
+  }
+}
