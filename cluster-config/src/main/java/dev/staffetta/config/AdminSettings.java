@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param maxConnections open at a time
  * @param idleTimeout after which a silent connection is closed
  * @param metrics for monitoring
+ * @param isOnHttps whether the web listener serves the console and the API too
  */
 public record AdminSettings(
     String address,
@@ -22,7 +23,32 @@ public record AdminSettings(
     long maxRequestSizeInBytes,
     int maxConnections,
     Duration idleTimeout,
-    Metrics metrics) {
+    Metrics metrics,
+    boolean isOnHttps,
+    Audit audit) {
+
+  /**
+   * The bounds of the audit log: the section {@code admin.audit}.
+   *
+   * @param maxDailyChanges of one domain's administrators, on one node
+   */
+  public record Audit(Duration retention, int maxRecords, int maxDailyChanges) {
+    public Audit {
+      if (retention.toDays() < 1) {
+        throw new IllegalArgumentException("retention must be at least 1d, not " + retention);
+      }
+      if (maxRecords < 1 || maxDailyChanges < 1) {
+        throw new IllegalArgumentException("max-records and max-daily-changes must be at least 1");
+      }
+    }
+
+    static Audit from(Config section) {
+      return new Audit(
+          section.getDuration("retention"),
+          section.getInt("max-records"),
+          section.getInt("max-daily-changes"));
+    }
+  }
 
   /**
    * What monitoring reads: the section {@code admin.metrics}.
@@ -71,6 +97,8 @@ public record AdminSettings(
         section.getBytes("max-request-size"),
         section.getInt("max-connections"),
         section.getDuration("idle-timeout"),
-        Metrics.from(section.getConfig("metrics")));
+        Metrics.from(section.getConfig("metrics")),
+        section.getBoolean("https"),
+        Audit.from(section.getConfig("audit")));
   }
 }

@@ -14,6 +14,7 @@ import dev.staffetta.delivery.DeliveryFanOut;
 import dev.staffetta.delivery.NodeSpool;
 import dev.staffetta.domain.AccountAddresses;
 import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.DomainRemovals;
 import dev.staffetta.domain.RecipientResolver;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.domain.ShardedDkimSigningService;
@@ -225,7 +226,9 @@ final class MailSystemWiring implements AutoCloseable {
             new ShardedDirectory.ChangeListener() {
               @Override
               public CompletionStage<Done> forgetDomain(String domain) {
-                return readers.forgetDomain(domain);
+                return new DomainRemovals(store)
+                    .record(domain, clock.instant())
+                    .thenCompose(recorded -> readers.forgetDomain(domain));
               }
 
               @Override

@@ -1,5 +1,6 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
@@ -8,13 +9,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Admin API routes for accounts. */
 final class AccountRoutes {
   private final Directory directory;
+  private final AdminServices services;
 
-  AccountRoutes(Directory directory) {
+  AccountRoutes(Directory directory, AdminServices services) {
+    this.services = services;
     this.directory = directory;
   }
 
@@ -37,14 +41,11 @@ final class AccountRoutes {
         Endpoint.put("/v1/accounts/{address}", "addAccount", "Add an account")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(PasswordBody.class)
-            .returnsNothing(
-                request ->
-                    directory.addAccount(
-                        new AccountId(request.address().toString()), password(request))),
+            .returnsNothing(this::add),
         Endpoint.delete(
                 "/v1/accounts/{account}", "removeAccount", "Remove an account with all its mail")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> directory.removeAccount(request.account())),
+            .returnsNothing(request -> remove(request.account())),
         Endpoint.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(PasswordBody.class)
@@ -75,6 +76,24 @@ final class AccountRoutes {
                 LastLoginResponse.class,
                 request ->
                     directory.lastLogin(request.account()).thenApply(LastLoginResponse::of)));
+  }
+
+  /** The lookup is only for the audit record, so its failure is not the request's. */
+  private CompletionStage<Void> add(AdminRequest request) {
+    return directory
+        .addAccount(new AccountId(request.address().toString()), password(request))
+        .thenCompose(
+            added ->
+                directory.findAccount(request.address()).exceptionally(failure -> Optional.empty()))
+        .thenAccept(found -> found.ifPresent(request::auditAccount));
+  }
+
+  private CompletionStage<Void> remove(AccountId account) {
+    return services
+        .find(AccessControl.class)
+        .map(access -> access.demote(account))
+        .orElseGet(() -> CompletableFuture.completedStage(null))
+        .thenCompose(demoted -> directory.removeAccount(account));
   }
 
   private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {

@@ -17,6 +17,8 @@ import org.apache.pekko.http.javadsl.server.Route;
  */
 final class AdminConsoleCors extends AllDirectives {
   private static final HttpHeader VARY = RawHeader.create("Vary", "Origin");
+  private static final HttpHeader EXPOSED =
+      RawHeader.create("Access-Control-Expose-Headers", DirectoryListRoute.NEXT_CURSOR);
   private static final HttpResponse PREFLIGHT =
       HttpResponse.create()
           .withStatus(StatusCodes.NO_CONTENT)
@@ -52,7 +54,7 @@ final class AdminConsoleCors extends AllDirectives {
 
   private Route open(String origin, Route api) {
     return respondWithHeaders(
-        List.of(RawHeader.create("Access-Control-Allow-Origin", origin), VARY),
+        List.of(RawHeader.create("Access-Control-Allow-Origin", origin), VARY, EXPOSED),
         () -> concat(options(() -> complete(PREFLIGHT)), api));
   }
 }

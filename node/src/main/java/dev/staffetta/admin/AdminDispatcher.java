@@ -1,42 +1,60 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.ports.Directory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 import org.apache.pekko.stream.Materializer;
-import scala.concurrent.duration.Duration;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
- * Serves the {@link RouteTable}: finds a request's entry, authenticates, authorizes, and runs it.
+ * Serves the {@link RouteTable}: finds a request's entry, authenticates, authorizes, reads the
+ * body, and runs the handler between its audit records.
  */
 final class AdminDispatcher extends AllDirectives {
+  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
+
   private final RouteTable table;
   private final Directory directory;
-  private final AdminToken token;
-  private final AdminToken metricsToken;
+  private final AdminServices services;
+  private final AdminAuthenticator authenticator;
+  private final long maxBodyBytes;
 
   AdminDispatcher(
-      RouteTable table, Directory directory, AdminToken token, AdminToken metricsToken) {
+      RouteTable table,
+      Directory directory,
+      AdminServices services,
+      AdminAuthenticator authenticator,
+      long maxBodyBytes) {
     this.table = table;
     this.directory = directory;
-    this.token = token;
-    this.metricsToken = metricsToken;
+    this.services = services;
+    this.authenticator = authenticator;
+    this.maxBodyBytes = maxBodyBytes;
   }
 
-  Route route() {
-    return extractMaterializer(materializer -> extractRequest(http -> route(http, materializer)));
+  /**
+   * Answers every request.
+   *
+   * @param isHttps whether this is for the public web listener, which has its own request timeout
+   */
+  Route route(boolean isHttps) {
+    return extractMaterializer(
+        materializer -> extractRequest(http -> route(http, isHttps, materializer)));
   }
 
-  private Route route(HttpRequest http, Materializer materializer) {
+  private Route route(HttpRequest http, boolean isHttps, Materializer materializer) {
     List<RouteTable.Match> fitting = table.find(http.getUri());
     Optional<RouteTable.Match> match =
         fitting.stream().filter(one -> one.endpoint().method().equals(http.method())).findFirst();
@@ -44,43 +62,82 @@ final class AdminDispatcher extends AllDirectives {
         match
             .map(one -> one.endpoint().role())
             .orElse(http.getUri().getPathString().startsWith("/v1") ? Role.OPERATOR : Role.ANYONE);
-    Optional<Caller> caller = authenticate(http, role);
-    if (caller.isEmpty()) {
-      return complete(AdminResponses.unauthorized());
-    }
-    if (match.isEmpty()) {
-      return complete(
-          fitting.isEmpty()
-              ? AdminResponses.message(StatusCodes.NOT_FOUND, "no such path in the admin API")
-              : AdminResponses.message(StatusCodes.METHOD_NOT_ALLOWED, "not allowed here"));
-    }
-    AdminRequest request = new AdminRequest(match.get(), http, caller.get(), materializer);
-    return request
-        .endpoint()
-        .timeout()
-        .map(
-            limit ->
-                withRequestTimeout(
-                    Duration.fromNanos(limit.toNanos()), () -> completeWithFuture(run(request))))
-        .orElseGet(() -> completeWithFuture(run(request)));
+    Supplier<CompletionStage<HttpResponse>> response =
+        () ->
+            authenticator
+                .authenticate(http, isHttps, role)
+                .thenCompose(
+                    caller ->
+                        caller.isPresent() && match.isPresent()
+                            ? run(
+                                new AdminRequest(
+                                    match.get(),
+                                    http,
+                                    isHttps,
+                                    caller.get(),
+                                    materializer,
+                                    services))
+                            : CompletableFuture.completedStage(
+                                caller.isEmpty()
+                                    ? AdminResponses.unauthorized()
+                                    : unknown(fitting)));
+    Supplier<Route> route =
+        () -> completeWithFuture(caught(response).thenApply(AdminDispatcher::uncached));
+    return match
+        .flatMap(one -> one.endpoint().timeout())
+        .filter(limit -> !isHttps)
+        .<Route>map(limit -> withRequestTimeout(DurationConverters.toScala(limit), route))
+        .orElseGet(route);
   }
 
-  private Optional<Caller> authenticate(HttpRequest http, Role role) {
-    String header = http.getHeader("Authorization").map(HttpHeader::value).orElse("");
-    if (token.isIn(header) || (role == Role.MONITOR && metricsToken.isIn(header))) {
-      return Optional.of(Caller.ROOT);
-    }
-    return role == Role.ANYONE ? Optional.of(Caller.ANONYMOUS) : Optional.empty();
+  private static HttpResponse unknown(List<RouteTable.Match> fitting) {
+    return fitting.isEmpty()
+        ? AdminResponses.message(StatusCodes.NOT_FOUND, "no such path in the admin API")
+        : AdminResponses.message(StatusCodes.METHOD_NOT_ALLOWED, "not allowed here");
   }
 
+  /** Before the node has joined its cluster there is no audit log, and nothing to change. */
   private CompletionStage<HttpResponse> run(AdminRequest request) {
+    Optional<Auditor> auditor =
+        services.find(Auditor.class).filter(any -> request.endpoint().isAudited());
     return CompletableFuture.completedStage(request)
         .thenAccept(Authorizer::check)
         .thenCompose(allowed -> readInput(request))
         .thenCompose(read -> findAccount(request))
-        .thenCompose(found -> request.endpoint().handler().apply(request))
-        .thenApply(response -> response.addHeaders(request.responseHeaders()))
+        .handle(
+            (ready, failure) -> {
+              if (failure == null) {
+                return auditor
+                    .map(log -> log.around(request, () -> handle(request)))
+                    .orElseGet(() -> handle(request));
+              }
+              HttpResponse refusal = AdminResponses.failure(failure);
+              return auditor
+                  .map(log -> log.rejected(request, refusal))
+                  .orElseGet(() -> CompletableFuture.completedStage(refusal));
+            })
+        .thenCompose(response -> response);
+  }
+
+  private static CompletionStage<HttpResponse> handle(AdminRequest request) {
+    return caught(
+        () ->
+            request
+                .endpoint()
+                .handler()
+                .apply(request)
+                .thenApply(response -> response.addHeaders(request.responseHeaders())));
+  }
+
+  private static CompletionStage<HttpResponse> caught(
+      Supplier<CompletionStage<HttpResponse>> work) {
+    return CompletableFuture.completedStage(work)
+        .thenCompose(Supplier::get)
         .exceptionally(AdminResponses::failure);
+  }
+
+  private static HttpResponse uncached(HttpResponse response) {
+    return response.addHeader(RawHeader.create("Cache-Control", "no-store"));
   }
 
   private CompletionStage<Void> findAccount(AdminRequest request) {
@@ -89,12 +146,19 @@ final class AdminDispatcher extends AllDirectives {
     }
     return directory
         .requireAccount(AddressValidator.address(request.path(PathTemplate.ACCOUNT)))
-        .thenAccept(request::setAccount);
+        .thenCompose(
+            account -> {
+              request.requireDomain(account.domain());
+              request.setAccount(account);
+              return request.endpoint().needsWriteAccess()
+                  ? request.requireAuthorityOver(account)
+                  : CompletableFuture.completedStage(null);
+            });
   }
 
-  private static CompletionStage<Void> readInput(AdminRequest request) {
+  private CompletionStage<Void> readInput(AdminRequest request) {
     for (Parameter parameter : request.endpoint().parameters()) {
-      if (parameter.isRequired() && request.query(parameter.name()).isEmpty()) {
+      if (request.query(parameter.name()).isEmpty() && parameter.isRequired()) {
         throw new IllegalArgumentException("bad request: '" + parameter.name() + "' is missing");
       }
     }
@@ -102,8 +166,13 @@ final class AdminDispatcher extends AllDirectives {
     if (body instanceof Payload.None || body instanceof Payload.Bytes) {
       return CompletableFuture.completedStage(null);
     }
-    return Unmarshaller.entityToString()
-        .unmarshal(request.http().entity(), request.materializer())
+    return request
+        .http()
+        .entity()
+        .withSizeLimit(maxBodyBytes)
+        .toStrict(BODY_TIMEOUT.toMillis(), maxBodyBytes, request.materializer())
+        .thenCompose(
+            entity -> Unmarshaller.entityToString().unmarshal(entity, request.materializer()))
         .exceptionally(
             failure -> {
               throw new IllegalArgumentException(

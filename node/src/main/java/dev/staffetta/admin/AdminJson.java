@@ -2,9 +2,12 @@ package dev.staffetta.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import java.util.List;
 
 /** Converts the admin API's records to and from JSON, field by field. */
 public final class AdminJson {
@@ -16,6 +19,11 @@ public final class AdminJson {
           .build();
 
   private AdminJson() {}
+
+  /** The fields that {@link #write} gives a type. */
+  public static List<BeanPropertyDefinition> properties(JavaType type) {
+    return MAPPER.getSerializationConfig().introspect(type).findProperties();
+  }
 
   /** One line of JSON. */
   public static String write(Object value) {

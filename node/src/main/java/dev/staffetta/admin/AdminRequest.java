@@ -1,18 +1,24 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -26,7 +32,9 @@ public final class AdminRequest {
   private final Endpoint endpoint;
   private final Map<String, String> path;
   private final HttpRequest http;
+  private final boolean isHttps;
   private final Caller caller;
+  private final AdminServices services;
   private final Materializer materializer;
   private final Set<String> auditedDomains = new ConcurrentSkipListSet<>();
   private final Map<String, String> auditDetails = new ConcurrentSkipListMap<>();
@@ -38,7 +46,19 @@ public final class AdminRequest {
   /** Set like {@link #text}. */
   private volatile Optional<AccountId> account = Optional.empty();
 
-  AdminRequest(RouteTable.Match match, HttpRequest http, Caller caller, Materializer materializer) {
+  private volatile Optional<AccountId> auditedAccount = Optional.empty();
+  private volatile Caller actor;
+
+  AdminRequest(
+      RouteTable.Match match,
+      HttpRequest http,
+      boolean isHttps,
+      Caller caller,
+      Materializer materializer,
+      AdminServices services) {
+    this.isHttps = isHttps;
+    this.services = services;
+    this.actor = caller;
     this.endpoint = match.endpoint();
     this.path = match.parameters();
     this.http = http;
@@ -48,6 +68,16 @@ public final class AdminRequest {
 
   public Caller caller() {
     return caller;
+  }
+
+  /** The address of the connection's peer. */
+  public InetAddress client() {
+    return clientOf(http);
+  }
+
+  /** Whether it came through the public web listener, and not the admin port. */
+  public boolean isHttps() {
+    return isHttps;
   }
 
   /** The path parameter {@code {domain}}, normalized. */
@@ -160,6 +190,30 @@ public final class AdminRequest {
     }
   }
 
+  /** See {@link AccessControl#requireAuthorityOver}. It is checked already for {@link #account}. */
+  public CompletionStage<Void> requireAuthorityOver(AccountId other) {
+    return caller.isOperator()
+        ? CompletableFuture.completedStage(null)
+        : services.supplier(AccessControl.class).get().requireAuthorityOver(caller, other);
+  }
+
+  /** See {@link AccessControl#requireTargets}. */
+  public CompletionStage<Void> requireTargets(List<MailAddress> targets) {
+    return caller.isOperator()
+        ? CompletableFuture.completedStage(null)
+        : services.supplier(AccessControl.class).get().requireTargets(caller, targets);
+  }
+
+  /** Names the account in the request's audit record, if it is not {@link #account}. */
+  public void auditAccount(AccountId changed) {
+    auditedAccount = Optional.of(changed);
+  }
+
+  /** Names the actor in the audit record of a login. */
+  public void loggedInAs(Caller authenticated) {
+    actor = authenticated;
+  }
+
   /** Adds a detail to the request's audit record. Never pass a secret. */
   public void audit(String name, Object value) {
     auditDetails.put(name, value.toString());
@@ -173,24 +227,33 @@ public final class AdminRequest {
     responseHeaders.put(name, value);
   }
 
-  Endpoint endpoint() {
+  public Endpoint endpoint() {
     return endpoint;
   }
 
-  HttpRequest http() {
+  public HttpRequest http() {
     return http;
   }
 
-  Map<String, String> pathParameters() {
+  public Map<String, String> pathParameters() {
     return path;
   }
 
-  List<String> auditedDomains() {
+  /** The caller, or who has logged in by this request. */
+  public Caller actor() {
+    return actor;
+  }
+
+  public Optional<AccountId> auditedAccount() {
+    return auditedAccount;
+  }
+
+  public List<String> auditedDomains() {
     return List.copyOf(auditedDomains);
   }
 
-  Map<String, String> auditDetails() {
-    return auditDetails;
+  public Map<String, String> auditDetails() {
+    return Map.copyOf(auditDetails);
   }
 
   List<HttpHeader> responseHeaders() {
@@ -201,10 +264,17 @@ public final class AdminRequest {
 
   void setAccount(AccountId found) {
     account = Optional.of(found);
+    auditedAccount = account;
   }
 
   void setText(String body) {
     text = body;
+  }
+
+  static InetAddress clientOf(HttpRequest http) {
+    return http.getAttribute(AttributeKeys.remoteAddress)
+        .flatMap(RemoteAddress::getAddress)
+        .orElseGet(InetAddress::getLoopbackAddress);
   }
 
   private IllegalStateException undeclared(String what) {

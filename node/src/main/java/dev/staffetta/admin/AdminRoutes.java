@@ -1,5 +1,12 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.admin.access.AdministratorRoutes;
+import dev.staffetta.admin.access.SessionRoutes;
+import dev.staffetta.admin.access.TokenRoutes;
+import dev.staffetta.admin.audit.AuditRoutes;
+import dev.staffetta.admin.audit.Auditor;
+import dev.staffetta.admin.openapi.OpenApiRoutes;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.QueueAdmin;
 import java.util.ArrayList;
@@ -22,14 +29,20 @@ final class AdminRoutes {
     all.addAll(new HealthRoutes(operations, metrics).endpoints());
     all.addAll(new NodeRoutes(operations).endpoints());
     all.addAll(new DomainRoutes(directory, operations::domainAdvice).endpoints());
-    all.addAll(new AccountRoutes(directory).endpoints());
+    all.addAll(new AccountRoutes(directory, services).endpoints());
     all.addAll(
         new AccountLoginRoutes(operations.appPasswords(), operations.secondFactors()).endpoints());
     all.addAll(new SieveScriptRoutes(operations.scripts()).endpoints());
     all.addAll(new SenderListRoutes(operations.senderLists()).endpoints());
     all.addAll(new AliasRoutes(directory).endpoints());
-    all.addAll(new QueueRoutes(queues).endpoints());
+    all.addAll(new QueueRoutes(queues, directory).endpoints());
     all.addAll(new InboundMailRoutes(operations.incomingMail()).endpoints());
+    Supplier<AccessControl> access = services.supplier(AccessControl.class);
+    all.addAll(new TokenRoutes(access).endpoints());
+    all.addAll(new AdministratorRoutes(access).endpoints());
+    all.addAll(new SessionRoutes(access).endpoints());
+    all.addAll(new AuditRoutes(services.supplier(Auditor.class), directory).endpoints());
+    all.addAll(new OpenApiRoutes(() -> new RouteTable(all)).endpoints());
     return new RouteTable(all);
   }
 }

@@ -2,6 +2,7 @@ package dev.staffetta.admin;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.QueueAdmin;
@@ -20,6 +21,7 @@ import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
 import org.slf4j.Logger;
@@ -34,7 +36,11 @@ public final class AdminServer {
   /** The same for browsers, where they refuse the port. */
   private final Optional<ServerBinding> forBrowsers;
 
-  private AdminServer(ServerBinding binding, Optional<ServerBinding> forBrowsers) {
+  private final AdminDispatcher dispatcher;
+
+  private AdminServer(
+      ServerBinding binding, Optional<ServerBinding> forBrowsers, AdminDispatcher dispatcher) {
+    this.dispatcher = dispatcher;
     this.binding = binding;
     this.forBrowsers = forBrowsers;
   }
@@ -70,20 +76,32 @@ public final class AdminServer {
     Config limits =
         ConfigFactory.parseMap(
             Map.of(
-                "pekko.http.server.max-connections", settings.maxConnections(),
-                "pekko.http.server.idle-timeout", settings.idleTimeout().toMillis() + "ms",
-                "pekko.http.server.parsing.max-content-length", settings.maxRequestSizeInBytes()));
+                "pekko.http.server.remote-address-attribute",
+                true,
+                "pekko.http.server.max-connections",
+                settings.maxConnections(),
+                "pekko.http.server.idle-timeout",
+                settings.idleTimeout().toMillis() + "ms",
+                "pekko.http.server.parsing.max-content-length",
+                settings.maxRequestSizeInBytes()));
     RouteTable table =
         AdminRoutes.table(
             directory,
             queues,
             operations,
             () -> CompletableFuture.supplyAsync(metrics.text(), blocking(system)));
+    AdminServices services = operations.services();
+    AdminDispatcher dispatcher =
+        new AdminDispatcher(
+            table,
+            directory,
+            services,
+            new AdminAuthenticator(token, metrics.token(), services.supplier(AccessControl.class)),
+            settings.maxRequestSizeInBytes());
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
         Directives.concat(
                 page.route(),
-                new AdminConsoleCors(page.neighbours())
-                    .around(new AdminDispatcher(table, directory, token, metrics.token()).route()))
+                new AdminConsoleCors(page.neighbours()).around(dispatcher.route(false)))
             .handler(system);
     ServerSettings http = ServerSettings.create(limits.withFallback(system.settings().config()));
     IntFunction<CompletionStage<ServerBinding>> bind =
@@ -92,8 +110,9 @@ public final class AdminServer {
     CompletionStage<ServerBinding> api = bind.apply(settings.port());
     return AdminConsolePort.isBlocked(settings.port())
         ? api.thenCompose(
-            binding -> forBrowsers(bind).thenApply(more -> new AdminServer(binding, more)))
-        : api.thenApply(binding -> new AdminServer(binding, Optional.empty()));
+            binding ->
+                forBrowsers(bind).thenApply(more -> new AdminServer(binding, more, dispatcher)))
+        : api.thenApply(binding -> new AdminServer(binding, Optional.empty(), dispatcher));
   }
 
   /** Without a page all goes on: its port may be somebody else's. */
@@ -114,6 +133,11 @@ public final class AdminServer {
   /** Where it listens: the port that was chosen if 0 was asked for. */
   public InetSocketAddress address() {
     return binding.localAddress();
+  }
+
+  /** The same API for the public web listener. */
+  public Route httpsRoute() {
+    return dispatcher.route(true);
   }
 
   /** Its address for a client. */

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.Locale;
+import java.util.Optional;
 
 /** A bearer token (RFC 6750), either for the admin API or for read-only access to the metrics. */
 public final class AdminToken {
@@ -49,10 +49,16 @@ public final class AdminToken {
     return MessageDigest.isEqual(token, offered.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** RFC 6750 2.1; the scheme in any case (RFC 9110 11.1). */
+  /** Whether an {@code Authorization} header carries this token. */
   boolean isIn(String authorization) {
-    return authorization.toLowerCase(Locale.ROOT).startsWith(BEARER)
-        && matches(authorization.substring(BEARER.length()).strip());
+    return bearer(authorization).filter(this::matches).isPresent();
+  }
+
+  /** RFC 6750 2.1; the scheme in any case (RFC 9110 11.1). */
+  static Optional<String> bearer(String authorization) {
+    return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+        ? Optional.of(authorization.substring(BEARER.length()).strip())
+        : Optional.empty();
   }
 
   /** For the header {@code Authorization: Bearer}. */

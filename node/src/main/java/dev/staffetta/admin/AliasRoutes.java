@@ -6,6 +6,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Admin API routes for aliases, account forwarding and postmasters. PUT replaces the targets; POST
@@ -35,15 +36,18 @@ final class AliasRoutes {
         Endpoint.put(alias, "setAlias", "Create an alias, or replace its targets")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(TargetsBody.class, "targets")
-            .returnsNothing(request -> directory.addAlias(request.address(), targets(request))),
+            .returnsNothing(
+                request ->
+                    targets(request)
+                        .thenCompose(all -> directory.addAlias(request.address(), all))),
         Endpoint.post(alias, "extendAlias", "Add targets to an alias")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(TargetsBody.class, "targets")
             .returns(
                 AliasBody.class,
                 request ->
-                    directory
-                        .extendAlias(request.address(), targets(request))
+                    targets(request)
+                        .thenCompose(all -> directory.extendAlias(request.address(), all))
                         .thenApply(AliasBody::of)),
         Endpoint.delete(alias, "removeAlias", "Remove an alias")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
@@ -58,13 +62,16 @@ final class AliasRoutes {
         Endpoint.put(forward, "setForward", "Forward an account's mail, replacing any targets")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(TargetsBody.class, "targets", "keep")
-            .returnsNothing(request -> directory.forward(forward(request))),
+            .returnsNothing(request -> forward(request).thenCompose(directory::forward)),
         Endpoint.post(forward, "extendForward", "Add targets to an account's forwarding")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(TargetsBody.class, "targets", "keep")
             .returns(
                 ForwardBody.class,
-                request -> directory.extendForward(forward(request)).thenApply(ForwardBody::of)),
+                request ->
+                    forward(request)
+                        .thenCompose(directory::extendForward)
+                        .thenApply(ForwardBody::of)),
         Endpoint.delete(forward, "removeForward", "Stop forwarding an account's mail")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returnsNothing(request -> directory.removeForward(request.account())),
@@ -86,13 +93,15 @@ final class AliasRoutes {
                         .thenApply(PostmasterLookup.PostmasterBody::of)));
   }
 
-  private static List<MailAddress> targets(AdminRequest request) {
-    return request.body(TargetsBody.class).required();
+  private static CompletionStage<List<MailAddress>> targets(AdminRequest request) {
+    List<MailAddress> targets = request.body(TargetsBody.class).required();
+    return request.requireTargets(targets).thenApply(allowed -> targets);
   }
 
-  private static Aliases.Forward forward(AdminRequest request) {
-    TargetsBody body = request.body(TargetsBody.class);
-    return new Aliases.Forward(request.account(), body.required(), body.keep().orElse(false));
+  private static CompletionStage<Aliases.Forward> forward(AdminRequest request) {
+    boolean keepsCopy = request.body(TargetsBody.class).keep().orElse(false);
+    return targets(request)
+        .thenApply(all -> new Aliases.Forward(request.account(), all, keepsCopy));
   }
 
   /**

@@ -33,7 +33,7 @@ final class InboundMailRoutes {
                 "listDmarcReports",
                 "List received DMARC reports, newest first")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsList(ReportBody.class, request -> reports(request.domain())));
+            .returnsList(ReportBody.class, request -> reports(request.caller(), request.domain())));
   }
 
   private CompletionStage<SpamVerdictExplainer.VerdictExplanation> explain(
@@ -52,8 +52,15 @@ final class InboundMailRoutes {
                                 + "; one that was refused is in the log")));
   }
 
-  private CompletionStage<List<ReportBody>> reports(String domain) {
-    return incoming.reports(domain).thenApply(all -> all.stream().map(ReportBody::of).toList());
+  private CompletionStage<List<ReportBody>> reports(Caller caller, String domain) {
+    return incoming
+        .reports(domain)
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(report -> caller.maySee(domain, report.begin()))
+                    .map(ReportBody::of)
+                    .toList());
   }
 
   /**

@@ -52,7 +52,7 @@ public record PathTemplate(List<String> segments) {
   }
 
   /** The path without its parameters' names. In this order, literal segments come first. */
-  String shape() {
+  public String shape() {
     return segments.stream()
         .map(segment -> isParameter(segment) ? "{}" : segment)
         .collect(Collectors.joining("/"));

@@ -1,22 +1,33 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.config.DomainName;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.QueuedMessage;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.QueueAdmin.Change;
 import dev.staffetta.ports.QueueAdmin.Selection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Admin API routes for the outbound queue. */
+/** Admin API routes for the outbound queue. A tenant sees what {@link QueueScope} allows. */
 final class QueueRoutes {
   private static final int PAGE_SIZE = 100;
+  private static final int MAX_READS_PER_PAGE = 20;
 
   private final QueueAdmin queues;
+  private final Directory directory;
+  private final QueueScope scope;
 
-  QueueRoutes(QueueAdmin queues) {
+  QueueRoutes(QueueAdmin queues, Directory directory) {
+    this.directory = directory;
+    this.scope = new QueueScope(directory);
     this.queues = queues;
   }
 
@@ -25,37 +36,37 @@ final class QueueRoutes {
     Parameter after = Parameter.text("after", "The 'next' of the previous response");
     return List.of(
         Endpoint.get("/v1/queue", "listQueue", "List queued outbound messages")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
             .query(destination, after, Parameter.number("limit", "100 by default, at most 500"))
-            .returns(QueueMessage.Page.class, this::list),
+            .returns(
+                QueueMessage.Page.class,
+                request ->
+                    list(request, request.query("after"), 1).thenApply(QueueMessage.Page::of)),
         Endpoint.get(
                 "/v1/queue/{name}",
                 "getQueuedMessage",
                 "Show a message by its queue ID, even after it has left the queue")
-            .returns(
-                QueueMessage.class,
-                request -> queues.show(id(request.path("name"))).thenApply(QueueMessage::of)),
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returns(QueueMessage.class, request -> show(request).thenApply(QueueMessage::of)),
         Endpoint.post(
                 "/v1/queue/{name}",
                 "changeQueue",
                 "Change a batch of messages; the name is retry, hold, release, cancel or bounce")
-            .query(destination, Parameter.text("submitter", "Only this account's messages"), after)
-            .returns(
-                QueueAdmin.Changed.class,
-                request ->
-                    changeMany(
-                        change(request.path("name")),
-                        request.query("domain"),
-                        request.query("submitter"),
-                        request.query("after"))),
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .query(
+                destination,
+                Parameter.text("submitter", "Only this account's messages; tenants must give it"),
+                after)
+            .returns(QueueAdmin.Changed.class, this::changeMany),
         Endpoint.post(
                 "/v1/queue/{name}/{change}",
                 "changeQueuedMessage",
                 "Change a message by its queue ID: retry, hold, release, cancel or bounce")
-            .returns(
-                QueueAdmin.Changed.class,
-                request -> changeOne(request.path("name"), request.path("change"))),
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returns(QueueAdmin.Changed.class, this::changeOne),
         Endpoint.get(
                 "/v1/trace", "traceOutbound", "Show the delivery history of an outbound message")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
             .query(
                 Parameter.text(
                         "message", "A Message-ID, the id returned to the sender, or a queue ID")
@@ -65,39 +76,103 @@ final class QueueRoutes {
                 request ->
                     queues
                         .trace(request.query("message").orElseThrow())
+                        .thenCompose(page -> visible(request, page))
                         .thenApply(QueueMessage.Page::of)));
   }
 
-  private CompletionStage<QueueMessage.Page> list(AdminRequest request) {
+  /** A tenant's page may be short or empty and still have a next one. */
+  private CompletionStage<QueueAdmin.Page> list(
+      AdminRequest request, Optional<String> after, int reads) {
     return queues
         .list(
             request.query("domain").map(QueueRoutes::destination),
-            request.query("after"),
+            after,
             request.integer("limit").orElse(PAGE_SIZE))
-        .thenApply(QueueMessage.Page::of);
+        .thenCompose(page -> visible(request, page))
+        .thenCompose(
+            page ->
+                page.messages().isEmpty()
+                        && page.next().isPresent()
+                        && page.silent() == 0
+                        && reads < MAX_READS_PER_PAGE
+                    ? list(request, page.next(), reads + 1)
+                    : CompletableFuture.completedStage(page));
   }
 
-  private CompletionStage<QueueAdmin.Changed> changeOne(String id, String change) {
-    return queues.change(change(change), new Selection.Single(id(id)), Optional.empty());
+  private CompletionStage<QueueAdmin.Page> visible(AdminRequest request, QueueAdmin.Page page) {
+    return scope
+        .visible(request.caller(), page.messages())
+        .thenApply(own -> new QueueAdmin.Page(own, page.next(), page.silent()));
   }
 
-  private CompletionStage<QueueAdmin.Changed> changeMany(
-      Change change, Optional<String> domain, Optional<String> submitter, Optional<String> after) {
+  /** Another tenant's message gets the same answer as one that does not exist. */
+  private CompletionStage<QueuedMessage> show(AdminRequest request) {
+    ContentId id = id(request.path("name"));
+    return queues
+        .show(id)
+        .thenCompose(message -> scope.visible(request.caller(), List.of(message)))
+        .thenApply(
+            own ->
+                own.stream()
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new Refusal(
+                                Refusal.Code.NONEXISTENT, "nothing is known of a message " + id)));
+  }
+
+  private CompletionStage<QueueAdmin.Changed> changeOne(AdminRequest request) {
+    Change change = permitted(request, request.path("change"));
+    Selection one = new Selection.Single(id(request.path("name")));
+    return request.caller().isOperator()
+        ? queues.change(change, one, Optional.empty())
+        : show(request)
+            .thenCompose(
+                own -> directory.withCurrentAddress(own.options().submitter().orElseThrow()))
+            .thenAccept(submitter -> request.requireDomain(submitter.domain()))
+            .thenCompose(allowed -> queues.change(change, one, Optional.empty()));
+  }
+
+  private CompletionStage<QueueAdmin.Changed> changeMany(AdminRequest request) {
+    Change change = permitted(request, request.path("name"));
+    Optional<String> domain = request.query("domain");
+    Optional<String> submitter = request.query("submitter");
+    Optional<String> after = request.query("after");
     if (domain.isPresent() && submitter.isPresent()) {
       throw new IllegalArgumentException("give 'domain' or 'submitter', not both");
     }
+    if (submitter.isPresent()) {
+      return submitter(request, AddressValidator.address(submitter.get()))
+          .thenCompose(account -> queues.change(change, new Selection.OfSubmitter(account), after));
+    }
+    request.requireOperator("change messages without naming their 'submitter'");
     if (domain.isPresent()) {
       return queues.change(change, new Selection.OfDomain(destination(domain.get())), after);
-    }
-    if (submitter.isPresent()) {
-      return queues.change(
-          change, new Selection.OfSubmitter(AddressValidator.account(submitter.get())), after);
     }
     if (change != Change.RETRY) {
       throw new IllegalArgumentException(
           "'domain' is missing, or 'submitter'; only retry is for all messages");
     }
     return queues.flush(after);
+  }
+
+  /** An operator may also name a removed account, whose key is usually its address. */
+  private CompletionStage<AccountId> submitter(AdminRequest request, MailAddress address) {
+    request.requireDomain(address.domain());
+    return request.caller().isOperator()
+        ? directory
+            .findAccount(address)
+            .thenApply(found -> found.orElseGet(() -> new AccountId(address.toString())))
+        : directory.requireAccount(address);
+  }
+
+  /** A hold is the operator's means against abuse, so a tenant must not lift it. */
+  private static Change permitted(AdminRequest request, String word) {
+    Change change = change(word);
+    if (change == Change.HOLD || change == Change.RELEASE) {
+      request.requireOperator("hold or release messages");
+    }
+    return change;
   }
 
   private static Change change(String word) {

@@ -123,6 +123,7 @@ final class NodeIncarnation {
               new ShardedRelayQueues.Metering(
                   metrics.registry(), setup.settings().admin().metrics().destinations()));
       makeFirstDomain(stopAsked);
+      AdminAccessFactory.bind(operations.services(), system, setup.settings(), backend);
       mailDirectory.bind(backend.mail().directory());
       queues.bind(backend.mail().queues());
       operations.onMailSystemStarted(backend.mail());
@@ -299,6 +300,7 @@ final class NodeIncarnation {
                         HostName.of(settings.node()),
                         backend.mail(),
                         desk,
+                        admin.httpsRoute(),
                         system,
                         metrics.registry()),
                     metrics.registry()),

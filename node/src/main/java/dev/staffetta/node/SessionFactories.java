@@ -32,6 +32,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.util.ByteString;
@@ -51,6 +52,7 @@ final class SessionFactories {
       String hostName,
       MailSystem mail,
       PublicServices desk,
+      Route adminApi,
       ActorSystem<?> system,
       MeterRegistry meters) {
     Materializer materializer = SystemMaterializer.get(system).materializer();
@@ -99,7 +101,7 @@ final class SessionFactories {
             case POP3, POP3S -> pop3;
             case IMAP, IMAPS -> imap;
             case SIEVE -> sieve;
-            case WEB, HTTP -> WebService.of(service, web);
+            case WEB, HTTP -> WebService.of(service, web, adminApi);
           });
     }
     return all;

@@ -8,19 +8,21 @@ import dev.staffetta.web.discovery.MtaStsPolicyRoute;
 import dev.staffetta.web.discovery.OutlookAutodiscoverRoute;
 import dev.staffetta.web.discovery.ThunderbirdAutoconfigRoute;
 import java.util.List;
+import org.apache.pekko.http.javadsl.server.Route;
 
 /** All routes that the listeners serve, in matching order. */
 final class WebRoutes {
   private WebRoutes() {}
 
-  static List<WebRoute> of(ListenerService service, WebContext context) {
-    return service == ListenerService.WEB ? secured(context) : plain(context);
+  static List<WebRoute> of(ListenerService service, WebContext context, Route adminApi) {
+    return service == ListenerService.WEB ? secured(context, adminApi) : plain(context);
   }
 
   /** By HTTPS. */
-  private static List<WebRoute> secured(WebContext context) {
+  private static List<WebRoute> secured(WebContext context, Route adminApi) {
     return List.of(
         new JmapSessionRoute(context),
+        new AdminConsoleRoute(context, adminApi),
         new JmapRoutes(context),
         new MtaStsPolicyRoute(context),
         new ThunderbirdAutoconfigRoute(context),

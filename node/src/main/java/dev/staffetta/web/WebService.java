@@ -62,9 +62,11 @@ public final class WebService implements SessionFactory {
    *
    * @param service {@link ListenerService#WEB} or {@link ListenerService#HTTP}
    */
-  public static WebService of(ListenerService service, WebContext context) {
+  public static WebService of(ListenerService service, WebContext context, Route adminApi) {
     Route[] routes =
-        WebRoutes.of(service, context).stream().map(WebRoute::route).toArray(Route[]::new);
+        WebRoutes.of(service, context, adminApi).stream()
+            .map(WebRoute::route)
+            .toArray(Route[]::new);
     WebSettings settings = context.settings().web();
     RequestBodyDrainer unread =
         new RequestBodyDrainer(

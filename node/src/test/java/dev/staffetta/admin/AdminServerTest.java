@@ -60,7 +60,9 @@ class AdminServerTest {
             1024,
             4,
             Duration.ofSeconds(10),
-            new AdminSettings.Metrics(Path.of("metrics-token"), 3));
+            new AdminSettings.Metrics(Path.of("metrics-token"), 3),
+            false,
+            new AdminSettings.Audit(Duration.ofDays(1), 100, 100));
     metricsToken = AdminToken.readOrCreate(directory.resolve("metrics-token"));
     server =
         AdminServer.start(

@@ -93,7 +93,9 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
             65_536,
             64,
             Duration.ofMinutes(1),
-            new AdminSettings.Metrics(Path.of("metrics-token"), 3));
+            new AdminSettings.Metrics(Path.of("metrics-token"), 3),
+            false,
+            new AdminSettings.Audit(Duration.ofDays(1), 100, 100));
     server =
         AdminServer.start(
                 kit.system(),

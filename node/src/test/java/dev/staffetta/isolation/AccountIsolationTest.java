@@ -66,6 +66,8 @@ final class AccountIsolationTest {
   private static final Set<String> ROUTES_WITHOUT_IDS =
       Set.of(
           "RootRoute",
+          // Its ids are probed by RoleMatrixTest.
+          "AdminConsoleRoute",
           "JmapRoutes",
           "LoginRoute",
           "WebmailRoute",

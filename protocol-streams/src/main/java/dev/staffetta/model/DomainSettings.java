@@ -166,6 +166,14 @@ public record DomainSettings(Map<String, String> values) {
           INTERNAL,
           "The alias domains of this domain.");
 
+  /** Once set, it keeps its value until the domain is removed. */
+  public static final DomainSetting<String> TENANCY =
+      define(
+          "tenancy",
+          SettingType.TEXT,
+          INTERNAL,
+          "The id that tokens and administrators are bound to.");
+
   public DomainSettings {
     values = Map.copyOf(values);
   }
@@ -223,6 +231,7 @@ public record DomainSettings(Map<String, String> values) {
             changed.put(name, setting.canonical(text));
           }
         });
+    get(TENANCY).ifPresent(id -> changed.put(TENANCY.name(), id));
     DomainSettings result = new DomainSettings(changed);
     result.requireConsistent();
     return result;

@@ -17,9 +17,13 @@ public interface AccountNoteStore {
   /** The name of the note with the push subscriptions: a password change deletes it. */
   String PUSH = "push";
 
+  /** The name of the note with the domains that the account administers. */
+  String ADMINISTRATOR = "administrator";
+
   /** The names of all notes there are: they go with their account. */
   List<String> NAMES =
       List.of(
+          ADMINISTRATOR,
           "answers",
           "duplicates",
           "identities",

@@ -45,6 +45,10 @@ public final class AdminClient {
     return new AliasesClient(node);
   }
 
+  public AccessClient access() {
+    return new AccessClient(node);
+  }
+
   public QueueClient queue() {
     return new QueueClient(node);
   }

@@ -206,20 +206,8 @@ public final class StaticAssets extends AllDirectives {
    * @param nodes where else the page may go on at that moment, as {@code https://mail2.example.com}
    */
   public Route route(String name, Supplier<CompletionStage<List<String>>> nodes) {
-    StaticAsset page = files.get(name);
     return concat(
-        pathSingleSlash(
-            () ->
-                get(
-                    () ->
-                        onSuccess(
-                            nodes.get(),
-                            there ->
-                                extractRequest(
-                                    request ->
-                                        complete(
-                                            page.withNodeOrigins(there)
-                                                .response(request, CACHE_REVALIDATE)))))),
+        pathSingleSlash(() -> page(name, nodes)),
         pathPrefix(
             FOLDER,
             () ->
@@ -227,6 +215,20 @@ public final class StaticAssets extends AllDirectives {
                     PathMatchers.segment(),
                     version ->
                         path(PathMatchers.remaining(), part -> get(() -> part(version, part))))));
+  }
+
+  /** Only the page of {@link #route}, at any path. */
+  public Route page(String name, Supplier<CompletionStage<List<String>>> nodes) {
+    StaticAsset page = files.get(name);
+    return get(
+        () ->
+            onSuccess(
+                nodes.get(),
+                there ->
+                    extractRequest(
+                        request ->
+                            complete(
+                                page.withNodeOrigins(there).response(request, CACHE_REVALIDATE)))));
   }
 
   /** While a cluster is upgraded, another node's page may ask here: it gets what there is. */

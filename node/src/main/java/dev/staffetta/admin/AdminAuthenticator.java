@@ -1,0 +1,37 @@
+package dev.staffetta.admin;
+
+import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.admin.access.ConsoleCookie;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/**
+ * Finds the caller of a request. The tokens in files need no store, and count only on the admin
+ * port; sessions count only over HTTPS; named tokens count on both.
+ */
+record AdminAuthenticator(
+    AdminToken token, AdminToken metricsToken, Supplier<AccessControl> access) {
+
+  /** Empty if the request lacks valid credentials that the role needs. */
+  CompletionStage<Optional<Caller>> authenticate(HttpRequest http, boolean isHttps, Role role) {
+    if (role == Role.ANYONE) {
+      return CompletableFuture.completedStage(Optional.of(Caller.ANONYMOUS));
+    }
+    String header = http.getHeader("Authorization").map(HttpHeader::value).orElse("");
+    if (!isHttps && (token.isIn(header) || (role == Role.MONITOR && metricsToken.isIn(header)))) {
+      return CompletableFuture.completedStage(Optional.of(Caller.ROOT));
+    }
+    Optional<String> named = AdminToken.bearer(header).filter(AccessControl::isNamedToken);
+    if (named.isPresent()) {
+      return access.get().authenticateToken(named.get());
+    }
+    return ConsoleCookie.tokenOf(http)
+        .filter(session -> isHttps && header.isEmpty())
+        .map(session -> access.get().authenticateSession(session, AdminRequest.clientOf(http)))
+        .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
+  }
+}

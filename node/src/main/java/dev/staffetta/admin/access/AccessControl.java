@@ -1,0 +1,230 @@
+package dev.staffetta.admin.access;
+
+import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.admin.AdminRecords;
+import dev.staffetta.admin.Caller;
+import dev.staffetta.admin.Stages;
+import dev.staffetta.admin.Tenancy;
+import dev.staffetta.admin.access.Administrators.Grant;
+import dev.staffetta.domain.DomainRemovals;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.system.MailSystem;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Authenticates named tokens and console sessions, and holds the rules of tenant isolation that
+ * need stored data. Nothing is cached, so a revocation takes effect on all nodes at once.
+ */
+public final class AccessControl {
+  /** The most domains of one token or account; each costs a lookup per request. */
+  static final int MAX_DOMAINS = 200;
+
+  static final String TOKEN_PREFIX = "stf_";
+
+  private static final Pattern TOKEN =
+      Pattern.compile(TOKEN_PREFIX + "([0-9a-f]{16})_([A-Za-z0-9_-]{43})");
+
+  private static final CompletionStage<Optional<Caller>> NOBODY =
+      CompletableFuture.completedStage(Optional.empty());
+
+  final TokenStore tokens;
+  final Administrators administrators;
+  final Tenancies tenancies;
+  final BrowserSessions sessions;
+  final Directory directory;
+  final Clock clock;
+
+  public AccessControl(
+      MailSystem mail, AdminRecords records, DomainRemovals removals, Clock clock) {
+    this.tokens = new TokenStore(records);
+    this.tenancies = new Tenancies(mail.domainSettings(), removals);
+    this.administrators = new Administrators(mail.notes(), records, tenancies, clock);
+    this.sessions = mail.browserSessions();
+    this.directory = mail.directory();
+    this.clock = clock;
+  }
+
+  /** Whether a bearer token has the form of a named one. */
+  public static boolean isNamedToken(String text) {
+    return TOKEN.matcher(text).matches();
+  }
+
+  /** Empty if the token is wrong, revoked or expired, or has no scope left. */
+  public CompletionStage<Optional<Caller>> authenticateToken(String text) {
+    Matcher parts = TOKEN.matcher(text);
+    if (!parts.matches()) {
+      return NOBODY;
+    }
+    byte[] digest = RandomSecret.digest(parts.group(2)).getBytes(StandardCharsets.UTF_8);
+    return tokens
+        .find(parts.group(1))
+        .thenCompose(
+            found ->
+                found
+                    .filter(
+                        token ->
+                            MessageDigest.isEqual(
+                                digest, token.digest().getBytes(StandardCharsets.UTF_8)))
+                    .map(this::callerOf)
+                    .orElse(NOBODY));
+  }
+
+  /** Empty if the session has ended, or its account administers no domain. */
+  public CompletionStage<Optional<Caller>> authenticateSession(String token, InetAddress client) {
+    return sessions
+        .resume(token, client, () -> {})
+        .thenCompose(
+            session -> {
+              session.left().run();
+              return callerOf(session.account(), Long.MAX_VALUE);
+            })
+        .exceptionallyCompose(
+            failure ->
+                Refusal.of(failure).code() == Refusal.Code.NOPERM
+                    ? NOBODY
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /**
+   * Refuses a change to an account that administers a domain outside the caller's scope. Its
+   * password, its mail or its second factor would open that domain to the caller.
+   */
+  public CompletionStage<Void> requireAuthorityOver(Caller caller, AccountId account) {
+    return administrators
+        .grantsOf(account)
+        .thenAccept(
+            grants -> {
+              if (!grants.stream().allMatch(one -> caller.administers(one.tenancy().domain()))) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM,
+                    account + " administers a domain that you do not; ask the operator");
+              }
+            });
+  }
+
+  /**
+   * Refuses alias or forwarding targets in another tenant's domain, whether or not they exist. The
+   * usual validation would reveal which do, and an alias changes its target's identities.
+   */
+  public CompletionStage<Void> requireTargets(Caller caller, List<MailAddress> targets) {
+    List<String> foreign =
+        targets.stream()
+            .map(MailAddress::domain)
+            .distinct()
+            .filter(domain -> !caller.administers(domain))
+            .toList();
+    return Stages.filter(foreign, tenancies::isHosted)
+        .thenAccept(
+            hosted -> {
+              if (!hosted.isEmpty()) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM, "only an operator may route mail to " + hosted.get(0));
+              }
+            });
+  }
+
+  /** Ends all grants of an account that is being removed, so that undeleting restores none. */
+  public CompletionStage<Void> demote(AccountId account) {
+    return administrators.revoke(account, Optional.empty()).thenAccept(hadAny -> {});
+  }
+
+  /** The access that a token gives now. */
+  CompletionStage<Optional<Caller>> callerOf(StoredToken token) {
+    if (token.hasExpired(clock.instant())) {
+      return NOBODY;
+    }
+    return issuerOf(token)
+        .thenCompose(issuer -> issuer.map(known -> limitedTo(token, known)).orElse(NOBODY));
+  }
+
+  /** The access that an account has now, through grants that it has held since a time. */
+  CompletionStage<Optional<Caller>> callerOf(AccountId account, long sinceMillis) {
+    return administrators
+        .grantsOf(account)
+        .thenApply(all -> all.stream().filter(one -> one.sinceMillis() <= sinceMillis).toList())
+        .thenCompose(
+            grants ->
+                grants.isEmpty()
+                    ? NOBODY
+                    : findActive(account)
+                        .thenApply(found -> found.map(active -> administrator(active, grants))));
+  }
+
+  /** The account with its current address, unless it is removed. */
+  CompletionStage<Optional<AccountId>> findExisting(AccountId account) {
+    return directory
+        .withCurrentAddress(account)
+        .thenCompose(current -> directory.findAccount(current.mailAddress()))
+        .thenApply(found -> found.filter(account::equals));
+  }
+
+  private CompletionStage<Optional<AccountId>> findActive(AccountId account) {
+    return findExisting(account)
+        .thenCombine(
+            directory.withCurrentAddress(account).thenCompose(directory::isSuspended),
+            (found, isSuspended) -> found.filter(any -> !isSuspended));
+  }
+
+  private CompletionStage<Optional<Caller>> issuerOf(StoredToken token) {
+    return switch (token.issuer().kind()) {
+      case NONE -> NOBODY;
+      case FILE -> CompletableFuture.completedStage(Optional.of(Caller.ROOT));
+      case ACCOUNT -> callerOf(AccountId.ofKey(token.issuer().id()), token.createdMillis());
+      case TOKEN ->
+          tokens
+              .find(token.issuer().id())
+              .thenCompose(parent -> parent.map(this::callerOf).orElse(NOBODY));
+    };
+  }
+
+  private CompletionStage<Optional<Caller>> limitedTo(StoredToken token, Caller issuer) {
+    boolean isOperator = token.tenancies().isEmpty() && issuer.isOperator();
+    CompletionStage<List<Tenancy>> scope =
+        issuer.isOperator()
+            ? tenancies.current(token.tenancies())
+            : CompletableFuture.completedStage(
+                token.tenancies().stream().filter(issuer.tenancies()::contains).toList());
+    return scope.thenApply(
+        left ->
+            left.isEmpty() && !isOperator
+                ? Optional.empty()
+                : Optional.of(
+                    new Caller(
+                        Caller.Kind.TOKEN,
+                        token.id(),
+                        token.name(),
+                        isOperator,
+                        left,
+                        token.readOnly(),
+                        token.expires())));
+  }
+
+  private static Caller administrator(AccountId account, List<Grant> grants) {
+    return new Caller(
+        Caller.Kind.ACCOUNT,
+        account.key(),
+        account.address(),
+        false,
+        grants.stream().map(Grant::tenancy).toList(),
+        false,
+        grants.stream()
+            .flatMap(one -> one.expiresMillis().stream())
+            .min(Comparator.naturalOrder())
+            .map(Instant::ofEpochMilli));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.staffetta.admin.access;
+
+import dev.staffetta.admin.AdminRequest;
+import dev.staffetta.admin.DomainSource;
+import dev.staffetta.admin.Endpoint;
+import dev.staffetta.admin.Role;
+import dev.staffetta.admin.Stages;
+import dev.staffetta.admin.access.Administrators.Administrator;
+import dev.staffetta.admin.access.Administrators.Grant;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Admin API routes for the accounts that administer a domain. */
+public final class AdministratorRoutes {
+  private final Supplier<AccessControl> access;
+
+  public AdministratorRoutes(Supplier<AccessControl> access) {
+    this.access = access;
+  }
+
+  public List<Endpoint> endpoints() {
+    String all = "/v1/domains/{domain}/administrators";
+    return List.of(
+        Endpoint.get(all, "listAdministrators", "List the accounts that administer a domain")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsList(AdministratorInfo.class, request -> list(request.domain())),
+        Endpoint.put(
+                all + "/{account}",
+                "addAdministrator",
+                "Let an account administer a domain, at most until the caller's access ends")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(this::add),
+        Endpoint.delete(
+                all + "/{account}",
+                "removeAdministrator",
+                "End an account's administration of a domain, and that of its tokens")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returnsNothing(this::remove));
+  }
+
+  private CompletionStage<List<AdministratorInfo>> list(String domain) {
+    AccessControl control = access.get();
+    return control
+        .tenancies
+        .isHosted(domain)
+        .thenCompose(
+            isHosted -> {
+              if (!isHosted) {
+                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + domain);
+              }
+              return control.tenancies.find(domain);
+            })
+        .thenCompose(
+            tenancy ->
+                tenancy
+                    .map(control.administrators::list)
+                    .orElseGet(() -> CompletableFuture.completedStage(List.of())))
+        .thenCompose(all -> Stages.map(all, this::describe))
+        .thenApply(
+            all ->
+                all.stream()
+                    .flatMap(Optional::stream)
+                    .sorted(Comparator.comparing(AdministratorInfo::address))
+                    .toList());
+  }
+
+  private CompletionStage<Optional<AdministratorInfo>> describe(Administrator one) {
+    return access
+        .get()
+        .findExisting(one.account())
+        .thenApply(found -> found.map(account -> AdministratorInfo.of(account, one.grant())));
+  }
+
+  private CompletionStage<Void> add(AdminRequest request) {
+    AccessControl control = access.get();
+    return control
+        .tenancies
+        .findOrBegin(request.domain())
+        .thenCompose(
+            tenancy ->
+                control.administrators.grant(
+                    request.account(), tenancy, request.caller().expires()));
+  }
+
+  private CompletionStage<Void> remove(AdminRequest request) {
+    return access
+        .get()
+        .administrators
+        .revoke(request.account(), Optional.of(request.domain()))
+        .thenAccept(
+            hadGrant -> {
+              if (!hadGrant) {
+                throw new Refusal(
+                    Refusal.Code.NONEXISTENT,
+                    request.account() + " is not an administrator of " + request.domain());
+              }
+            });
+  }
+
+  /** An administrator as the API shows it. Times are in RFC 3339 format. */
+  public record AdministratorInfo(String address, String since, Optional<String> expires) {
+    static AdministratorInfo of(AccountId account, Grant grant) {
+      return new AdministratorInfo(
+          account.address(),
+          Instant.ofEpochSecond(grant.sinceMillis() / 1000).toString(),
+          grant.expiresMillis().map(end -> Instant.ofEpochMilli(end).toString()));
+    }
+  }
+}

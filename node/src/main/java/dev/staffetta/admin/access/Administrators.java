@@ -1,0 +1,198 @@
+package dev.staffetta.admin.access;
+
+import dev.staffetta.admin.AdminRecords;
+import dev.staffetta.admin.Stages;
+import dev.staffetta.admin.Tenancy;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.WriteBatch;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Keeps which accounts administer which domains.
+ *
+ * <p>The grants are a note of the account, so they follow a rename and never pass to a later owner
+ * of the address. An index by tenancy is written before a grant and deleted after it; a crash in
+ * between leaves an entry that lists ignore.
+ */
+final class Administrators {
+  static final int MAX_PER_DOMAIN = 100;
+
+  private final AccountNoteStore notes;
+  private final AdminRecords records;
+  private final Tenancies tenancies;
+  private final Clock clock;
+
+  /**
+   * One account's right to administer one domain.
+   *
+   * @param expiresMillis inherited from the caller who granted it
+   */
+  record Grant(Tenancy tenancy, long sinceMillis, Optional<Long> expiresMillis) {}
+
+  /** The stored JSON format of the note. */
+  record Note(List<Grant> grants) {}
+
+  /** An entry of a domain's list. The account's address may be out of date. */
+  record Administrator(AccountId account, Grant grant) {}
+
+  Administrators(AccountNoteStore notes, AdminRecords records, Tenancies tenancies, Clock clock) {
+    this.notes = notes;
+    this.records = records;
+    this.tenancies = tenancies;
+    this.clock = clock;
+  }
+
+  /** An account's grants that have not expired and whose tenancy has not ended. */
+  CompletionStage<List<Grant>> grantsOf(AccountId account) {
+    return unexpired(account)
+        .thenCompose(
+            grants ->
+                tenancies
+                    .current(grants.stream().map(Grant::tenancy).toList())
+                    .thenApply(
+                        current ->
+                            grants.stream()
+                                .filter(one -> current.contains(one.tenancy()))
+                                .toList()));
+  }
+
+  /** A domain's administrators. */
+  CompletionStage<List<Administrator>> list(Tenancy tenancy) {
+    return indexed(tenancy)
+        .thenCompose(accounts -> Stages.map(accounts, account -> entry(account, tenancy)))
+        .thenApply(Stages::flatten);
+  }
+
+  /** Appoints an account. Repeating it can extend a grant, but never shortens one. */
+  CompletionStage<Void> grant(AccountId account, Tenancy tenancy, Optional<Instant> expires) {
+    Grant grant = new Grant(tenancy, clock.millis(), expires.map(Instant::toEpochMilli));
+    return requireRoom(account, tenancy)
+        .thenCompose(
+            ok -> records.write(WriteBatch.builder().put(indexKey(tenancy, account), new byte[0])))
+        .thenCompose(indexed -> change(account, grants -> with(grants, grant)))
+        .thenAccept(before -> {});
+  }
+
+  /** Ends an account's grants for one domain, or for all. False if it had none. */
+  CompletionStage<Boolean> revoke(AccountId account, Optional<String> domain) {
+    UnaryOperator<List<Grant>> keep =
+        grants ->
+            grants.stream()
+                .filter(one -> domain.isPresent() && !domain.get().equals(one.tenancy().domain()))
+                .toList();
+    return change(account, keep)
+        .thenCompose(
+            before -> {
+              List<Grant> ended = new ArrayList<>(before);
+              ended.removeAll(keep.apply(before));
+              WriteBatch.Builder batch = WriteBatch.builder();
+              ended.forEach(one -> batch.delete(indexKey(one.tenancy(), account)));
+              return ended.isEmpty()
+                  ? CompletableFuture.completedStage(false)
+                  : records.write(batch);
+            });
+  }
+
+  private CompletionStage<Void> requireRoom(AccountId account, Tenancy tenancy) {
+    return list(tenancy)
+        .thenAccept(
+            present -> {
+              if (present.stream().filter(one -> !one.account().equals(account)).count()
+                  >= MAX_PER_DOMAIN) {
+                throw new Refusal(
+                    Refusal.Code.LIMIT,
+                    "a domain has at most " + MAX_PER_DOMAIN + " administrators");
+              }
+            });
+  }
+
+  private List<Grant> with(List<Grant> grants, Grant added) {
+    List<Grant> result = new ArrayList<>();
+    Grant merged = added;
+    for (Grant old : grants) {
+      if (!old.tenancy().domain().equals(added.tenancy().domain())) {
+        result.add(old);
+      } else if (old.tenancy().equals(added.tenancy()) && !hasExpired(old)) {
+        Optional<Long> later =
+            old.expiresMillis()
+                .flatMap(one -> added.expiresMillis().map(end -> Math.max(one, end)));
+        merged = new Grant(old.tenancy(), old.sinceMillis(), later);
+      }
+    }
+    if (result.size() >= AccessControl.MAX_DOMAINS) {
+      throw new Refusal(
+          Refusal.Code.LIMIT,
+          "an account administers at most " + AccessControl.MAX_DOMAINS + " domains");
+    }
+    result.add(merged);
+    return result;
+  }
+
+  /** Returns the grants before the change. */
+  private CompletionStage<List<Grant>> change(
+      AccountId account, UnaryOperator<List<Grant>> change) {
+    return notes.change(
+        account,
+        AccountNoteStore.ADMINISTRATOR,
+        note -> {
+          List<Grant> before = decode(note);
+          Optional<ByteString> after =
+              Optional.of(change.apply(before))
+                  .filter(grants -> !grants.isEmpty())
+                  .map(grants -> ByteString.fromArrayUnsafe(AdminRecords.encode(new Note(grants))));
+          return AccountNoteStore.Change.none(after, before);
+        });
+  }
+
+  private CompletionStage<List<AccountId>> indexed(Tenancy tenancy) {
+    return records
+        .scan(
+            KeyRange.beginningWith(AdminRecords.key(AdminRecords.ADMINISTRATORS, tenancy.id())),
+            10 * MAX_PER_DOMAIN)
+        .thenApply(
+            pairs ->
+                pairs.stream()
+                    .map(pair -> AccountId.ofKey(AdminRecords.lastPart(pair.key())))
+                    .toList());
+  }
+
+  private CompletionStage<List<Administrator>> entry(AccountId account, Tenancy tenancy) {
+    return unexpired(account)
+        .thenApply(
+            grants ->
+                grants.stream()
+                    .filter(one -> one.tenancy().equals(tenancy))
+                    .map(one -> new Administrator(account, one))
+                    .toList());
+  }
+
+  private CompletionStage<List<Grant>> unexpired(AccountId account) {
+    return notes
+        .read(account, AccountNoteStore.ADMINISTRATOR)
+        .thenApply(note -> decode(note).stream().filter(one -> !hasExpired(one)).toList());
+  }
+
+  private boolean hasExpired(Grant grant) {
+    return grant.expiresMillis().filter(end -> end <= clock.millis()).isPresent();
+  }
+
+  private static List<Grant> decode(Optional<ByteString> note) {
+    return note.map(bytes -> AdminRecords.decode(bytes.toArray(), Note.class).grants())
+        .orElse(List.of());
+  }
+
+  private static byte[] indexKey(Tenancy tenancy, AccountId account) {
+    return AdminRecords.key(AdminRecords.ADMINISTRATORS, tenancy.id(), account.key());
+  }
+}

@@ -1,0 +1,147 @@
+package dev.staffetta.admin.access;
+
+import dev.staffetta.admin.AdminRequest;
+import dev.staffetta.admin.Caller;
+import dev.staffetta.admin.DomainSource;
+import dev.staffetta.admin.Endpoint;
+import dev.staffetta.admin.Role;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.BrowserSessions.Outcome;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Admin API routes by which an account logs in to the console. They use the browser login of
+ * webmail, with its brute-force limits and TOTP, which refuses app passwords.
+ */
+public final class SessionRoutes {
+  private static final String SET_COOKIE = "Set-Cookie";
+
+  private final Supplier<AccessControl> access;
+
+  public SessionRoutes(Supplier<AccessControl> access) {
+    this.access = access;
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get("/v1/session", "getCaller", "Show who the caller is and what they administer")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+            .returns(
+                CallerInfo.class,
+                request -> CompletableFuture.completedStage(CallerInfo.of(request.caller()))),
+        Endpoint.post(
+                "/v1/session",
+                "logIn",
+                "Log in as a domain administrator; needs HTTPS and the header "
+                    + ConsoleCookie.CSRF_HEADER)
+            .allow(Role.ANYONE, DomainSource.NONE)
+            .body(Login.class)
+            .responseHeader(SET_COOKIE, "The session cookie")
+            .returns(LoginResult.class, this::logIn),
+        Endpoint.delete("/v1/session", "logOut", "End the session of the request's cookie")
+            .allow(Role.ANYONE, DomainSource.NONE)
+            .responseHeader(SET_COOKIE, "Deletes the session cookie")
+            .returnsNothing(this::logOut));
+  }
+
+  private CompletionStage<LoginResult> logIn(AdminRequest request) {
+    requireConsole(request);
+    Login login = request.body(Login.class);
+    return access
+        .get()
+        .sessions
+        .logIn(
+            login.address().orElse(""),
+            login.password().orElse(""),
+            login.code().orElse(""),
+            request.client())
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.LoggedIn session
+                    ? admit(request, session)
+                    : CompletableFuture.completedStage(new LoginResult(true)));
+  }
+
+  private CompletionStage<LoginResult> admit(AdminRequest request, Outcome.LoggedIn session) {
+    return access
+        .get()
+        .callerOf(session.account(), Long.MAX_VALUE)
+        .thenCompose(
+            caller -> {
+              if (caller.isEmpty()) {
+                Refusal refusal =
+                    new Refusal(Refusal.Code.NOPERM, session.account() + " administers no domain");
+                return access
+                    .get()
+                    .sessions
+                    .logOut(session.token())
+                    .thenCompose(closed -> CompletableFuture.failedStage(refusal));
+              }
+              request.loggedInAs(caller.get());
+              request.setResponseHeader(SET_COOKIE, ConsoleCookie.of(session.token()));
+              return CompletableFuture.completedStage(new LoginResult(false));
+            });
+  }
+
+  private CompletionStage<Void> logOut(AdminRequest request) {
+    requireConsole(request);
+    request.setResponseHeader(SET_COOKIE, ConsoleCookie.CLEARED);
+    return ConsoleCookie.tokenOf(request.http())
+        .map(token -> access.get().sessions.logOut(token))
+        .orElseGet(() -> CompletableFuture.completedStage(null));
+  }
+
+  private static void requireConsole(AdminRequest request) {
+    if (!request.isHttps()) {
+      throw new Refusal(
+          Refusal.Code.NOPERM, "accounts can log in only over HTTPS; see the setting admin.https");
+    }
+    if (!ConsoleCookie.isFromConsole(request.http())) {
+      throw new Refusal(
+          Refusal.Code.NOPERM,
+          "the request lacks the header " + ConsoleCookie.CSRF_HEADER + ", or is cross-origin");
+    }
+  }
+
+  /** The request body of a login; {@code code} is a TOTP or recovery code. */
+  record Login(Optional<String> address, Optional<String> password, Optional<String> code) {
+    @Override
+    public String toString() {
+      return "Login";
+    }
+  }
+
+  /** If {@code codeRequired}, there is no session yet: repeat the login with a code. */
+  record LoginResult(boolean codeRequired) {}
+
+  /**
+   * A caller as the API shows it.
+   *
+   * @param kind file, token or account
+   * @param domains empty for an operator
+   */
+  record CallerInfo(
+      String kind,
+      String name,
+      boolean operator,
+      List<String> domains,
+      boolean readOnly,
+      Optional<String> expires) {
+
+    static CallerInfo of(Caller caller) {
+      return new CallerInfo(
+          caller.kind().name().toLowerCase(Locale.ROOT),
+          caller.name(),
+          caller.isOperator(),
+          caller.domains(),
+          caller.isReadOnly(),
+          caller.expires().map(Instant::toString));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package dev.staffetta.admin.access;
+
+import dev.staffetta.admin.Caller;
+import dev.staffetta.admin.Tenancy;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A named token as the store keeps it. The components are its stored JSON format.
+ *
+ * @param digest the SHA-256 of the secret
+ * @param tenancies its scope; empty: the whole cluster
+ * @param generation 1, or one more than that of the token that issued it
+ */
+record StoredToken(
+    String id,
+    String name,
+    String digest,
+    List<Tenancy> tenancies,
+    boolean readOnly,
+    long createdMillis,
+    Optional<Long> expiresMillis,
+    Issuer issuer,
+    int generation) {
+
+  /** The caller that created a token. The token has no access that its issuer has lost. */
+  record Issuer(Caller.Kind kind, String id, String name) {}
+
+  Optional<Instant> expires() {
+    return expiresMillis.map(Instant::ofEpochMilli);
+  }
+
+  boolean hasExpired(Instant now) {
+    return expires().filter(end -> !now.isBefore(end)).isPresent();
+  }
+
+  /** Whether a caller's scope includes this token's, so that they may see and revoke it. */
+  boolean isWithin(Caller caller) {
+    return caller.isOperator()
+        || (!tenancies.isEmpty() && caller.tenancies().containsAll(tenancies));
+  }
+
+  /** The token's place in lists, and their cursor. */
+  String position() {
+    return name + " " + id;
+  }
+}

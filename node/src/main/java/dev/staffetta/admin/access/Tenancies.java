@@ -1,0 +1,82 @@
+package dev.staffetta.admin.access;
+
+import dev.staffetta.admin.Stages;
+import dev.staffetta.admin.Tenancy;
+import dev.staffetta.domain.DomainRemovals;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Finds the current {@link Tenancy} of domains. Its id is a setting of the domain, which is written
+ * when access is first granted and disappears atomically with the domain.
+ */
+final class Tenancies {
+  private final DomainSettingsStore settings;
+  private final DomainRemovals removals;
+
+  Tenancies(DomainSettingsStore settings, DomainRemovals removals) {
+    this.settings = settings;
+    this.removals = removals;
+  }
+
+  /** Empty if the domain does not exist, or access to it was never granted. */
+  CompletionStage<Optional<Tenancy>> find(String domain) {
+    return settingsOf(domain)
+        .thenApply(
+            found ->
+                found
+                    .flatMap(all -> all.get(DomainSettings.TENANCY))
+                    .map(id -> new Tenancy(domain, id)));
+  }
+
+  /** The tenancy to grant access to; refused with NONEXISTENT for an unknown domain. */
+  CompletionStage<Tenancy> findOrBegin(String domain) {
+    return find(domain)
+        .thenCompose(
+            found -> found.map(CompletableFuture::completedStage).orElseGet(() -> begin(domain)));
+  }
+
+  /** Those that have not ended. */
+  CompletionStage<List<Tenancy>> current(List<Tenancy> granted) {
+    return Stages.filter(
+        granted, tenancy -> find(tenancy.domain()).thenApply(Optional.of(tenancy)::equals));
+  }
+
+  CompletionStage<Boolean> isHosted(String domain) {
+    return settingsOf(domain).thenApply(Optional::isPresent);
+  }
+
+  /** Of concurrent calls the first wins, since the setting cannot be changed once it is set. */
+  private CompletionStage<Tenancy> begin(String domain) {
+    return removals
+        .last(domain)
+        .thenApply(end -> end.orElse(Instant.EPOCH).toEpochMilli() + "-" + UUID.randomUUID())
+        .thenCompose(id -> settings.change(domain, Map.of(DomainSettings.TENANCY.name(), id)))
+        .thenCompose(changed -> find(domain))
+        .thenApply(
+            found ->
+                found.orElseThrow(
+                    () -> new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + domain)));
+  }
+
+  private CompletionStage<Optional<DomainSettings>> settingsOf(String domain) {
+    return settings
+        .current(domain)
+        .thenApply(Optional::of)
+        .exceptionally(
+            failure -> {
+              if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+                throw Refusal.of(failure);
+              }
+              return Optional.empty();
+            });
+  }
+}

@@ -1,0 +1,162 @@
+package dev.staffetta.admin.audit;
+
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.AdminRecords;
+import dev.staffetta.admin.AdminRequest;
+import dev.staffetta.admin.Caller;
+import dev.staffetta.config.AdminSettings;
+import dev.staffetta.model.Refusal;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records admin requests: once before the change and again with its result. If the node dies in
+ * between, the record stays with the result "unknown".
+ *
+ * <p>A request whose first record cannot be written is refused, unless it carries the token of the
+ * {@code admin-token} file, which must work without a quorum. Records that could not be written are
+ * logged, and retried from memory. Thread-safe.
+ */
+public final class Auditor {
+  private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(30);
+  private static final int MAX_UNWRITTEN = 1000;
+  private static final int DAILY_DENIALS = 1000;
+
+  final AuditLog log;
+  final Clock clock;
+
+  private final String node;
+  private final DailyBudget changes;
+  private final DailyBudget denials = new DailyBudget(DAILY_DENIALS);
+  private final Queue<AuditRecord> unwritten = new LinkedBlockingQueue<>(MAX_UNWRITTEN);
+  private final AtomicBoolean isMaintaining = new AtomicBoolean();
+
+  /** Increasing, to order one node's records; it starts at random, to differ from other nodes'. */
+  private final AtomicLong ids = new AtomicLong(ThreadLocalRandom.current().nextLong(1, 1L << 62));
+
+  public Auditor(AdminRecords records, AdminSettings.Audit limits, String node, Clock clock) {
+    this.log = new AuditLog(records, limits);
+    this.changes = new DailyBudget(limits.maxDailyChanges());
+    this.node = node;
+    this.clock = clock;
+  }
+
+  /** Starts the maintenance, which ends with the actor system. */
+  public void start(ActorSystem<?> system) {
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL, this::maintain, system.executionContext());
+  }
+
+  /**
+   * Runs an authorized request between its two records.
+   *
+   * @param handler reports errors as responses
+   */
+  public CompletionStage<HttpResponse> around(
+      AdminRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
+    Caller caller = request.caller();
+    RequestDescriber describer = describer(request);
+    if (caller.kind() == Caller.Kind.NONE) {
+      // Only a successful login is recorded: anybody can send the other requests.
+      return handler
+          .get()
+          .thenCompose(
+              response ->
+                  request.actor().kind() != Caller.Kind.NONE && changes.take(request.actor())
+                      ? finish(describer, response, false)
+                      : CompletableFuture.completedStage(response));
+    }
+    if (!caller.isOperator() && !changes.take(caller)) {
+      throw new Refusal(
+          Refusal.Code.LIMIT,
+          "too many changes within a day; try again later, or ask the operator");
+    }
+    CompletionStage<Boolean> begun = log.begin(describer.describe(Optional.empty()));
+    return (caller.kind() == Caller.Kind.FILE ? orFalse(begun) : begun)
+        .thenCompose(
+            hasBegun ->
+                handler.get().thenCompose(response -> finish(describer, response, hasBegun)));
+  }
+
+  /** Records a request that was refused before its handler ran. */
+  public CompletionStage<HttpResponse> rejected(AdminRequest request, HttpResponse response) {
+    Caller caller = request.caller();
+    boolean isRecorded =
+        caller.kind() != Caller.Kind.NONE
+            && response.status().intValue() < 500
+            && (caller.kind() == Caller.Kind.FILE || denials.take(caller));
+    return isRecorded
+        ? finish(describer(request), response, false)
+        : CompletableFuture.completedStage(response);
+  }
+
+  /** Retries unwritten records and prunes the log, unless the previous call still does. */
+  CompletionStage<Void> maintain() {
+    if (!isMaintaining.compareAndSet(false, true)) {
+      return CompletableFuture.completedStage(null);
+    }
+    return retry()
+        .thenCompose(done -> log.prune(clock.instant()))
+        .whenComplete((done, failure) -> isMaintaining.set(false));
+  }
+
+  private CompletionStage<Void> retry() {
+    AuditRecord oldest = unwritten.peek();
+    if (oldest == null) {
+      return CompletableFuture.completedStage(null);
+    }
+    return log.finish(oldest, false)
+        .thenCompose(
+            written -> {
+              unwritten.remove(oldest);
+              return retry();
+            });
+  }
+
+  private RequestDescriber describer(AdminRequest request) {
+    return new RequestDescriber(request, node, clock.millis(), ids.incrementAndGet());
+  }
+
+  private CompletionStage<HttpResponse> finish(
+      RequestDescriber describer, HttpResponse response, boolean hasBegun) {
+    AuditRecord record = describer.describe(Optional.of(response.status().intValue()));
+    CompletionStage<Boolean> written =
+        log.finish(record, hasBegun)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    LOG.warn(
+                        "cannot write to the audit log{}: {}",
+                        unwritten.offer(record) ? ", will retry" : "",
+                        AdminJson.write(record));
+                  }
+                });
+    return orFalse(written).thenApply(done -> response);
+  }
+
+  /** Does not wait long for a write, which goes on. */
+  private static CompletionStage<Boolean> orFalse(CompletionStage<Boolean> write) {
+    return write
+        .exceptionally(failure -> false)
+        .toCompletableFuture()
+        .completeOnTimeout(false, WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,35 @@
+package dev.staffetta.admin.audit;
+
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.admin.Caller;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits how many records one tenant can add on this node in a day, so that they cannot push the
+ * records of others out of the bounded log. Thread-safe.
+ */
+final class DailyBudget {
+  private final int limit;
+  private final ConcurrentMap<String, AtomicInteger> used =
+      CacheBuilder.newBuilder()
+          .expireAfterWrite(Duration.ofDays(1))
+          .maximumSize(100_000)
+          .<String, AtomicInteger>build()
+          .asMap();
+
+  DailyBudget(int limit) {
+    this.limit = limit;
+  }
+
+  /** Counts a record by domain, since a tenant can create more tokens. False if none is left. */
+  boolean take(Caller caller) {
+    String key = caller.domains().stream().findFirst().orElse(caller.id());
+    AtomicInteger count = used.get(key);
+    if (count == null) {
+      count = used.computeIfAbsent(key, first -> new AtomicInteger());
+    }
+    return count.getAndUpdate(before -> Math.min(limit, before + 1)) < limit;
+  }
+}

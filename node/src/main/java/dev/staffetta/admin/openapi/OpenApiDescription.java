@@ -1,0 +1,160 @@
+package dev.staffetta.admin.openapi;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import dev.staffetta.admin.Endpoint;
+import dev.staffetta.admin.Parameter;
+import dev.staffetta.admin.PathTemplate;
+import dev.staffetta.admin.Payload;
+import dev.staffetta.admin.Role;
+import dev.staffetta.admin.access.ConsoleCookie;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Writes the OpenAPI 3.0 description of a list of endpoints. */
+public final class OpenApiDescription {
+  private static final Map<String, String> PATH_PARAMETERS =
+      Map.of(
+          "domain", "A hosted domain",
+          "account", "The address of an account",
+          "address", "An address in a hosted domain");
+
+  private final SchemaRegistry schemas = new SchemaRegistry();
+
+  /** The body of every error response. */
+  record ErrorResponse(String message) {}
+
+  private OpenApiDescription() {}
+
+  /** The description as JSON; the same endpoints always give the same text. */
+  public static String of(List<Endpoint> endpoints) {
+    return new OpenApiDescription().document(endpoints).toPrettyString().replace("\" : ", "\": ")
+        + "\n";
+  }
+
+  private ObjectNode document(List<Endpoint> endpoints) {
+    ObjectNode root = JsonNodeFactory.instance.objectNode().put("openapi", "3.0.3");
+    root.putObject("info")
+        .put("title", "Staffetta admin API")
+        .put("version", "1")
+        .put(
+            "description",
+            "x-role is who may call an operation, x-domain-source is how its domain is found, and"
+                + " x-read-only is whether a read-only token may call it.");
+    root.putArray("servers").addObject().put("url", "http://127.0.0.1:10080");
+    ArrayNode security = root.putArray("security");
+    security.addObject().putArray("token");
+    security.addObject().putArray("session");
+    ObjectNode paths = root.putObject("paths");
+    // OpenAPI does not allow two paths that differ only in the names of their parameters.
+    Map<String, PathTemplate> byShape = new HashMap<>();
+    for (Endpoint endpoint : endpoints) {
+      PathTemplate path = byShape.computeIfAbsent(endpoint.path().shape(), any -> endpoint.path());
+      paths
+          .withObjectProperty(path.toString())
+          .set(endpoint.method().value().toLowerCase(Locale.ROOT), operation(endpoint, path));
+    }
+    components(root.putObject("components"));
+    return root;
+  }
+
+  private void components(ObjectNode components) {
+    ObjectNode schemes = components.putObject("securitySchemes");
+    schemes.putObject("token").put("type", "http").put("scheme", "bearer");
+    schemes
+        .putObject("session")
+        .put("type", "apiKey")
+        .put("in", "cookie")
+        .put("name", ConsoleCookie.NAME)
+        .put("description", "Over HTTPS, with the header " + ConsoleCookie.CSRF_HEADER);
+    ObjectNode error = components.putObject("responses").putObject("Error");
+    error.put("description", "The request failed; the message says why");
+    content(
+        error, new Payload.Json(TypeFactory.defaultInstance().constructType(ErrorResponse.class)));
+    components.putObject("schemas").setAll(schemas.components());
+  }
+
+  private ObjectNode operation(Endpoint endpoint, PathTemplate path) {
+    ObjectNode operation = JsonNodeFactory.instance.objectNode();
+    operation.put("operationId", endpoint.id()).put("summary", endpoint.summary());
+    operation
+        .putArray("tags")
+        .add(path.segments().size() > 1 ? path.segments().get(1).split("\\.", -1)[0] : "health");
+    operation
+        .put("x-role", word(endpoint.role()))
+        .put("x-domain-source", word(endpoint.domainSource()))
+        .put("x-read-only", !endpoint.needsWriteAccess());
+    if (endpoint.role() == Role.ANYONE) {
+      operation.putArray("security");
+    }
+    for (String name : path.parameters()) {
+      String description = PATH_PARAMETERS.getOrDefault(name, "The " + name);
+      parameter(operation, "path", Parameter.text(name, description).required());
+    }
+    endpoint.parameters().forEach(parameter -> parameter(operation, "query", parameter));
+    if (!(endpoint.request() instanceof Payload.None)) {
+      content(operation.putObject("requestBody").put("required", true), endpoint.request());
+    }
+    responses(operation.putObject("responses"), endpoint);
+    return operation;
+  }
+
+  private static void parameter(ObjectNode operation, String place, Parameter parameter) {
+    ObjectNode schema =
+        operation
+            .withArrayProperty("parameters")
+            .addObject()
+            .put("name", parameter.name())
+            .put("in", place)
+            .put("required", parameter.isRequired())
+            .put("description", parameter.description())
+            .putObject("schema");
+    switch (parameter.kind()) {
+      case TEXT -> schema.put("type", "string");
+      case NUMBER -> schema.put("type", "integer").put("format", "int64");
+      case FLAG -> schema.put("type", "boolean");
+    }
+  }
+
+  private void responses(ObjectNode responses, Endpoint endpoint) {
+    boolean isEmpty = endpoint.response() instanceof Payload.None;
+    ObjectNode success = responses.putObject(isEmpty ? "204" : "200").put("description", "Success");
+    new TreeMap<>(endpoint.responseHeaders())
+        .forEach(
+            (name, description) ->
+                success
+                    .withObjectProperty("headers")
+                    .putObject(name)
+                    .put("description", description)
+                    .putObject("schema")
+                    .put("type", "string"));
+    content(success, endpoint.response());
+    responses.putObject("default").put("$ref", "#/components/responses/Error");
+  }
+
+  private void content(ObjectNode parent, Payload payload) {
+    if (payload instanceof Payload.Json json) {
+      media(parent, "application/json").set("schema", schemas.of(json.type()));
+    } else if (payload instanceof Payload.Text text) {
+      media(parent, text.mediaType()).putObject("schema").put("type", "string");
+    } else if (payload instanceof Payload.Bytes bytes) {
+      media(parent, bytes.mediaType())
+          .putObject("schema")
+          .put("type", "string")
+          .put("format", "binary");
+    }
+  }
+
+  private static ObjectNode media(ObjectNode parent, String mediaType) {
+    return parent.putObject("content").putObject(mediaType);
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

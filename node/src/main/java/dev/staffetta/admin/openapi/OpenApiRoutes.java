@@ -1,0 +1,37 @@
+package dev.staffetta.admin.openapi;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.google.common.base.Suppliers;
+import dev.staffetta.admin.DomainSource;
+import dev.staffetta.admin.Endpoint;
+import dev.staffetta.admin.Payload;
+import dev.staffetta.admin.Role;
+import dev.staffetta.admin.RouteTable;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The admin API route that serves its own description. */
+public final class OpenApiRoutes {
+  private final Supplier<String> description;
+
+  /** The table is read at the first request, so it can include this route. */
+  public OpenApiRoutes(Supplier<RouteTable> table) {
+    this.description = Suppliers.memoize(() -> OpenApiDescription.of(table.get().endpoints()));
+  }
+
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.get("/v1/openapi.json", "getOpenApi", "This description")
+            .allow(Role.ANYONE, DomainSource.NONE)
+            .responds(
+                new Payload.Json(TypeFactory.defaultInstance().constructType(JsonNode.class)),
+                request ->
+                    CompletableFuture.completedStage(
+                        HttpResponse.create()
+                            .withEntity(ContentTypes.APPLICATION_JSON, description.get()))));
+  }
+}

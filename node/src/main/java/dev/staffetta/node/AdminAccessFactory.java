@@ -1,0 +1,32 @@
+package dev.staffetta.node;
+
+import dev.staffetta.admin.AdminRecords;
+import dev.staffetta.admin.AdminServices;
+import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.admin.audit.Auditor;
+import dev.staffetta.config.Settings;
+import dev.staffetta.domain.DomainRemovals;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import dev.staffetta.system.MailSystem;
+import java.time.Clock;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Creates the admin API's access control and audit log. */
+final class AdminAccessFactory {
+  private AdminAccessFactory() {}
+
+  /** Call it before any service that makes changes is bound, so that all changes are audited. */
+  static void bind(
+      AdminServices services, ActorSystem<?> system, Settings settings, NodeBackend backend) {
+    Store store = backend.store();
+    MailSystem mail = backend.mail();
+    AdminRecords records = new AdminRecords(store, new RollingUpgradeGate(system));
+    Clock clock = Clock.systemUTC();
+    Auditor auditor = new Auditor(records, settings.admin().audit(), settings.node().name(), clock);
+    auditor.start(system);
+    services.bind(Auditor.class, auditor);
+    services.bind(
+        AccessControl.class, new AccessControl(mail, records, new DomainRemovals(store), clock));
+  }
+}

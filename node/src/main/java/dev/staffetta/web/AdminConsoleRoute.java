@@ -1,0 +1,35 @@
+package dev.staffetta.web;
+
+import dev.staffetta.web.page.StaticAssets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** {@code /admin} and {@code /v1}: the admin console and its API, if {@code admin.https} is on. */
+final class AdminConsoleRoute extends WebRoute {
+  private final Route api;
+
+  AdminConsoleRoute(WebContext context, Route api) {
+    super(context);
+    this.api = api;
+  }
+
+  @Override
+  public Route route() {
+    if (!context().settings().admin().isOnHttps()) {
+      return reject();
+    }
+    Route console =
+        StaticAssets.ofThisBuild()
+            .page("cluster.html", () -> CompletableFuture.completedStage(List.of()));
+    return concat(
+        pathPrefix("admin", () -> pathEndOrSingleSlash(() -> console)),
+        extractRequest(request -> isForApi(request) ? api : reject()));
+  }
+
+  private static boolean isForApi(HttpRequest request) {
+    String path = request.getUri().getPathString();
+    return path.startsWith("/v1/") || path.equals("/alive");
+  }
+}
