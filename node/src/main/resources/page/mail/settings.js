@@ -35,11 +35,12 @@ const said = (/** @type {string} */ refusal, /** @type {boolean} */ hasCode) =>
     : refusal.startsWith('there is an app password') ? t('nameTaken') : refusal;
 
 export async function loadSettings() {
-  const [{isOn}, programs, {identitiesView}, {loadSenderLists, senderListsView}, rules] = await Promise.all([
+  const [{isOn}, programs, {identitiesView}, {loadSenderLists, senderListsView}, {closeDeletedMail, deletedMailView}, rules] = await Promise.all([
     own('GET two-factor'), own('GET programs'),
-    import('./settings/identities.js'), import('./settings/sender-lists.js'), import('./rules/cards.js'), loadIdentities(true),
+    import('./settings/identities.js'), import('./settings/sender-lists.js'), import('./settings/deleted-mail.js'), import('./rules/cards.js'), loadIdentities(true),
   ]);
-  change({isTwoFactorOn: isOn, programs, identitiesView, senderListsView});
+  change({isTwoFactorOn: isOn, programs, identitiesView, senderListsView, deletedMailView});
+  closeDeletedMail();
   await Promise.all([rules.load(), loadSenderLists()]);
 }
 
@@ -152,6 +153,7 @@ export const settingsView = (/** @type {any} */ {isTwoFactorOn, programs, hasNot
   </section>
   ${cards?.({folders, ...all}) ?? ''}
   ${all.senderListsView?.() ?? ''}
+  ${all.deletedMailView?.() ?? ''}
   <section class="card"><div class="line"><h2 class="grow">${t('password')}</h2><button @click=${changePassword}>${t('change')}</button></div></section>
   <section class="card"><div class="line"><h2 class="grow">${t('twoFactor')}</h2>${isTwoFactorOn === undefined ? '' : isTwoFactorOn
     ? html`<button @click=${turnOff}>${t('turnOff')}</button>` : html`<button @click=${turnOn}>${t('turnOn')}</button>`}</div>

@@ -43,7 +43,9 @@ final class AccountRoutes {
             .body(PasswordBody.class)
             .returnsNothing(this::add),
         Endpoint.delete(
-                "/v1/accounts/{account}", "removeAccount", "Remove an account with all its mail")
+                "/v1/accounts/{account}",
+                "removeAccount",
+                "Remove an account; it can be restored for a time")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returnsNothing(request -> remove(request.account())),
         Endpoint.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")

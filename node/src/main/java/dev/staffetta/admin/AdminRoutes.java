@@ -9,6 +9,7 @@ import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.admin.openapi.OpenApiRoutes;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.undelete.Undelete;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +41,7 @@ final class AdminRoutes {
     Supplier<AccessControl> access = services.supplier(AccessControl.class);
     all.addAll(new TokenRoutes(access).endpoints());
     all.addAll(new AdministratorRoutes(access).endpoints());
+    all.addAll(new UndeleteRoutes(services.supplier(Undelete.class)).endpoints());
     all.addAll(new SessionRoutes(access).endpoints());
     all.addAll(new AuditRoutes(services.supplier(Auditor.class), directory).endpoints());
     all.addAll(new OpenApiRoutes(() -> new RouteTable(all)).endpoints());

@@ -27,6 +27,8 @@ import picocli.CommandLine.Spec;
     subcommands = {
       ForwardCommand.class,
       AccountAppPasswordCommand.class,
+      AccountUndeleteCommand.class,
+      AccountPurgeCommand.class,
       JunkCommand.class,
       SenderListCommand.class,
       SieveScriptCommand.class
@@ -187,12 +189,20 @@ final class AccountCommands implements Runnable {
                         last.protocol().orElse("").toUpperCase(Locale.ROOT)));
   }
 
-  @Command(name = "remove", description = "Remove an account and all its mail.")
+  @Command(
+      name = "remove",
+      description = {
+        "Remove an account and all its mail. Asks for confirmation on a terminal.",
+        "Unless undelete is turned off, 'account undelete' restores it for 14 days (by default), and 'account purge' erases it sooner."
+      })
   void remove(
       @Mixin AdminApiOptions access,
+      @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
-    access.client().accounts().remove(address);
+    AdminClient client = access.client();
+    confirmation.require("Remove " + address + " and all its mail?");
+    client.accounts().remove(address);
   }
 
   @Command(

@@ -30,6 +30,7 @@ import dev.staffetta.setup.PublicServices;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.system.MailSystem;
+import dev.staffetta.undelete.Undelete;
 import dev.staffetta.zone.DomainDnsAdvisor;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
@@ -111,6 +112,7 @@ final class NodeAdminOperations implements AdminOperations {
     secondFactors.bind(mail.twoFactorAuth());
     scripts.bind(mail.scripts());
     senderLists.bind(mail.senderLists());
+    services.bind(Undelete.class, mail.undelete());
     incoming.bind(new StoredInboundMailQueries(mail.spamReasons(), mail.reports()));
   }
 

@@ -137,7 +137,11 @@ final class SessionFactories {
         settings,
         ports,
         new WebAuthenticator(system, accounts, mail.browserSessions()),
-        new WebContext.Access(mail.browserSessions(), mail.appPasswords(), mail.twoFactorAuth()),
+        new WebContext.Access(
+            mail.browserSessions(),
+            mail.appPasswords(),
+            mail.twoFactorAuth(),
+            mail.undelete().mail()),
         desk,
         VapidKeyProvider.of(system, mail.certificateStore()));
   }

@@ -22,6 +22,7 @@ final class JmapRoutes extends WebRoute {
                 new JmapEventSourceRoute(context),
                 new JmapWebSocketRoute(context, running),
                 new LoginRoute(context),
+                new DeletedMailRoute(context),
                 new WebmailRoute(context))
             .map(WebRoute::route)
             .toArray(Route[]::new);

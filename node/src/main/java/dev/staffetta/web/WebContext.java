@@ -10,6 +10,7 @@ import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.setup.PublicServices;
+import dev.staffetta.undelete.DeletedMail;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -59,7 +60,10 @@ public record WebContext(
     return JmapSessionResource.of(account, settings.jmap(), pushKey.get().map(VapidKey::publicKey));
   }
 
-  /** What opens accounts, besides their passwords. */
+  /** What users manage themselves outside JMAP. */
   public record Access(
-      BrowserSessions pages, AppPasswords appPasswords, TwoFactorAuth secondFactors) {}
+      BrowserSessions pages,
+      AppPasswords appPasswords,
+      TwoFactorAuth secondFactors,
+      DeletedMail deletedMail) {}
 }

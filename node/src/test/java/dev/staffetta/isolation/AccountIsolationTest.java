@@ -58,6 +58,7 @@ final class AccountIsolationTest {
           "JmapUploadRoute",
           "JmapDownloadRoute",
           "JmapUnsubscribeRoute",
+          "DeletedMailRoute",
           "JmapEventSourceRoute");
 
   /**
@@ -221,6 +222,32 @@ final class AccountIsolationTest {
                 .request("/jmap/unsubscribe/" + account + "/" + id)
                 .POST(HttpRequest.BodyPublishers.noBody()))
         .statusCode();
+  }
+
+  @Test
+  void onlyTheOwnerListsAndRestoresDeletedMail() throws Exception {
+    String carol = "carol@example.com";
+    node.addAccount(carol, TestNode.PASSWORD);
+    JmapUser owner = JmapUser.of(bob.web().as(carol, TestNode.PASSWORD));
+    JsonNode mail = owner.create("Email", "{'mailboxIds':{'F1':true},'subject':'" + SECRET + "'}");
+    owner.call("Email/set {'accountId':'$ACCOUNT','destroy':['" + mail.path("id").asText() + "']}");
+    JsonNode listed = WebClient.json(owner.web().send(owner.web().request("/deleted")));
+    assertThat(listed.at("/items/0/subject").asText()).isEqualTo(SECRET);
+    String id = listed.at("/items/0/id").asText();
+
+    assertThat(bob.web().send(bob.web().request("/deleted")).body()).doesNotContain(SECRET, id);
+    assertThat(undelete(bob, id)).isZero();
+    assertThat(bob.web().send(bob.web().anonymous("/deleted")).statusCode()).isEqualTo(401);
+    assertThat(undelete(owner, id)).isOne();
+  }
+
+  private static int undelete(JmapUser user, String id) throws Exception {
+    HttpRequest.Builder request =
+        user.web()
+            .request("/deleted")
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString("{\"id\":\"" + id + "\"}"));
+    return WebClient.json(user.web().send(request)).path("messages").asInt(-1);
   }
 
   @Test

@@ -62,10 +62,10 @@ final class StoreFillBenchmark {
                   "%.1f times the throughput, %.2f of the CPU",
                   fill.megabytesPerSecond() / before.megabytesPerSecond(),
                   fill.cpuSecondsPerGigabyte() / before.cpuSecondsPerGigabyte()));
-      // For the last row; a grace time of zero makes its start that of the expunge.
+      // For the last row; without grace time and retention it starts with the expunge.
       Files.writeString(
           data.resolve(node.name() + ".conf"),
-          "staffetta.store.contents.grace = 0s\n",
+          "staffetta.store.contents.grace = 0s\nstaffetta.mailboxes.undelete.retention = 0\n",
           StandardOpenOption.APPEND);
       Duration fullStart = restart(node);
       print(

@@ -33,6 +33,10 @@ public final class AdminClient {
     return new AccountsClient(node);
   }
 
+  public UndeleteClient undelete() {
+    return new UndeleteClient(node);
+  }
+
   public SieveScriptsClient rules() {
     return new SieveScriptsClient(node);
   }

@@ -2,15 +2,20 @@ package dev.staffetta.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.config.ListenerService;
 import dev.staffetta.mime.generated.TnefBuilder;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.node.TestNode;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -340,6 +345,43 @@ class WorkdayPageTest {
         "{ids: null}",
         "list.flatMap(one => [...one.allowed, ...one.blocked])",
         List.of("spam.example"));
+  }
+
+  @Test
+  void deletedMessagesAndFoldersAreRestoredInTheSettings() throws Exception {
+    String user = PAGES.account("restoring");
+    PAGES.deliver(user, "Subject: <b>Contract</b>", "Signed.");
+    try (ImapClient imap =
+        new ImapClient(PAGES.node(1).port(ListenerService.IMAP), Duration.ofSeconds(60))) {
+      imap.login(user, TestNode.PASSWORD);
+      imap.ok("CREATE Taxes");
+      imap.append("Taxes", "", "Subject: Receipt\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      imap.ok("DELETE Taxes");
+      imap.ok("SELECT INBOX");
+      imap.ok("STORE 1 +FLAGS (\\Deleted)");
+      imap.ok("EXPUNGE");
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  TestNode.await(PAGES.node(1).directory().quota(new AccountId(user))).used() == 0);
+    }
+    PAGES.logIn(1, user);
+    browser().click(".user");
+    browser().click(".deleted-mail button", "Show deleted mail");
+    browser().see(".deleted-mail p", "14 days");
+    browser().see(".deleted-mail li", "<b>Contract</b>");
+    browser().screenshots("deleted");
+    assertThat(Axe.complaints(browser())).isEmpty();
+
+    browser().click(".deleted-mail li button[aria-label='Restore: Taxes']");
+    awaitTotal("Taxes", 1);
+    browser().see(".notice", "Message restored");
+    browser().seeNo(".deleted-mail li", "Receipt");
+    browser().click(".deleted-mail form button", "Restore all");
+    browser().see(".deleted-mail p", "There is nothing to restore.");
+    browser().click(".folders a", "Inbox");
+    browser().see(".row a", "<b>Contract</b>");
   }
 
   @Test
