@@ -19,6 +19,7 @@
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId></dependency>
     <dependency><groupId>org.mvnpm</groupId><artifactId>dompurify</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-testkit_${scala.binary.version}</artifactId><scope>test</scope></dependency>

@@ -88,7 +88,8 @@ final class AccountRenamer implements AccountRenames {
                           }
                           return completePending(account);
                         })
-                    .thenCompose(settled -> begin(renamed))
+                    .thenCompose(settled -> index.beforeCreation(renamed))
+                    .thenCompose(cleared -> begin(renamed))
                     .thenCompose(note -> run(account, note))
                     .thenApply(done -> renamed));
   }

@@ -88,6 +88,9 @@ public final class ShardedDirectory implements Directory {
     /** Forgets what is known of a domain that is gone. May be repeated. */
     CompletionStage<Done> forgetDomain(String domain);
 
+    /** Forgets what is known of an account's password. May be repeated. */
+    CompletionStage<Void> beforePasswordChange(AccountId account);
+
     /** Called before an account is removed; says whether it is to be kept for undelete. */
     CompletionStage<Boolean> beforeRemoval(AccountId account);
 
@@ -306,7 +309,11 @@ public final class ShardedDirectory implements Directory {
               return requirePassword(password);
             })
         .thenCompose(passwords::hash)
-        .thenCompose(hash -> changePassword(account, hash))
+        .thenCompose(
+            hash ->
+                memories
+                    .beforePasswordChange(account)
+                    .thenCompose(done -> changePassword(account, hash)))
         .thenAccept(done -> revocations.revoke(account, CredentialTags.ofOwnPassword()));
   }
 

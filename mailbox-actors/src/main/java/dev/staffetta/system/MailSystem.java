@@ -18,6 +18,7 @@ import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimSigningService;
@@ -246,6 +247,10 @@ public final class MailSystem implements AutoCloseable {
   /** Renames, suspensions and alias domains. */
   public Identities identities() {
     return parts.directory.identities();
+  }
+
+  public DeclaredPasswords declaredPasswords() {
+    return parts.declaredPasswords;
   }
 
   public DomainSettingsStore domainSettings() {

@@ -2,8 +2,10 @@ package dev.staffetta.system;
 
 import dev.staffetta.account.AccountRetention;
 import dev.staffetta.account.BulkAccountCreator;
+import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.ReplicaMailboxFinder;
 import dev.staffetta.account.ShardedFolders;
+import dev.staffetta.account.StoredDeclaredPasswords;
 import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.account.WeakHashUpgrader;
 import dev.staffetta.certificate.CertificateStore;
@@ -115,6 +117,7 @@ final class MailSystemWiring implements AutoCloseable {
   final ReplicaTextIndex texts;
   final ClusterDeliveryService deliveries;
   final ShardedDirectory directory;
+  final StoredDeclaredPasswords declaredPasswords;
   final DomainSettingsStore domainSettings;
   final Spool spool;
   final DkimSigningService signatures;
@@ -211,6 +214,9 @@ final class MailSystemWiring implements AutoCloseable {
             places);
     DmarcReportService reports = DmarcReportService.start(shards, outside.clock(), places);
     Consumer<AccountId> told = BroadcastingAccountNoteStore.notifier(system);
+    this.declaredPasswords =
+        new StoredDeclaredPasswords(
+            new CredentialStore(system, shards), notes, logins.passwords(), logins.revocations());
     this.directory =
         new ShardedDirectory(
             system,
@@ -234,6 +240,11 @@ final class MailSystemWiring implements AutoCloseable {
               @Override
               public CompletionStage<Boolean> beforeRemoval(AccountId account) {
                 return undelete().beforeAccountRemoval(account);
+              }
+
+              @Override
+              public CompletionStage<Void> beforePasswordChange(AccountId account) {
+                return declaredPasswords.forget(account);
               }
 
               @Override

@@ -4,6 +4,7 @@ import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Quotas;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +48,11 @@ final class AccountRoutes {
                 "removeAccount",
                 "Remove an account; it can be restored for a time")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-            .returnsNothing(request -> remove(request.account())),
+            .returnsNothing(
+                request ->
+                    IdentityRoutes.requireRemovable(
+                            request, directory, services.supplier(Identities.class))
+                        .thenCompose(allowed -> remove(request.account()))),
         Endpoint.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .body(PasswordBody.class)
@@ -90,7 +95,7 @@ final class AccountRoutes {
         .thenAccept(found -> found.ifPresent(request::auditAccount));
   }
 
-  private CompletionStage<Void> remove(AccountId account) {
+  CompletionStage<Void> remove(AccountId account) {
     return services
         .find(AccessControl.class)
         .map(access -> access.demote(account))

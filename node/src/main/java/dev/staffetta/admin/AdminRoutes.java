@@ -8,6 +8,7 @@ import dev.staffetta.admin.audit.AuditRoutes;
 import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.admin.openapi.OpenApiRoutes;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.undelete.Undelete;
 import java.util.ArrayList;
@@ -35,6 +36,8 @@ final class AdminRoutes {
         new AccountLoginRoutes(operations.appPasswords(), operations.secondFactors()).endpoints());
     all.addAll(new SieveScriptRoutes(operations.scripts()).endpoints());
     all.addAll(new SenderListRoutes(operations.senderLists()).endpoints());
+    all.addAll(new IdentityRoutes(directory, services.supplier(Identities.class)).endpoints());
+    all.addAll(new ApplyRoutes(directory, services).endpoints());
     all.addAll(new AliasRoutes(directory).endpoints());
     all.addAll(new QueueRoutes(queues, directory).endpoints());
     all.addAll(new InboundMailRoutes(operations.incomingMail()).endpoints());

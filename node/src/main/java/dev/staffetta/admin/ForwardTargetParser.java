@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Parses the target address of an alias or a forward. It may belong to another domain, which alone
  * interprets the local part (RFC 5321 2.3.11), so the local part is kept as written.
  */
-final class ForwardTargetParser {
+public final class ForwardTargetParser {
   /** What must stand in quotes, if at all (RFC 5321 4.1.2). */
   private static final Pattern SPECIAL = Pattern.compile("[\\s\"(),:;<>@\\[\\]\\\\]");
 
@@ -20,7 +20,7 @@ final class ForwardTargetParser {
 
   private ForwardTargetParser() {}
 
-  static MailAddress address(String written) {
+  public static MailAddress address(String written) {
     String trimmed = written.strip();
     int at = trimmed.lastIndexOf('@');
     if (at < 1 || at == trimmed.length() - 1) {

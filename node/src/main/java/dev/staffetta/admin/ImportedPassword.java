@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * would admit anyone who has seen the old table, and lock out the owner. A plain password that
  * looks like a hash must be prefixed with {@code {PLAIN}}.
  */
-sealed interface ImportedPassword {
+public sealed interface ImportedPassword {
   /** To be hashed. */
   record Plain(String text) implements ImportedPassword {}
 

@@ -25,6 +25,9 @@ import picocli.CommandLine.Spec;
     name = "account",
     description = "Manage accounts: users who have mailboxes here and can log in.",
     subcommands = {
+      AccountRenameCommand.class,
+      SuspensionCommands.SuspendAccount.class,
+      SuspensionCommands.ResumeAccount.class,
       ForwardCommand.class,
       AccountAppPasswordCommand.class,
       AccountUndeleteCommand.class,

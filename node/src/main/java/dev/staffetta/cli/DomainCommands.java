@@ -19,7 +19,14 @@ import picocli.CommandLine.Spec;
     name = "domain",
     description = "Manage the domains that this cluster accepts mail for.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {DomainRecordsCommand.class, DomainCheckCommand.class, DmarcReportsCommand.class})
+    subcommands = {
+      DomainRecordsCommand.class,
+      DomainCheckCommand.class,
+      DomainAliasCommand.class,
+      SuspensionCommands.SuspendDomain.class,
+      SuspensionCommands.ResumeDomain.class,
+      DmarcReportsCommand.class
+    })
 final class DomainCommands implements Runnable {
   private static final int MAX_TXT_STRING = 255;
 

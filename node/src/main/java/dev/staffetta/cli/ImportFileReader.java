@@ -31,7 +31,17 @@ final class ImportFileReader {
    */
   static BufferedReader open(Path file, Optional<Charset> encoding)
       throws IOException, CommandFailedException {
-    requireReadable(file, encoding);
+    return open(file, encoding, "'CSV UTF-8'");
+  }
+
+  /**
+   * The same for another kind of file.
+   *
+   * @param format what to save the file as, if it cannot be read
+   */
+  static BufferedReader open(Path file, Optional<Charset> encoding, String format)
+      throws IOException, CommandFailedException {
+    requireReadable(file, encoding, format);
     byte[] beginning;
     try (InputStream bytes = Files.newInputStream(file)) {
       beginning = bytes.readNBytes(SNIFF_LENGTH);
@@ -39,7 +49,7 @@ final class ImportFileReader {
     return Files.newBufferedReader(file, encoding.orElse(encodingOf(beginning)));
   }
 
-  private static void requireReadable(Path file, Optional<Charset> encoding)
+  private static void requireReadable(Path file, Optional<Charset> encoding, String format)
       throws IOException, CommandFailedException {
     byte[] all = Files.readAllBytes(file);
     Charset charset = encoding.orElse(encodingOf(all));
@@ -56,9 +66,9 @@ final class ImportFileReader {
       }
       if (result.isError()) {
         throw new CommandFailedException(
-            ("%s:%d: not valid %s; save the file as 'CSV UTF-8', or specify its encoding, such"
+            ("%s:%d: not valid %s; save the file as %s, or specify its encoding, such"
                     + " as --encoding windows-1252")
-                .formatted(file, line, charset));
+                .formatted(file, line, charset, format));
       }
     }
   }

@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
       DomainCommands.class,
       AccountCommands.class,
       AliasCommand.class,
+      ApplyCommand.class,
       QueueCommand.class,
       TraceCommand.class,
       TokenCommand.class,

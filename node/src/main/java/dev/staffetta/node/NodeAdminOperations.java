@@ -21,6 +21,10 @@ import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
 import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.DeclaredPasswords;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
@@ -108,6 +112,10 @@ final class NodeAdminOperations implements AdminOperations {
 
   /** Accounts are there, and what comes from other servers is judged, from now on. */
   void onMailSystemStarted(MailSystem mail) {
+    services.bind(Identities.class, mail.identities());
+    services.bind(DeclaredPasswords.class, mail.declaredPasswords());
+    services.bind(DeliveryService.class, mail.deliveries());
+    services.bind(DomainSettingsStore.class, mail.domainSettings());
     appPasswords.bind(mail.appPasswords());
     secondFactors.bind(mail.twoFactorAuth());
     scripts.bind(mail.scripts());

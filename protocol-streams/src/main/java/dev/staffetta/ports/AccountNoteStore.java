@@ -25,6 +25,7 @@ public interface AccountNoteStore {
       List.of(
           ADMINISTRATOR,
           "answers",
+          "declared-password",
           "duplicates",
           "identities",
           "identity",

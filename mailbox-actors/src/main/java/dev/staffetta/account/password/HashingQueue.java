@@ -41,7 +41,7 @@ public final class HashingQueue {
    */
   public record Requester(int rank, String client) {
     /** An administrator, or the server itself. */
-    static final Requester OWN = new Requester(0, "");
+    public static final Requester OWN = new Requester(0, "");
 
     private boolean hasFailed() {
       return rank > 1;

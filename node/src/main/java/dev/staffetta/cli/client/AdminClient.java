@@ -53,6 +53,10 @@ public final class AdminClient {
     return new AccessClient(node);
   }
 
+  public IdentitiesClient identities() {
+    return new IdentitiesClient(node);
+  }
+
   public QueueClient queue() {
     return new QueueClient(node);
   }

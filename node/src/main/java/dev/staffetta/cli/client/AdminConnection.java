@@ -104,7 +104,13 @@ final class AdminConnection {
   }
 
   String call(String method, String path, BodyPublisher body) throws CommandFailedException {
-    HttpResponse<String> response = send(request(path).timeout(TIMEOUT).method(method, body));
+    return call(method, path, body, TIMEOUT);
+  }
+
+  /** The same for a request that may take long. */
+  String call(String method, String path, BodyPublisher body, Duration timeout)
+      throws CommandFailedException {
+    HttpResponse<String> response = send(request(path).timeout(timeout).method(method, body));
     if (response.statusCode() / 100 != 2) {
       throw refused(response.body(), response.statusCode());
     }

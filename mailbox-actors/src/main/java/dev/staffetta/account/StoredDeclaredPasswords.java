@@ -1,0 +1,125 @@
+package dev.staffetta.account;
+
+import dev.staffetta.account.auth.CredentialTags;
+import dev.staffetta.account.auth.SessionRevoker;
+import dev.staffetta.account.password.HashingQueue;
+import dev.staffetta.account.password.PasswordHash;
+import dev.staffetta.account.password.PasswordVerifier;
+import dev.staffetta.account.password.SaltedDigest;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.DeclaredPasswords;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * {@link DeclaredPasswords} over the account entities. An imported hash is replaced by a better one
+ * at the next login, so a note keeps its fingerprint until the password is really changed.
+ * Thread-safe.
+ */
+public final class StoredDeclaredPasswords implements DeclaredPasswords {
+
+  private static final String NOTE = "declared-password";
+
+  /** Of the schemes that are quick to compute, those that have a salt. */
+  private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*");
+
+  private final CredentialStore credentials;
+  private final AccountNoteStore notes;
+  private final PasswordVerifier passwords;
+  private final SessionRevoker sessions;
+
+  public StoredDeclaredPasswords(
+      CredentialStore credentials,
+      AccountNoteStore notes,
+      PasswordVerifier passwords,
+      SessionRevoker sessions) {
+    this.credentials = credentials;
+    this.notes = notes;
+    this.passwords = passwords;
+    this.sessions = sessions;
+  }
+
+  @Override
+  public boolean isSupported(String hash) {
+    return PasswordHash.parse(hash).isPresent();
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasPassword(AccountId account, String password) {
+    return credentials
+        .of(account)
+        .thenCompose(known -> verify(account, known.passwordHash(), password));
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasHash(AccountId account, String hash) {
+    return notes
+        .read(account, NOTE)
+        .thenCompose(
+            note ->
+                note.isPresent()
+                    ? verify(account, note.get().utf8String(), hash)
+                    : credentials
+                        .of(account)
+                        .thenApply(known -> known.passwordHash().equals(parse(hash).toString())));
+  }
+
+  @Override
+  public CompletionStage<Void> setHash(AccountId account, String hash) {
+    return forget(account)
+        .thenApply(forgotten -> parse(hash))
+        .thenCompose(
+            parsed ->
+                parsed instanceof SaltedDigest weak
+                    ? passwords.wrap(weak)
+                    : CompletableFuture.completedStage(parsed))
+        .thenCompose(
+            strong ->
+                credentials.change(
+                    account,
+                    replyTo ->
+                        new AccountCommand.ChangePassword(
+                            strong.toString(), Optional.empty(), replyTo)))
+        .thenRun(() -> sessions.revoke(account, CredentialTags.ofOwnPassword()))
+        .thenCompose(changed -> recordHash(account, hash));
+  }
+
+  /** A quick fingerprint of a quick, unsalted hash would let passwords be guessed as quickly. */
+  @Override
+  public CompletionStage<Void> recordHash(AccountId account, String hash) {
+    boolean isGuessable = parse(hash) instanceof SaltedDigest && !SALTED.matcher(hash).matches();
+    return (isGuessable
+            ? passwords.hash(hash)
+            : CompletableFuture.completedStage(PasswordHash.weak(hash)))
+        .thenCompose(
+            fingerprint ->
+                write(account, Optional.of(ByteString.fromString(fingerprint.toString()))));
+  }
+
+  /** To be called before the password is changed in any other way. */
+  public CompletionStage<Void> forget(AccountId account) {
+    return write(account, Optional.empty());
+  }
+
+  private CompletionStage<Void> write(AccountId account, Optional<ByteString> fingerprint) {
+    return notes.change(
+        account,
+        NOTE,
+        before -> new AccountNoteStore.Change<Void>(fingerprint, Optional.empty(), null));
+  }
+
+  private CompletionStage<Boolean> verify(AccountId account, String hash, String text) {
+    return passwords.verify(account, PasswordHash.parse(hash), text, HashingQueue.Requester.OWN);
+  }
+
+  private static PasswordHash parse(String hash) {
+    return PasswordHash.parse(hash)
+        .orElseThrow(
+            () -> new Refusal(Refusal.Code.CANNOT, "the password hash has an unknown scheme"));
+  }
+}

@@ -1,0 +1,211 @@
+package dev.staffetta.admin.apply;
+
+import dev.staffetta.admin.apply.ApplyResult.Change;
+import dev.staffetta.admin.apply.Declaration.Account;
+import dev.staffetta.admin.apply.Declaration.Alias;
+import dev.staffetta.admin.apply.Declaration.At;
+import dev.staffetta.admin.apply.Declaration.Domain;
+import dev.staffetta.admin.apply.Step.Phase;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases;
+import dev.staffetta.ports.Directory;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Plans the aliases and forwards of domains, and checks their targets. Not thread-safe. */
+final class AliasPlanner {
+
+  /** Delivery follows no longer chain of aliases. */
+  private static final int MAX_DEPTH = 9;
+
+  private final DesiredState desired;
+  private final Directory directory;
+  private final Problems problems;
+  private final Consumer<Step> steps;
+  private final Map<MailAddress, Integer> depths = new HashMap<>();
+
+  AliasPlanner(DesiredState desired, Directory directory, Problems problems, Consumer<Step> steps) {
+    this.desired = desired;
+    this.directory = directory;
+    this.problems = problems;
+    this.steps = steps;
+  }
+
+  void plan(Domain domain, DomainSettings settings) {
+    CurrentState.Contents existing = desired.current().of(domain.name());
+    Optional<Integer> limit = settings.get(DomainSettings.MAX_ALIASES);
+    boolean isOverLimit = limit.filter(maximum -> desired.aliasCount(domain) > maximum).isPresent();
+    for (Alias alias : domain.aliasesOrNone().values()) {
+      Optional<Aliases.Alias> before =
+          Optional.ofNullable(existing.aliases().get(alias.address().localPart()));
+      if (alias.isAbsent()) {
+        continue;
+      }
+      if (domain.isAbsent()) {
+        problems.add(alias.line(), domain.name() + " is to be removed, and cannot have aliases");
+      } else if (desired.hasAccount(domain, alias.address().localPart())) {
+        problems.add(
+            alias.line(),
+            alias.address() + " is an account; to replace it, declare the account absent");
+      } else if (before.isEmpty() && isOverLimit) {
+        problems.add(
+            domain.line(),
+            "%s would have more than %d aliases (max-aliases)"
+                .formatted(domain.name(), limit.orElseThrow()));
+      }
+      planAlias(alias, before);
+    }
+    existing
+        .aliases()
+        .forEach(
+            (localPart, alias) -> {
+              if (!desired.hasAlias(domain, localPart)) {
+                boolean isInTheWay =
+                    limit.isPresent()
+                        || domain.aliasOf().isPresent()
+                        || desired.hasAccount(domain, localPart);
+                int line =
+                    Optional.ofNullable(domain.aliasesOrNone().get(localPart))
+                        .map(Alias::line)
+                        .orElse(domain.line());
+                steps.accept(
+                    Step.of(
+                        isInTheWay ? Phase.CLEAR_ALIASES : Phase.REMOVE_ALIASES,
+                        new Change(line, "remove", "alias", alias.address().toString(), ""),
+                        () -> unlessGone(directory.removeAlias(alias.address()))));
+              }
+            });
+    domain.accountsOrNone().values().stream()
+        .filter(account -> !account.isAbsent())
+        .forEach(
+            account ->
+                planForward(
+                    account,
+                    Optional.ofNullable(existing.forwards().get(account.address().localPart()))));
+  }
+
+  /** An alias is added after the aliases that it leads to, since its targets must exist. */
+  private void planAlias(Alias alias, Optional<Aliases.Alias> before) {
+    List<MailAddress> targets = validTargets(alias.address(), alias.targets());
+    int depth = depth(alias, 0);
+    if (depth > MAX_DEPTH) {
+      problems.add(
+          alias.line(),
+          alias.address()
+              + " leads into a loop, or through more than "
+              + MAX_DEPTH
+              + " other aliases");
+    }
+    if (before.filter(found -> isSame(found.targets(), targets)).isEmpty()) {
+      Change change =
+          new Change(
+              alias.line(),
+              before.isPresent() ? "change" : "add",
+              "alias",
+              alias.address().toString(),
+              describe(targets));
+      steps.accept(
+          Step.of(Phase.ALIASES, change, () -> directory.addAlias(alias.address(), targets))
+              .withRank(depth));
+    }
+  }
+
+  private void planForward(Account account, Optional<Aliases.Forward> before) {
+    if (account.forward().isEmpty() && !desired.prunes()) {
+      return;
+    }
+    int line = account.forward().map(At::line).orElse(account.line());
+    List<MailAddress> targets =
+        validTargets(account.address(), account.forward().map(At::value).orElse(List.of()));
+    AccountId owner = new AccountId(account.address().toString());
+    if (targets.isEmpty()) {
+      before.ifPresent(
+          any ->
+              steps.accept(
+                  Step.of(
+                      Phase.FORWARDS_AND_SUSPENSIONS,
+                      new Change(line, "remove", "forward", owner.address(), ""),
+                      () -> unlessGone(directory.removeForward(owner)))));
+    } else if (before
+        .filter(
+            found -> isSame(found.targets(), targets) && found.keepsCopy() == account.keepsCopy())
+        .isEmpty()) {
+      Change change =
+          new Change(
+              line,
+              before.isPresent() ? "change" : "add",
+              "forward",
+              owner.address(),
+              describe(targets) + (account.keepsCopy() ? ", keeping a copy" : ""));
+      steps.accept(
+          Step.of(
+              Phase.FORWARDS_AND_SUSPENSIONS,
+              change,
+              () -> directory.forward(new Aliases.Forward(owner, targets, account.keepsCopy()))));
+    }
+  }
+
+  private List<MailAddress> validTargets(MailAddress owner, List<At<MailAddress>> written) {
+    Set<MailAddress> targets = new LinkedHashSet<>();
+    for (At<MailAddress> each : written) {
+      MailAddress target = desired.normalize(each.value());
+      boolean isDeclared = desired.declaration(target.domain()).isPresent();
+      if (target.equals(owner)) {
+        problems.add(each.line(), owner + " would lead to itself");
+      } else if (isDeclared
+          ? desired.isUnknown(target)
+          : desired.current().unknownTargets().contains(each.value())) {
+        problems.add(each.line(), "there is no account or alias " + each.value());
+      }
+      targets.add(target);
+    }
+    return List.copyOf(targets);
+  }
+
+  /** The longest chain of declared aliases behind one; more than the maximum for a loop. */
+  private int depth(Alias alias, int level) {
+    Integer known = depths.get(alias.address());
+    if (known != null || level > MAX_DEPTH) {
+      return known == null ? MAX_DEPTH + 1 : known;
+    }
+    depths.put(alias.address(), MAX_DEPTH + 1);
+    int depth = 0;
+    for (At<MailAddress> target : alias.targets()) {
+      Optional<Alias> next = desired.declaredAlias(desired.normalize(target.value()));
+      if (next.isPresent()) {
+        depth = Math.max(depth, 1 + depth(next.get(), level + 1));
+      }
+    }
+    depths.put(alias.address(), depth);
+    return depth;
+  }
+
+  /** An account that was removed earlier in the run takes its last references with it. */
+  private static CompletionStage<Void> unlessGone(CompletionStage<Void> removal) {
+    return removal.exceptionally(
+        failure -> {
+          if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+            throw Refusal.of(failure);
+          }
+          return null;
+        });
+  }
+
+  private static boolean isSame(List<MailAddress> one, List<MailAddress> other) {
+    return Set.copyOf(one).equals(Set.copyOf(other));
+  }
+
+  private static String describe(List<MailAddress> targets) {
+    return "to " + targets.stream().map(MailAddress::toString).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,23 @@
+package dev.staffetta.admin.apply;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.DeclaredPasswords;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Identities;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The ports through which a declaration is compared and applied.
+ *
+ * @param removeAccount also ends its role as a domain administrator
+ */
+public record ApplyPorts(
+    Directory directory,
+    DomainSettingsStore settings,
+    Identities identities,
+    DeclaredPasswords passwords,
+    DeliveryService deliveries,
+    Function<AccountId, CompletionStage<Void>> removeAccount) {}

@@ -1,0 +1,83 @@
+package dev.staffetta.admin.apply;
+
+import dev.staffetta.admin.ImportedPassword;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a file declares. Whatever is empty here is not managed by the file, and stays as it is.
+ *
+ * @param domains by name, in the order of the file; alias domains among them
+ */
+public record Declaration(Map<String, Domain> domains) {
+
+  /** A value and the line on which it stands. */
+  record At<T>(int line, T value) {}
+
+  /**
+   * A domain.
+   *
+   * @param isAbsent whether it is to be removed
+   * @param listsAliasDomains whether the file names all its alias domains
+   * @param settings canonical text by name; empty text unsets
+   * @param accounts by local part
+   * @param aliases by local part
+   */
+  record Domain(
+      int line,
+      String name,
+      boolean isAbsent,
+      Optional<String> aliasOf,
+      boolean listsAliasDomains,
+      Optional<At<Optional<Suspension>>> suspension,
+      Map<String, At<String>> settings,
+      Optional<Map<String, Account>> accounts,
+      Optional<Map<String, Alias>> aliases) {
+
+    Map<String, Account> accountsOrNone() {
+      return accounts.orElse(Map.of());
+    }
+
+    Map<String, Alias> aliasesOrNone() {
+      return aliases.orElse(Map.of());
+    }
+  }
+
+  /**
+   * An account.
+   *
+   * @param isPasswordEnforced false: the password only counts when the account is created
+   * @param quota in bytes
+   * @param forward no targets: it forwards nothing
+   */
+  record Account(
+      int line,
+      MailAddress address,
+      boolean isAbsent,
+      Optional<At<ImportedPassword>> password,
+      boolean isPasswordEnforced,
+      Optional<At<Long>> quota,
+      Optional<At<List<At<MailAddress>>>> forward,
+      boolean keepsCopy,
+      Optional<At<Optional<Suspension>>> suspension) {}
+
+  /** An alias. */
+  record Alias(int line, MailAddress address, boolean isAbsent, List<At<MailAddress>> targets) {}
+
+  /** The targets of all aliases and forwards. */
+  Stream<At<MailAddress>> targets() {
+    return domains.values().stream()
+        .flatMap(
+            domain ->
+                Stream.concat(
+                    domain.aliasesOrNone().values().stream()
+                        .flatMap(alias -> alias.targets().stream()),
+                    domain.accountsOrNone().values().stream()
+                        .flatMap(account -> account.forward().stream())
+                        .flatMap(forward -> forward.value().stream())));
+  }
+}

@@ -1,0 +1,204 @@
+package dev.staffetta.admin.apply;
+
+import com.google.common.collect.Maps;
+import dev.staffetta.admin.apply.ApplyResult.Change;
+import dev.staffetta.admin.apply.Declaration.At;
+import dev.staffetta.admin.apply.Declaration.Domain;
+import dev.staffetta.admin.apply.Step.Phase;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.ports.AliasDomains;
+import dev.staffetta.ports.Suspensions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Validates a declaration against the cluster, and lists the steps that make the cluster match it.
+ * This class plans domains; {@link AccountPlanner} and {@link AliasPlanner} plan their contents.
+ */
+public final class Planner {
+
+  private final DesiredState desired;
+  private final CurrentState current;
+  private final ApplyPorts ports;
+  private final Problems problems = new Problems();
+  private final List<Step> steps = new ArrayList<>();
+
+  private Planner(DesiredState desired, ApplyPorts ports) {
+    this.desired = desired;
+    this.current = desired.current();
+    this.ports = ports;
+  }
+
+  /** Throws {@link IllegalArgumentException} with the line and cause of each problem. */
+  public static List<Step> plan(
+      Declaration declared, CurrentState current, ApplyPorts ports, boolean prunes) {
+    return new Planner(new DesiredState(declared, current, prunes), ports).plan();
+  }
+
+  private List<Step> plan() {
+    AccountPlanner accounts = new AccountPlanner(desired, ports, problems, steps::add);
+    AliasPlanner aliases = new AliasPlanner(desired, ports.directory(), problems, steps::add);
+    for (Domain domain : desired.declared().domains().values()) {
+      if (domain.isAbsent()) {
+        planRemoval(domain);
+      } else {
+        planDomain(domain);
+        planAliasOf(domain);
+      }
+      planAliasDomains(domain);
+      DomainSettings settings = planSettings(domain);
+      accounts.plan(domain, settings);
+      aliases.plan(domain, settings);
+    }
+    problems.requireNone();
+    return steps;
+  }
+
+  private void planRemoval(Domain domain) {
+    if (desired.accountCount(domain) > 0) {
+      problems.add(
+          domain.line(),
+          domain.name()
+              + " is to be removed but still has accounts; declare them absent, or use --prune");
+    }
+    if (current.hosted().containsKey(domain.name())) {
+      // Alias domains go before their targets.
+      steps.add(
+          remove(domain.line(), domain.name())
+              .withRank(desired.currentTarget(domain.name()).isPresent() ? 0 : 1));
+    }
+  }
+
+  private void planDomain(Domain domain) {
+    String name = domain.name();
+    if (!current.hosted().containsKey(name)) {
+      steps.add(
+          Step.of(
+              Phase.ADD_DOMAINS,
+              new Change(domain.line(), "add", "domain", name, ""),
+              () -> ports.directory().addDomain(name)));
+    }
+    Suspensions suspensions = ports.identities().suspensions();
+    domain
+        .suspension()
+        .filter(
+            wanted ->
+                !wanted.value().equals(current.settingsOf(name).get(DomainSettings.SUSPENSION)))
+        .ifPresent(
+            wanted ->
+                steps.add(
+                    Step.of(
+                        Phase.FORWARDS_AND_SUSPENSIONS,
+                        change(wanted.line(), name, AccountPlanner.describe(wanted.value())),
+                        () ->
+                            wanted.value().isPresent()
+                                ? suspensions.suspendDomain(name, wanted.value().get().defersMail())
+                                : suspensions.resumeDomain(name))));
+  }
+
+  private void planAliasOf(Domain domain) {
+    String name = domain.name();
+    Optional<String> before = desired.currentTarget(name);
+    domain.aliasOf().ifPresent(target -> validateAliasOf(domain, target));
+    if (before.equals(domain.aliasOf())) {
+      return;
+    }
+    AliasDomains aliasDomains = ports.identities().aliasDomains();
+    if (before.isPresent()) {
+      if (domain.aliasOf().isEmpty() && !desired.prunes()) {
+        problems.add(
+            domain.line(),
+            "%s is an alias domain of %s; declare 'alias-of', or use --prune to make it an ordinary domain"
+                .formatted(name, before.get()));
+      }
+      steps.add(
+          Step.of(
+              Phase.UNLINK_ALIAS_DOMAINS,
+              change(domain.line(), name, "no longer an alias of " + before.get()),
+              () -> aliasDomains.unlink(name)));
+    }
+    domain
+        .aliasOf()
+        .ifPresent(
+            target ->
+                steps.add(
+                    Step.of(
+                        Phase.LINK_ALIAS_DOMAINS,
+                        change(domain.line(), name, "alias of " + target),
+                        () -> aliasDomains.link(name, target))));
+  }
+
+  private void validateAliasOf(Domain domain, String target) {
+    if (!desired.isHosted(target)) {
+      problems.add(
+          domain.line(),
+          "there is no domain " + target + " that " + domain.name() + " could be an alias of");
+    } else if (desired.aliasOf(target).isPresent()) {
+      problems.add(
+          domain.line(),
+          target + " is an alias domain itself; alias domains cannot form chains or loops");
+    } else if (desired.accountCount(domain) + desired.aliasCount(domain) > 0) {
+      problems.add(
+          domain.line(),
+          domain.name() + " has accounts or aliases, which an alias domain cannot have");
+    } else if (domain.suspension().flatMap(At::value).isPresent()
+        || current.settingsOf(domain.name()).get(DomainSettings.SUSPENSION).isPresent()) {
+      problems.add(domain.line(), "an alias domain cannot be suspended; suspend " + target);
+    }
+  }
+
+  /** Those that the domain has now and that the file does not name. */
+  private void planAliasDomains(Domain domain) {
+    for (String alias : current.of(domain.name()).aliasDomains()) {
+      if (desired.declaration(alias).isPresent()) {
+        continue;
+      }
+      if (domain.aliasOf().isPresent() || (domain.isAbsent() && !desired.prunes())) {
+        problems.add(
+            domain.line(),
+            domain.name() + " still has the alias domain " + alias + "; remove that first");
+      } else if (desired.prunesAliasDomains(domain)) {
+        steps.add(remove(domain.line(), alias));
+      }
+    }
+  }
+
+  /** The settings that the domain will have. */
+  private DomainSettings planSettings(Domain domain) {
+    DomainSettings before = current.settingsOf(domain.name());
+    if (domain.isAbsent() || domain.settings().isEmpty()) {
+      return before;
+    }
+    Map<String, String> declared = Map.copyOf(Maps.transformValues(domain.settings(), At::value));
+    int line = domain.settings().values().stream().mapToInt(At::line).min().orElseThrow();
+    DomainSettings after = problems.check(line, () -> before.with(declared)).orElse(before);
+    if (!after.equals(before)) {
+      String detail =
+          domain.settings().keySet().stream()
+              .filter(name -> !Objects.equals(before.values().get(name), after.values().get(name)))
+              .map(name -> name + " " + after.shown().getOrDefault(name, "unset"))
+              .collect(Collectors.joining(", "));
+      steps.add(
+          Step.of(
+              Phase.SETTINGS,
+              change(line, domain.name(), detail),
+              () -> ports.settings().change(domain.name(), declared)));
+    }
+    return after;
+  }
+
+  private Step remove(int line, String domain) {
+    return Step.of(
+        Phase.REMOVE_DOMAINS,
+        new Change(line, "remove", "domain", domain, ""),
+        () -> ports.directory().removeDomain(domain));
+  }
+
+  private static Change change(int line, String domain, String detail) {
+    return new Change(line, "change", "domain", domain, detail);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.staffetta.admin.apply;
+
+import dev.staffetta.model.Refusal;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Collects what is wrong with a file, so that one run reports it all. Not thread-safe. */
+final class Problems {
+
+  private static final int MAX_SHOWN = 20;
+  private static final int MAX_LENGTH = 500;
+
+  private final SortedMap<Integer, String> byLine = new TreeMap<>();
+
+  /** Only the first problem of a line is kept: the others tend to follow from it. */
+  void add(int line, String cause) {
+    byLine.putIfAbsent(
+        line, cause.substring(0, Math.min(cause.length(), MAX_LENGTH)).replaceAll("\\p{Cc}", "?"));
+  }
+
+  /** The result of a check, or empty and a problem if it refuses its input. */
+  <T> Optional<T> check(int line, Supplier<T> check) {
+    try {
+      return Optional.of(check.get());
+    } catch (IllegalArgumentException | Refusal e) {
+      add(line, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException} with a line of text for each problem, if any. */
+  void requireNone() {
+    if (!byLine.isEmpty()) {
+      throw toException();
+    }
+  }
+
+  IllegalArgumentException toException() {
+    String shown =
+        byLine.entrySet().stream()
+            .limit(MAX_SHOWN)
+            .map(problem -> "line " + problem.getKey() + ": " + problem.getValue())
+            .collect(Collectors.joining("\n"));
+    return new IllegalArgumentException(
+        byLine.size() > MAX_SHOWN
+            ? shown + "\nand " + (byLine.size() - MAX_SHOWN) + " more"
+            : shown);
+  }
+}

@@ -1,0 +1,64 @@
+package dev.staffetta.admin.apply;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * One change that a file may call for.
+ *
+ * @param rank orders the steps of a phase: all of a lower rank come first
+ * @param isNeeded asked just before, where the comparison is too slow for planning
+ */
+public record Step(
+    Phase phase,
+    int rank,
+    ApplyResult.Change change,
+    Supplier<CompletionStage<Boolean>> isNeeded,
+    Supplier<CompletionStage<?>> action) {
+
+  /**
+   * In order. Data is removed last, unless it is in the way, so a run that fails removes little.
+   */
+  enum Phase {
+    ADD_DOMAINS(16),
+    SETTINGS(16),
+    UNLINK_ALIAS_DOMAINS(16),
+    CLEAR_ALIASES(16),
+    CLEAR_ACCOUNTS(64),
+    LINK_ALIAS_DOMAINS(16),
+    ADD_ACCOUNTS(16),
+    /** Few, since they share the hashing threads with logins. */
+    PASSWORDS(2),
+    QUOTAS(16),
+    ALIASES(16),
+    /** Many, since each waits until all nodes know of it. */
+    FORWARDS_AND_SUSPENSIONS(256),
+    REMOVE_ALIASES(16),
+    REMOVE_ACCOUNTS(64),
+    REMOVE_DOMAINS(16);
+
+    private final int parallelism;
+
+    Phase(int parallelism) {
+      this.parallelism = parallelism;
+    }
+
+    int parallelism() {
+      return parallelism;
+    }
+  }
+
+  /** A step that is known to change something. */
+  static Step of(Phase phase, ApplyResult.Change change, Supplier<CompletionStage<?>> action) {
+    return new Step(phase, 0, change, () -> CompletableFuture.completedStage(true), action);
+  }
+
+  Step onlyIf(Supplier<CompletionStage<Boolean>> condition) {
+    return new Step(phase, rank, change, condition, action);
+  }
+
+  Step withRank(int newRank) {
+    return new Step(phase, newRank, change, isNeeded, action);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.staffetta.cli.client;
+
+import static dev.staffetta.cli.client.AdminConnection.segment;
+
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.IdentityRoutes.AliasDomainsResponse;
+import dev.staffetta.admin.IdentityRoutes.ChangeResponse;
+import dev.staffetta.admin.IdentityRoutes.SuspensionResponse;
+import dev.staffetta.admin.apply.ApplyResult;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * The admin API client for renames, suspensions, alias domains and declared state. A change tells
+ * whether it changed anything.
+ */
+public final class IdentitiesClient {
+
+  private final AdminConnection node;
+
+  IdentitiesClient(AdminConnection node) {
+    this.node = node;
+  }
+
+  /** What can be suspended. */
+  public enum Subject {
+    ACCOUNT,
+    DOMAIN;
+
+    private String suspensionPath(String name) {
+      return (this == ACCOUNT ? "/v1/accounts/" : "/v1/domains/") + segment(name) + "/suspension";
+    }
+  }
+
+  public boolean rename(String from, String to) throws CommandFailedException {
+    return isChanged(
+        node.call("POST", "/v1/accounts/" + segment(from) + "/rename", Map.of("to", to)));
+  }
+
+  /**
+   * Suspends an account or a domain.
+   *
+   * @param inbound keep or defer
+   */
+  public boolean suspend(Subject subject, String name, String inbound)
+      throws CommandFailedException {
+    return isChanged(node.call("PUT", subject.suspensionPath(name), Map.of("inbound", inbound)));
+  }
+
+  public boolean resume(Subject subject, String name) throws CommandFailedException {
+    return isChanged(node.call("DELETE", subject.suspensionPath(name)));
+  }
+
+  public SuspensionResponse suspension(Subject subject, String name) throws CommandFailedException {
+    return AdminJson.read(node.call("GET", subject.suspensionPath(name)), SuspensionResponse.class);
+  }
+
+  public boolean linkAliasDomain(String domain, String target) throws CommandFailedException {
+    return isChanged(
+        node.call("PUT", "/v1/domains/" + segment(domain) + "/alias-of", Map.of("target", target)));
+  }
+
+  public boolean unlinkAliasDomain(String domain) throws CommandFailedException {
+    return isChanged(node.call("DELETE", "/v1/domains/" + segment(domain) + "/alias-of"));
+  }
+
+  public AliasDomainsResponse aliasDomains(String domain) throws CommandFailedException {
+    return AdminJson.read(
+        node.call("GET", "/v1/domains/" + segment(domain) + "/alias-domains"),
+        AliasDomainsResponse.class);
+  }
+
+  /** Applies a file of YAML or JSON, and waits for the outcome. */
+  public ApplyResult apply(String file, boolean isDryRun, boolean prunes)
+      throws CommandFailedException {
+    String path = "/v1/apply?dry-run=" + isDryRun + "&prune=" + prunes;
+    return AdminJson.read(
+        node.call("POST", path, BodyPublishers.ofString(file), Duration.ofHours(2)),
+        ApplyResult.class);
+  }
+
+  private static boolean isChanged(String response) {
+    return AdminJson.read(response, ChangeResponse.class).changed();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.staffetta.ports;
+
+import dev.staffetta.model.AccountId;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Compares and sets passwords that an operator declares, so that declaring one again is no change.
+ */
+public interface DeclaredPasswords {
+
+  /** Whether a hash has a known scheme and an acceptable cost. */
+  boolean isSupported(String hash);
+
+  /** Whether this is the account's own password. Costs as much as a login. */
+  CompletionStage<Boolean> hasPassword(AccountId account, String password);
+
+  /** Whether the password is still the one that this hash set, even if it was rehashed since. */
+  CompletionStage<Boolean> hasHash(AccountId account, String hash);
+
+  /** Sets a password by its hash, and ends the sessions of the old one. */
+  CompletionStage<Void> setHash(AccountId account, String hash);
+
+  /** Records that a new account was imported with this hash, for {@link #hasHash}. */
+  CompletionStage<Void> recordHash(AccountId account, String hash);
+}
