@@ -188,6 +188,17 @@ public final class AccountCsvParser {
     return first == 0 ? ',' : first;
   }
 
+  /**
+   * The fields of one line of any list, split as a list of accounts is.
+   *
+   * @throws IllegalArgumentException if its quotes are wrong
+   */
+  public static List<String> fields(String line) {
+    return split(line, new AccountCsvParser(false).separator(line)).stream()
+        .map(Field::text)
+        .toList();
+  }
+
   private static List<Field> split(String line, char separator) {
     List<Field> fields = new ArrayList<>();
     int next = 0;

@@ -39,6 +39,7 @@ final class AdminRoutes {
     all.addAll(new IdentityRoutes(directory, services.supplier(Identities.class)).endpoints());
     all.addAll(new ApplyRoutes(directory, services).endpoints());
     all.addAll(new AliasRoutes(directory).endpoints());
+    all.addAll(new MigrationRoutes(services).endpoints());
     all.addAll(new QueueRoutes(queues, directory).endpoints());
     all.addAll(new InboundMailRoutes(operations.incomingMail()).endpoints());
     Supplier<AccessControl> access = services.supplier(AccessControl.class);

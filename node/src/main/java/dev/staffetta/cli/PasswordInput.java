@@ -34,7 +34,7 @@ final class PasswordInput {
     return isFromInput ? firstLine() : asked(address);
   }
 
-  private static String firstLine() throws CommandFailedException {
+  static String firstLine() throws CommandFailedException {
     try {
       BufferedReader input =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -48,14 +48,25 @@ final class PasswordInput {
     }
   }
 
-  @SuppressWarnings("SystemConsoleNull") // The launcher sets jdk.console to the old behaviour.
+  /** Prompts once, for a password that somebody already has; empty without a terminal. */
+  static Optional<String> existing(String whose) {
+    return console()
+        .map(console -> console.readPassword("Password of %s: ", whose))
+        .map(String::new);
+  }
+
+  private static Optional<Console> console() {
+    return Optional.ofNullable(System.console());
+  }
+
   private String asked(String address) throws CommandFailedException {
-    Console console = System.console();
-    if (console == null) {
-      throw new ParameterException(
-          command.commandLine(),
-          "cannot prompt for a password without a terminal; use --password-stdin");
-    }
+    Console console =
+        console()
+            .orElseThrow(
+                () ->
+                    new ParameterException(
+                        command.commandLine(),
+                        "cannot prompt for a password without a terminal; use --password-stdin"));
     char[] password = console.readPassword("New password for %s: ", address);
     char[] again = console.readPassword("Repeat password: ");
     if (password == null || !Arrays.equals(password, again)) {

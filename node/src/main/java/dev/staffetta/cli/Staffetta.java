@@ -31,6 +31,8 @@ import picocli.CommandLine.Spec;
       AccountCommands.class,
       AliasCommand.class,
       ApplyCommand.class,
+      ImportCommand.class,
+      ExportCommand.class,
       QueueCommand.class,
       TraceCommand.class,
       TokenCommand.class,

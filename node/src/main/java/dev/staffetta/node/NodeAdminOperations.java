@@ -16,6 +16,8 @@ import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.listen.Listeners;
 import dev.staffetta.listen.PeerCertificateProvider;
 import dev.staffetta.listen.ServerCertificateProvider;
+import dev.staffetta.migrate.ExportStream;
+import dev.staffetta.migrate.ImportService;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.DesiredNodeState;
@@ -121,6 +123,17 @@ final class NodeAdminOperations implements AdminOperations {
     scripts.bind(mail.scripts());
     senderLists.bind(mail.senderLists());
     services.bind(Undelete.class, mail.undelete());
+    services.bind(
+        ImportService.class,
+        new ImportService(mail.folders(), mail.mailboxes(), mail.imports(), mail.spool()));
+    services.bind(
+        ExportStream.class,
+        new ExportStream(
+            mail.folders(),
+            mail.mailboxes(),
+            mail.contents(),
+            mail.imports()::uidls,
+            mail.directory()));
     incoming.bind(new StoredInboundMailQueries(mail.spamReasons(), mail.reports()));
   }
 

@@ -143,7 +143,8 @@ final class SessionFactories {
             mail.twoFactorAuth(),
             mail.undelete().mail()),
         desk,
-        VapidKeyProvider.of(system, mail.certificateStore()));
+        VapidKeyProvider.of(system, mail.certificateStore()),
+        mail.imports()::uidls);
   }
 
   private static ProtocolFactory smtp(

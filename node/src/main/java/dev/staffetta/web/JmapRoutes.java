@@ -18,6 +18,7 @@ final class JmapRoutes extends WebRoute {
                 new JmapApiRoute(context, running),
                 new JmapUploadRoute(context),
                 new JmapDownloadRoute(context),
+                new MailExportRoute(context),
                 new JmapUnsubscribeRoute(context),
                 new JmapEventSourceRoute(context),
                 new JmapWebSocketRoute(context, running),

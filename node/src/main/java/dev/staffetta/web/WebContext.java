@@ -6,11 +6,15 @@ import dev.staffetta.jmap.JmapSessionResource;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.push.VapidKey;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.undelete.DeletedMail;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -23,6 +27,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param uploads takes what clients upload
  * @param desk for those who do not know the cluster yet
  * @param pushKey names the cluster to push services
+ * @param importedUidls the POP3 unique-ids that another server gave a mailbox's messages, by UID
  */
 public record WebContext(
     ActorSystem<?> system,
@@ -33,7 +38,8 @@ public record WebContext(
     AccountChangeFeeds feeds,
     UploadHandler uploads,
     PublicServices desk,
-    VapidKeyProvider pushKey) {
+    VapidKeyProvider pushKey,
+    Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls) {
   /** With feeds and a count of uploads of its own. */
   public WebContext(
       ActorSystem<?> system,
@@ -42,7 +48,8 @@ public record WebContext(
       WebAuthenticator logins,
       Access access,
       PublicServices desk,
-      VapidKeyProvider pushKey) {
+      VapidKeyProvider pushKey,
+      Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls) {
     this(
         system,
         settings,
@@ -52,7 +59,8 @@ public record WebContext(
         new AccountChangeFeeds(ports),
         new UploadHandler(settings.jmap(), ports),
         desk,
-        pushKey);
+        pushKey,
+        importedUidls);
   }
 
   /** What a client learns first. */

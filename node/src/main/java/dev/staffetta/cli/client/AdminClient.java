@@ -57,6 +57,10 @@ public final class AdminClient {
     return new IdentitiesClient(node);
   }
 
+  public MigrationClient migration(String address) {
+    return new MigrationClient(node, address);
+  }
+
   public QueueClient queue() {
     return new QueueClient(node);
   }

@@ -5,6 +5,7 @@ import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.DirectoryListRoute;
 import dev.staffetta.ports.DirectoryListing;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  */
 final class AdminConnection {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STREAM_TIMEOUT = Duration.ofMinutes(30);
 
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -121,9 +123,31 @@ final class AdminConnection {
     return HttpRequest.newBuilder(node.resolve(path)).header("Authorization", "Bearer " + token);
   }
 
+  /** For bodies of any length, in either direction. The caller closes the response's. */
+  InputStream stream(String method, String path, BodyPublisher body) throws CommandFailedException {
+    HttpResponse<InputStream> response =
+        send(
+            request(path).timeout(STREAM_TIMEOUT).method(method, body),
+            BodyHandlers.ofInputStream());
+    if (response.statusCode() / 100 == 2) {
+      return response.body();
+    }
+    try (InputStream refusal = response.body()) {
+      throw refused(
+          new String(refusal.readAllBytes(), StandardCharsets.UTF_8), response.statusCode());
+    } catch (IOException e) {
+      throw new CommandFailedException("no response from " + node + ": " + e.getMessage(), e, true);
+    }
+  }
+
   private HttpResponse<String> send(HttpRequest.Builder request) throws CommandFailedException {
+    return send(request, BodyHandlers.ofString());
+  }
+
+  private <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body)
+      throws CommandFailedException {
     try {
-      return http.send(request.build(), BodyHandlers.ofString());
+      return http.send(request.build(), body);
     } catch (ConnectException e) {
       throw new CommandFailedException(
           "cannot connect to " + node + "; is the node running?", e, true);

@@ -1,0 +1,105 @@
+package dev.staffetta.cli.client;
+
+import com.fasterxml.jackson.databind.MappingIterator;
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.migrate.FolderInfo;
+import dev.staffetta.migrate.Frame;
+import dev.staffetta.migrate.ImportTarget;
+import dev.staffetta.migrate.ImportedEntry;
+import dev.staffetta.migrate.MessageChange;
+import dev.staffetta.migrate.MigrationJson;
+import dev.staffetta.ports.MailboxImports.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.pekko.util.ByteStringBuilder;
+
+/** The admin API calls that import into one account and export it. Thread-safe. */
+public final class MigrationClient {
+  private final AdminConnection node;
+  private final String account;
+
+  MigrationClient(AdminConnection node, String address) {
+    this.node = node;
+    this.account = "/v1/accounts/" + AdminConnection.segment(address);
+  }
+
+  /** Fails if the account does not exist, or the token does not reach it. */
+  public void requireAccount() throws CommandFailedException {
+    node.call("GET", account + "/quota");
+  }
+
+  public ImportTarget begin(FolderInfo folder) throws CommandFailedException {
+    return AdminJson.read(
+        node.call("POST", account + "/import/folders", json(folder)), ImportTarget.class);
+  }
+
+  /** Passes on what earlier imports brought, oldest first. */
+  public void forEachImported(ImportTarget target, Consumer<ImportedEntry> action)
+      throws CommandFailedException {
+    try (InputStream body = node.stream("GET", path(target, "/messages"), BodyPublishers.noBody());
+        MappingIterator<ImportedEntry> entries = MigrationJson.readAll(body, ImportedEntry.class)) {
+      while (entries.hasNextValue()) {
+        action.accept(entries.nextValue());
+      }
+    } catch (IOException e) {
+      throw cutOff(e);
+    }
+  }
+
+  /** Sends frames of messages. */
+  public ImportTarget append(ImportTarget target, BodyPublisher frames)
+      throws CommandFailedException {
+    return upload(target, "/messages", frames);
+  }
+
+  public ImportTarget change(ImportTarget target, List<MessageChange> changes)
+      throws CommandFailedException {
+    ByteStringBuilder frames = new ByteStringBuilder();
+    changes.forEach(change -> frames.append(Frame.json(Frame.Type.CHANGE, change).encode()));
+    return upload(target, "/changes", BodyPublishers.ofByteArray(frames.result().toArray()));
+  }
+
+  public void finish(ImportTarget target, FolderInfo folder) throws CommandFailedException {
+    node.call("POST", path(target, "/finish"), json(folder));
+  }
+
+  /** The frames of all mail. The caller closes the stream. */
+  public InputStream export() throws CommandFailedException {
+    return node.stream("GET", account + "/export", BodyPublishers.noBody());
+  }
+
+  private ImportTarget upload(ImportTarget target, String step, BodyPublisher frames)
+      throws CommandFailedException {
+    Status from = target.status();
+    String query =
+        "?position="
+            + from.position()
+            + "&uidValidity="
+            + from.uidValidity()
+            + "&uidNext="
+            + from.uidNext();
+    try (InputStream body = node.stream("POST", path(target, step) + query, frames)) {
+      return new ImportTarget(
+          target.mailbox(), MigrationJson.read(body.readAllBytes(), Status.class));
+    } catch (IOException e) {
+      throw cutOff(e);
+    }
+  }
+
+  private String path(ImportTarget target, String step) {
+    return account + "/import/folders/" + target.mailbox() + step;
+  }
+
+  private static BodyPublisher json(Object value) {
+    return BodyPublishers.ofByteArray(MigrationJson.write(value));
+  }
+
+  private CommandFailedException cutOff(IOException cause) {
+    return new CommandFailedException(
+        "the response from " + node.url() + " was cut off", cause, true);
+  }
+}

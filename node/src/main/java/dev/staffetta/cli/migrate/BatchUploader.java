@@ -1,0 +1,128 @@
+package dev.staffetta.cli.migrate;
+
+import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.client.MigrationClient;
+import dev.staffetta.migrate.ImportTarget;
+import dev.staffetta.migrate.MessageInfo;
+import dev.staffetta.migrate.source.MailSource;
+import dev.staffetta.migrate.source.MailSource.Item;
+import dev.staffetta.migrate.source.SourceText;
+import dev.staffetta.model.Keywords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongConsumer;
+
+/**
+ * Sends messages to a node in requests of some megabytes. While one request is under way the next
+ * is read from the source. Used by one thread.
+ */
+final class BatchUploader implements MailSource.ItemSink, AutoCloseable {
+  private final MigrationClient client;
+  private final String folder;
+  private final ImportReport report;
+  private final LongConsumer progress;
+  private final ExecutorService sender = Executors.newSingleThreadExecutor();
+  private CompletableFuture<ImportTarget> lastRequest;
+  private MessageBatch batch = new MessageBatch();
+  private long processed;
+  private long skipped;
+
+  /**
+   * @param progress takes the number of messages that have been read or skipped
+   */
+  BatchUploader(
+      MigrationClient client,
+      ImportTarget target,
+      String folder,
+      ImportReport report,
+      LongConsumer progress) {
+    this.client = client;
+    this.folder = folder;
+    this.report = report;
+    this.progress = progress;
+    this.lastRequest = CompletableFuture.completedFuture(target);
+  }
+
+  /** Returns the folder's status once all is acknowledged. */
+  ImportTarget upload(MailSource.ItemReader reader, List<Item> items)
+      throws IOException, CommandFailedException {
+    try {
+      reader.read(items, false, this);
+      send();
+      ImportTarget target = lastRequest.join();
+      report.addSkipped(skipped);
+      return target;
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof CommandFailedException failed) {
+        throw failed;
+      }
+      throw e;
+    } catch (UncheckedIOException e) {
+      throw new CommandFailedException(
+          "cannot write a temporary file: " + SourceText.reason(e.getCause()), e);
+    }
+  }
+
+  @Override
+  public void accept(Item item, MailSource.Content content) throws IOException {
+    switch (batch.add(MessageInfo.of(item.original()), content)) {
+      case ADDED -> {}
+      case HAD_NUL -> notice(item, "its NUL bytes are removed, since IMAP cannot send them");
+      case EMPTY -> notice(item, "it is empty, and is left out");
+      case TOO_LARGE -> skip(item, "it is larger than 1 GiB");
+    }
+    progress.accept(++processed);
+    if (batch.isFull()) {
+      send();
+    }
+  }
+
+  @Override
+  public void skip(Item item, String reason) {
+    skipped++;
+    report.error(folder + ": " + item.location() + " is skipped: " + reason);
+  }
+
+  private void notice(Item item, String text) {
+    report.notice(folder + ": " + item.location() + ": " + text);
+  }
+
+  private void send() {
+    ImportTarget from = lastRequest.join();
+    MessageBatch full = batch;
+    batch = new MessageBatch();
+    lastRequest = CompletableFuture.supplyAsync(() -> request(from, full), sender);
+  }
+
+  private ImportTarget request(ImportTarget from, MessageBatch messages) {
+    try (messages) {
+      if (messages.count() == 0) {
+        return from;
+      }
+      ImportTarget after = client.append(from, messages.body());
+      report.addMessages(messages.count(), messages.messageBytes());
+      if (after.status().lacksKeywords()) {
+        report.notice(
+            folder
+                + ": some keywords are left out; a folder has at most "
+                + Keywords.MAX_IN_MAILBOX);
+      }
+      return after;
+    } catch (CommandFailedException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /** Waits for the request under way, so that the next attempt sees what it wrote. */
+  @Override
+  public void close() {
+    lastRequest.handle((target, failure) -> true).join();
+    sender.shutdown();
+    batch.close();
+  }
+}

@@ -1,0 +1,58 @@
+package dev.staffetta.cli.migrate;
+
+import dev.staffetta.migrate.source.MailSource;
+import dev.staffetta.model.FolderTree;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Gives the folders of a source distinct names that are valid here, the same ones in every run. */
+final class FolderNames {
+  /** The delimiter, IMAP's wildcards, and what RFC 9051 5.1 forbids. */
+  private static final Pattern INVALID = Pattern.compile("[/%*\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cs}]");
+
+  /**
+   * @param isRenamed whether the source's name could not be kept
+   */
+  record Named(String name, MailSource.Folder folder, boolean isRenamed) {}
+
+  private FolderNames() {}
+
+  /** INBOX comes first, then the folders with a special use. */
+  static List<Named> assign(List<MailSource.Folder> folders, String inbox) {
+    List<Named> wanted = new ArrayList<>();
+    for (MailSource.Folder folder : folders) {
+      String name =
+          folder.levels().stream().map(FolderNames::level).collect(Collectors.joining("/"));
+      boolean isRenamed = !name.equals(String.join("/", folder.levels())) || name.isEmpty();
+      name = FolderTree.canonical(name.isEmpty() ? "_" : name);
+      wanted.add(new Named(name.equals("INBOX") ? inbox : name, folder, isRenamed));
+    }
+    wanted.sort(
+        Comparator.comparing((Named one) -> one.folder().opener().isEmpty())
+            .thenComparing(Named::isRenamed));
+    Set<String> taken = new HashSet<>();
+    List<Named> named = new ArrayList<>();
+    for (Named one : wanted) {
+      String name = one.name();
+      for (int n = 2;
+          !taken.add(FolderTree.toNfc(name)) && one.folder().opener().isPresent();
+          n++) {
+        name = one.name() + " (" + n + ")";
+      }
+      named.add(new Named(name, one.folder(), one.isRenamed() || !name.equals(one.name())));
+    }
+    named.sort(
+        Comparator.comparing((Named one) -> !one.name().equals(inbox))
+            .thenComparing(one -> one.folder().use().isEmpty()));
+    return named;
+  }
+
+  private static String level(String level) {
+    return level.matches("\\.{0,2}") ? "_" + level : INVALID.matcher(level).replaceAll("_");
+  }
+}

@@ -1,0 +1,107 @@
+package dev.staffetta.cli.migrate;
+
+import dev.staffetta.admin.AccountCsvParser;
+import dev.staffetta.cli.client.CommandFailedException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The CSV file that lists the accounts of an import. A header row names the columns {@code
+ * address}, {@code user}, {@code password} and {@code path}. Titles above it and empty rows are
+ * ignored.
+ */
+public final class ImportList {
+  /** A column of the file. */
+  public enum Column {
+    ADDRESS("address|e-?mail( ?address)?|account|mailbox"),
+    USER("user( ?name)?|login"),
+    PASSWORD("password|pass|passwd"),
+    PATH("path|maildir|mbox|directory|file|source");
+
+    private final Pattern heading;
+
+    Column(String heading) {
+      this.heading = Pattern.compile(heading, Pattern.CASE_INSENSITIVE);
+    }
+  }
+
+  /** One account; it has an address. */
+  public record Row(Map<Column, String> fields) {
+    public String address() {
+      return get(Column.ADDRESS).orElseThrow();
+    }
+
+    public Optional<String> get(Column column) {
+      return Optional.ofNullable(fields.get(column)).filter(value -> !value.isEmpty());
+    }
+
+    /** Without the password. */
+    @Override
+    public String toString() {
+      return address();
+    }
+  }
+
+  private ImportList() {}
+
+  /**
+   * Reads all rows, so that a mistake is found before anything is imported.
+   *
+   * @param defaults the columns of a file without a header row
+   */
+  public static List<Row> read(BufferedReader lines, Path file, List<Column> defaults)
+      throws IOException, CommandFailedException {
+    List<Optional<Column>> columns = defaults.stream().map(Optional::of).toList();
+    List<Row> rows = new ArrayList<>();
+    int number = 0;
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      String place = file + ":" + ++number + ": ";
+      List<String> fields = fields(line.replace("\uFEFF", ""), place);
+      if (fields.stream().allMatch(String::isEmpty) || fields.get(0).startsWith("#")) {
+        continue;
+      }
+      if (rows.isEmpty() && !line.contains("@")) {
+        List<Optional<Column>> named = fields.stream().map(ImportList::column).toList();
+        columns = named.contains(Optional.of(Column.ADDRESS)) ? named : columns;
+        continue;
+      }
+      Map<Column, String> values = new EnumMap<>(Column.class);
+      for (int i = 0; i < Math.min(fields.size(), columns.size()); i++) {
+        if (columns.get(i).isPresent()) {
+          values.putIfAbsent(columns.get(i).get(), fields.get(i));
+        }
+      }
+      if (!values.getOrDefault(Column.ADDRESS, "").matches("[^@]+@[^@]+")) {
+        throw new CommandFailedException(
+            place + "the row has no address; without a header row, it must be in the first column");
+      }
+      rows.add(new Row(values));
+    }
+    if (rows.isEmpty()) {
+      throw new CommandFailedException(file + " lists no address");
+    }
+    return rows;
+  }
+
+  private static List<String> fields(String line, String place) throws CommandFailedException {
+    try {
+      return AccountCsvParser.fields(line);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailedException(place + e.getMessage(), e);
+    }
+  }
+
+  private static Optional<Column> column(String heading) {
+    return Arrays.stream(Column.values())
+        .filter(column -> column.heading.matcher(heading).matches())
+        .findFirst();
+  }
+}

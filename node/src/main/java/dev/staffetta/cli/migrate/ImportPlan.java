@@ -1,0 +1,90 @@
+package dev.staffetta.cli.migrate;
+
+import dev.staffetta.migrate.MessageChange;
+import dev.staffetta.migrate.MessageInfo;
+import dev.staffetta.migrate.source.MailSource.Item;
+import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.ports.MailboxImports;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The difference between a source's folder and what earlier imports brought from it.
+ *
+ * @param total the messages of the source's folder
+ * @param missing in the order in which they must be appended: first those that can keep their UIDs
+ * @param renumbered how many of them cannot
+ */
+record ImportPlan(int total, List<Item> missing, int renumbered, List<MessageChange> changes) {
+  /** Two sources can have the same UIDVALIDITY, so the date is part of a message's identity. */
+  private record Identity(long uidValidity, long uid, Instant date) {
+    static Identity of(MessageOriginal message) {
+      return new Identity(message.uidValidity(), message.uid(), message.internalDate());
+    }
+  }
+
+  /**
+   * @param imported by the UID here
+   */
+  static ImportPlan of(
+      List<Item> items,
+      Map<Long, MessageOriginal> imported,
+      long uidValidity,
+      MailboxImports.Status target,
+      ImportOptions options) {
+    Map<Identity, Long> byIdentity = new HashMap<>();
+    Map<Long, Long> byFingerprint = new HashMap<>();
+    imported.forEach(
+        (uid, message) -> {
+          if (message.uid() != 0) {
+            byIdentity.put(Identity.of(message), uid);
+          }
+          if (message.fingerprint() != 0) {
+            byFingerprint.put(message.fingerprint(), uid);
+          }
+        });
+    Set<Long> matched = new HashSet<>();
+    List<Item> kept = new ArrayList<>();
+    List<Item> renumbered = new ArrayList<>();
+    List<MessageChange> changes = new ArrayList<>();
+    boolean keepsUids = target.keepsUids() && target.uidValidity() == uidValidity;
+    for (Item item : items) {
+      MessageOriginal now = item.original();
+      Long uid = byIdentity.getOrDefault(Identity.of(now), byFingerprint.get(now.fingerprint()));
+      if (uid == null || !matched.add(uid)) {
+        (keepsUids && now.uid() >= target.uidNext() ? kept : renumbered).add(item);
+      } else {
+        change(uid, imported.get(uid), now, options).ifPresent(changes::add);
+      }
+    }
+    if (options.expunges() && uidValidity != 0) {
+      imported.forEach(
+          (uid, message) -> {
+            if (message.uidValidity() == uidValidity && !matched.contains(uid)) {
+              changes.add(new MessageChange(uid, List.of(), Optional.empty()));
+            }
+          });
+    }
+    kept.addAll(renumbered);
+    return new ImportPlan(items.size(), kept, renumbered.size(), changes);
+  }
+
+  private static Optional<MessageChange> change(
+      long uid, MessageOriginal before, MessageOriginal now, ImportOptions options) {
+    MessageOriginal after =
+        before
+            .withFlags(now.flags())
+            .withUidl(options.replacesUidls() ? now.uidl().or(before::uidl) : before.uidl());
+    return after.equals(before)
+        ? Optional.empty()
+        : Optional.of(
+            new MessageChange(
+                uid, List.copyOf(before.flags()), Optional.of(MessageInfo.of(after))));
+  }
+}

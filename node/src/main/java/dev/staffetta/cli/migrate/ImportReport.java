@@ -1,0 +1,109 @@
+package dev.staffetta.cli.migrate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What the import of one account has done so far. Thread-safe. */
+public final class ImportReport {
+  /** Further notices and errors are printed, but not kept for the summary. */
+  private static final int MAX_KEPT = 100;
+
+  /**
+   * The result, as {@code --json} prints it.
+   *
+   * @param messages imported by this run
+   * @param present imported earlier
+   * @param updated of those, with changed flags or unique-ids
+   * @param skipped could not be imported
+   * @param errors why something is missing
+   * @param notices what was repaired, renamed or left out on purpose
+   */
+  public record Summary(
+      String account,
+      int folders,
+      long messages,
+      long bytes,
+      long present,
+      long updated,
+      long expunged,
+      long skipped,
+      List<String> errors,
+      List<String> notices) {}
+
+  private final String account;
+  private final Consumer<String> printer;
+  private final List<String> errors = new ArrayList<>();
+  private final List<String> notices = new ArrayList<>();
+  private int folders;
+  private long messages;
+  private long bytes;
+  private long present;
+  private long updated;
+  private long expunged;
+  private long skipped;
+  private volatile double fractionDone;
+
+  /**
+   * @param printer takes each error and notice at once
+   */
+  public ImportReport(String account, Consumer<String> printer) {
+    this.account = account;
+    this.printer = printer;
+  }
+
+  public synchronized void notice(String text) {
+    add(notices, text);
+  }
+
+  public synchronized void error(String text) {
+    add(errors, text);
+  }
+
+  private void add(List<String> kept, String text) {
+    if (!kept.contains(text)) {
+      printer.accept(account + ": " + text.replaceAll("[\\r\\n]", " "));
+      if (kept.size() < MAX_KEPT) {
+        kept.add(text);
+      }
+    }
+  }
+
+  synchronized void addMessages(long count, long size) {
+    messages += count;
+    bytes += size;
+  }
+
+  synchronized void addFolder(long presentCount, long updatedCount, long expungedCount) {
+    folders++;
+    present += presentCount;
+    updated += updatedCount;
+    expunged += expungedCount;
+  }
+
+  synchronized void addSkipped(long count) {
+    skipped += count;
+  }
+
+  public void setFractionDone(double fraction) {
+    fractionDone = fraction;
+  }
+
+  public double fractionDone() {
+    return fractionDone;
+  }
+
+  public synchronized Summary summary() {
+    return new Summary(
+        account,
+        folders,
+        messages,
+        bytes,
+        present,
+        updated,
+        expunged,
+        skipped,
+        List.copyOf(errors),
+        List.copyOf(notices));
+  }
+}

@@ -1,0 +1,137 @@
+package dev.staffetta.cli.migrate;
+
+import com.google.common.io.FileBackedOutputStream;
+import dev.staffetta.migrate.Frame;
+import dev.staffetta.migrate.MessageAssembler;
+import dev.staffetta.migrate.MessageInfo;
+import dev.staffetta.migrate.source.MailSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import org.apache.pekko.util.ByteString;
+
+/** The frames of one request. They are in memory, unless a large message moves them to a file. */
+final class MessageBatch implements AutoCloseable {
+  private static final int FULL_BYTES = 4 * 1024 * 1024;
+  private static final int MEMORY_BYTES = 8 * 1024 * 1024;
+
+  /** What became of a message. */
+  enum Outcome {
+    ADDED,
+    HAD_NUL,
+    EMPTY,
+    TOO_LARGE
+  }
+
+  private final FileBackedOutputStream frames = new FileBackedOutputStream(MEMORY_BYTES);
+  private final byte[] chunk = new byte[Frame.DATA_BYTES];
+  private long frameBytes;
+  private long messageBytes;
+  private int count;
+
+  /**
+   * @throws IOException if the content cannot be read; the batch can still be used
+   * @throws UncheckedIOException if the temporary file cannot be written
+   */
+  Outcome add(MessageInfo message, MailSource.Content content) throws IOException {
+    addFrame(Frame.json(Frame.Type.MESSAGE, message));
+    DataFrames data = new DataFrames();
+    try {
+      content.writeTo(data);
+    } catch (IOException e) {
+      addFrame(Frame.of(Frame.Type.ABORT));
+      throw e;
+    }
+    data.emit();
+    if (data.size == data.nuls || data.size > MessageAssembler.MAX_MESSAGE_BYTES) {
+      addFrame(Frame.of(Frame.Type.ABORT));
+      return data.size == data.nuls ? Outcome.EMPTY : Outcome.TOO_LARGE;
+    }
+    addFrame(Frame.of(Frame.Type.END));
+    count++;
+    messageBytes += data.size - data.nuls;
+    return data.nuls > 0 ? Outcome.HAD_NUL : Outcome.ADDED;
+  }
+
+  boolean isFull() {
+    return frameBytes >= FULL_BYTES;
+  }
+
+  int count() {
+    return count;
+  }
+
+  long messageBytes() {
+    return messageBytes;
+  }
+
+  BodyPublisher body() {
+    return BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(this::open), frameBytes);
+  }
+
+  private InputStream open() {
+    try {
+      return frames.asByteSource().openStream();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void addFrame(Frame frame) {
+    try {
+      byte[] bytes = frame.encode().toArrayUnsafe();
+      frames.write(bytes);
+      frameBytes += bytes.length;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      frames.reset();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Cuts one message into frames. What exceeds the size limit is only counted. */
+  private final class DataFrames extends OutputStream {
+    private int filled;
+    private long size;
+    private long nuls;
+
+    @Override
+    public void write(int octet) {
+      write(new byte[] {(byte) octet}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) {
+      for (int done = 0; done < length; ) {
+        int part = Math.min(length - done, chunk.length - filled);
+        System.arraycopy(bytes, from + done, chunk, filled, part);
+        filled += part;
+        done += part;
+        if (filled == chunk.length) {
+          emit();
+        }
+      }
+    }
+
+    void emit() {
+      for (int i = 0; i < filled; i++) {
+        nuls += chunk[i] == 0 ? 1 : 0;
+      }
+      size += filled;
+      if (filled > 0 && size <= MessageAssembler.MAX_MESSAGE_BYTES) {
+        addFrame(new Frame(Frame.Type.DATA, ByteString.fromArrayUnsafe(chunk, 0, filled)));
+      }
+      filled = 0;
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package dev.staffetta.migrate;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.Quotas;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reads all folders and messages of an account as {@link Frame}s, as fast as they are consumed.
+ * Each folder is read as it stands when its turn comes.
+ */
+public final class ExportStream {
+  private static final int MESSAGES_READ_AHEAD = 8;
+
+  private final Folders folders;
+  private final Mailboxes mailboxes;
+  private final ContentStore contents;
+  private final Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls;
+  private final Quotas quotas;
+
+  public ExportStream(
+      Folders folders,
+      Mailboxes mailboxes,
+      ContentStore contents,
+      Function<MailboxView, CompletionStage<Map<Long, String>>> importedUidls,
+      Quotas quotas) {
+    this.folders = folders;
+    this.mailboxes = mailboxes;
+    this.contents = contents;
+    this.importedUidls = importedUidls;
+    this.quotas = quotas;
+  }
+
+  /** The frames; refused if the account does not exist. */
+  public CompletionStage<Source<Frame, NotUsed>> of(AccountId account) {
+    return folders
+        .tree(account)
+        .thenCombine(
+            quotas.quota(account),
+            (tree, quota) -> {
+              SortedSet<String> names = new TreeSet<>(tree.subscriptions());
+              tree.folders().keySet().stream()
+                  .filter(name -> tree.mailbox(name).isPresent())
+                  .forEach(names::add);
+              return Source.single(Frame.json(Frame.Type.TOTAL, quota.used()))
+                  .concat(Source.from(names).flatMapConcat(name -> folder(tree, name)))
+                  .concat(Source.single(Frame.of(Frame.Type.COMPLETE)));
+            });
+  }
+
+  private Source<Frame, NotUsed> folder(FolderTree tree, String name) {
+    Optional<Boolean> subscribed = Optional.of(tree.subscriptions().contains(name));
+    Optional<FolderTree.Folder> folder = Optional.ofNullable(tree.folders().get(name));
+    Optional<MailboxId> id = folder.flatMap(FolderTree.Folder::mailbox);
+    if (id.isEmpty()) {
+      return Source.single(
+          Frame.json(
+              Frame.Type.FOLDER,
+              new FolderInfo(name, false, Optional.empty(), subscribed, 0, 0, 0)));
+    }
+    Optional<String> use = folder.get().use().map(SpecialUse::attribute);
+    return Source.completionStage(unlessDeleted(mailboxes.view(id.get())))
+        .mapConcat(view -> view.stream().toList())
+        .mapAsync(
+            1,
+            view ->
+                importedUidls
+                    .apply(view)
+                    .thenApply(
+                        uidls ->
+                            Source.single(
+                                    Frame.json(
+                                        Frame.Type.FOLDER,
+                                        new FolderInfo(
+                                            name,
+                                            true,
+                                            use,
+                                            subscribed,
+                                            view.uidValidity(),
+                                            view.uidNext(),
+                                            view.highestModseq())))
+                                .concat(messages(view, uidls))))
+        .flatMapConcat(frames -> frames);
+  }
+
+  private Source<Frame, NotUsed> messages(MailboxView view, Map<Long, String> uidls) {
+    AccountId account = view.id().account();
+    return Source.range(1, view.messages().size())
+        .map(number -> view.messages().get(number))
+        .mapAsync(
+            MESSAGES_READ_AHEAD,
+            message ->
+                unlessDeleted(contents.readSmall(account, message.content(), 0, Frame.DATA_BYTES))
+                    .thenApply(
+                        start -> frames(account, message, info(view, message, uidls), start)))
+        .flatMapConcat(frames -> frames);
+  }
+
+  private Source<Frame, NotUsed> frames(
+      AccountId account, Message message, MessageInfo info, Optional<ByteString> start) {
+    Frame head = Frame.json(Frame.Type.MESSAGE, info);
+    Frame end = Frame.of(Frame.Type.END);
+    if (start.isEmpty()) {
+      return Source.single(Frame.json(Frame.Type.ABORT, info));
+    }
+    Frame first = new Frame(Frame.Type.DATA, start.get());
+    long rest = message.size() - start.get().size();
+    if (rest == 0) {
+      return Source.from(List.of(head, first, end));
+    }
+    return Source.from(List.of(head, first))
+        .concat(
+            contents
+                .read(account, message.content(), start.get().size(), rest)
+                .map(bytes -> new Frame(Frame.Type.DATA, bytes)))
+        .concat(Source.single(end));
+  }
+
+  private static MessageInfo info(MailboxView view, Message message, Map<Long, String> uidls) {
+    Optional<String> uidl =
+        view.id().number() == MailboxId.INBOX
+            ? Optional.of(
+                uidls.getOrDefault(message.uid(), view.uidValidity() + "." + message.uid()))
+            : Optional.empty();
+    return new MessageInfo(
+        view.uidValidity(),
+        message.uid(),
+        message.content().low(),
+        message.internalDate().getEpochSecond(),
+        message.flagSet().allNames().stream().sorted().toList(),
+        uidl);
+  }
+
+  private static <T> CompletionStage<Optional<T>> unlessDeleted(CompletionStage<T> reading) {
+    return reading.handle(
+        (value, failure) -> {
+          if (failure != null && Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+            throw Refusal.of(failure);
+          }
+          return Optional.ofNullable(value);
+        });
+  }
+}

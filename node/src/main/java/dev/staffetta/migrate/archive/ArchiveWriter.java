@@ -1,0 +1,85 @@
+package dev.staffetta.migrate.archive;
+
+import dev.staffetta.migrate.FolderInfo;
+import dev.staffetta.migrate.Frame;
+import dev.staffetta.migrate.MessageInfo;
+import dev.staffetta.migrate.MigrationJson;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes the frames of an export in one layout, and the {@link Manifest} last. Not thread-safe. */
+public final class ArchiveWriter implements Closeable {
+  /** One way to lay out folders and messages. */
+  interface Layout {
+    /** Begins a folder that can hold messages, and returns its path. */
+    String beginFolder(FolderInfo folder) throws IOException;
+
+    /** Begins a message. Closing the stream ends it. */
+    OutputStream beginMessage(MessageInfo message) throws IOException;
+
+    /** Ends the folder, if one is open. */
+    void endFolder() throws IOException;
+
+    void finish(List<FolderInfo> folders) throws IOException;
+  }
+
+  private final Layout layout;
+  private final ArchiveTarget target;
+  private final List<Manifest.Entry> folders = new ArrayList<>();
+  private OutputStream message = OutputStream.nullOutputStream();
+
+  private ArchiveWriter(Layout layout, ArchiveTarget target) {
+    this.layout = layout;
+    this.target = target;
+  }
+
+  public static ArchiveWriter maildir(DirectoryTarget target) {
+    return new ArchiveWriter(new MaildirLayout(target), target);
+  }
+
+  /** Has one file open at a time. */
+  public static ArchiveWriter mbox(ArchiveTarget target) {
+    return new ArchiveWriter(new MboxLayout(target), target);
+  }
+
+  public void write(Frame frame) throws IOException {
+    switch (frame.type()) {
+      case FOLDER -> {
+        layout.endFolder();
+        FolderInfo folder = frame.value(FolderInfo.class);
+        folders.add(
+            new Manifest.Entry(folder.selectable() ? layout.beginFolder(folder) : "", folder));
+      }
+      case MESSAGE ->
+          message = new LfOutputStream(layout.beginMessage(frame.value(MessageInfo.class)));
+      case DATA -> message.write(frame.payload().toArrayUnsafe());
+      case END -> endMessage();
+      case COMPLETE -> {
+        layout.endFolder();
+        layout.finish(folders.stream().map(Manifest.Entry::folder).toList());
+        try (OutputStream out = target.create(Manifest.FILE)) {
+          out.write(MigrationJson.write(new Manifest(folders)));
+        }
+      }
+      case ABORT, CHANGE, TOTAL -> {}
+    }
+  }
+
+  private void endMessage() throws IOException {
+    OutputStream ended = message;
+    message = OutputStream.nullOutputStream();
+    ended.close();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      endMessage();
+    } finally {
+      layout.endFolder();
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package dev.staffetta.migrate.source;
+
+import com.google.common.base.Splitter;
+import dev.staffetta.migrate.FolderInfo;
+import dev.staffetta.migrate.archive.Manifest;
+import dev.staffetta.migrate.source.MailSource.Folder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Collects the folders that are found below a directory, and adds what its manifest or Dovecot's
+ * subscription file says about them.
+ */
+final class FileFolders {
+  private static final Pattern LIST_ESCAPE = Pattern.compile("\\\\(2e|2f|5c|7e)");
+
+  private final Map<String, FolderInfo> manifest = new HashMap<>();
+  private final Set<List<String>> subscribed = new LinkedHashSet<>();
+  private final boolean knowsSubscriptions;
+  private final List<Folder> folders = new ArrayList<>();
+
+  /**
+   * @param separator of the levels in an old subscription file
+   */
+  FileFolders(Path root, Path subscriptions, char separator) throws IOException {
+    List<Manifest.Entry> entries = SourceFiles.manifest(root);
+    for (Manifest.Entry entry : entries) {
+      if (entry.folder().selectable()) {
+        manifest.put(entry.path(), entry.folder());
+      }
+      if (entry.folder().subscribed().orElse(false)) {
+        subscribed.add(Splitter.on('/').splitToList(entry.folder().name()));
+      }
+    }
+    knowsSubscriptions = !entries.isEmpty() || SourceFiles.isFile(subscriptions);
+    List<String> lines = entries.isEmpty() ? SourceFiles.lines(subscriptions) : List.of();
+    boolean hasTabs = lines.indexOf("V\t2") == 0;
+    lines.stream()
+        .skip(hasTabs ? 1 : 0)
+        .filter(line -> !line.isEmpty())
+        .forEach(line -> subscribed.add(levels(line, hasTabs ? '\t' : separator)));
+  }
+
+  /** The levels of a name in a file name, without the escapes of Dovecot's listescape plugin. */
+  static List<String> levels(String raw, char separator) {
+    return Splitter.on(separator)
+        .splitToStream(raw)
+        .map(
+            level ->
+                LIST_ESCAPE
+                    .matcher(level)
+                    .replaceAll(
+                        hex ->
+                            Matcher.quoteReplacement(
+                                Character.toString(Integer.parseInt(hex.group(1), 16)))))
+        .map(SourceText::folderName)
+        .toList();
+  }
+
+  /**
+   * @param path below the directory, a character for each byte
+   */
+  Optional<FolderInfo> exported(String path) {
+    return Optional.ofNullable(manifest.remove(SourceText.text(path)));
+  }
+
+  void add(
+      List<String> levels, Optional<FolderInfo> exported, long weight, MailSource.Opener opener) {
+    List<String> name =
+        exported.map(folder -> Splitter.on('/').splitToList(folder.name())).orElse(levels);
+    folders.add(
+        new Folder(
+            name,
+            exported.flatMap(FolderInfo::use),
+            Optional.of(subscribed.remove(name)).filter(isListed -> knowsSubscriptions),
+            weight,
+            Optional.of(opener)));
+  }
+
+  /** Adds a folder whose import fails for this reason. */
+  void addUnreadable(List<String> levels, IOException reason) {
+    add(
+        levels,
+        Optional.empty(),
+        0,
+        () -> {
+          throw reason;
+        });
+  }
+
+  boolean isEmpty() {
+    return folders.isEmpty();
+  }
+
+  /** Also those that the manifest lists in vain, and subscriptions without a folder. */
+  List<Folder> all() {
+    manifest.forEach(
+        (path, folder) ->
+            addUnreadable(
+                Splitter.on('/').splitToList(folder.name()),
+                new IOException("'" + path + "' is missing from the export")));
+    subscribed.forEach(
+        name ->
+            folders.add(
+                new Folder(name, Optional.empty(), Optional.of(true), 0, Optional.empty())));
+    return folders;
+  }
+}

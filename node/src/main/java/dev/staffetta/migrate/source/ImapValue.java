@@ -1,0 +1,81 @@
+package dev.staffetta.migrate.source;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * A value of an IMAP response (RFC 9051 4): an atom, a string or a list. NIL is an atom.
+ *
+ * @param text a character for each byte; empty for a list
+ */
+record ImapValue(String text, boolean isAtom, List<ImapValue> items) {
+  private static final ImapValue NIL = new ImapValue("NIL", true, List.of());
+  private static final int MAX_DEPTH = 20;
+
+  /** Parses a response as a list. Its literals must have been replaced by quoted strings. */
+  static ImapValue parse(String response) {
+    Deque<List<ImapValue>> open = new ArrayDeque<>();
+    open.push(new ArrayList<>());
+    int at = 0;
+    while (at < response.length()) {
+      char c = response.charAt(at++);
+      if (c == '(' && open.size() < MAX_DEPTH) {
+        open.push(new ArrayList<>());
+      } else if (c == ')' && open.size() > 1) {
+        closeList(open);
+      } else if (c == '"') {
+        StringBuilder text = new StringBuilder();
+        for (; at < response.length() && response.charAt(at) != '"'; at++) {
+          at += response.charAt(at) == '\\' && at + 1 < response.length() ? 1 : 0;
+          text.append(response.charAt(at));
+        }
+        at++;
+        open.element().add(new ImapValue(text.toString(), false, List.of()));
+      } else if (c != ' ') {
+        int start = at - 1;
+        while (at < response.length() && " ()".indexOf(response.charAt(at)) < 0) {
+          at++;
+        }
+        open.element().add(new ImapValue(response.substring(start, at), true, List.of()));
+      }
+    }
+    while (open.size() > 1) {
+      closeList(open);
+    }
+    return new ImapValue("", false, open.element());
+  }
+
+  private static void closeList(Deque<List<ImapValue>> open) {
+    List<ImapValue> items = open.pop();
+    open.element().add(new ImapValue("", false, items));
+  }
+
+  static String quote(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+
+  /** An item of a list; NIL if it has none there. */
+  ImapValue get(int index) {
+    return index < items.size() ? items.get(index) : NIL;
+  }
+
+  /** The value of a name in a list of names and values; NIL if it is missing. */
+  ImapValue get(String name) {
+    for (int i = 0; i < items.size(); i += 2) {
+      if (items.get(i).is(name)) {
+        return get(i + 1);
+      }
+    }
+    return NIL;
+  }
+
+  boolean is(String atom) {
+    return isAtom && text.equalsIgnoreCase(atom);
+  }
+
+  boolean contains(String atom) {
+    return items.stream().anyMatch(item -> item.is(atom));
+  }
+}

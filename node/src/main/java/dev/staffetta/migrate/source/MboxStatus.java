@@ -1,0 +1,208 @@
+package dev.staffetta.migrate.source;
+
+import com.google.common.base.Splitter;
+import dev.staffetta.migrate.archive.MboxFields;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What an mbox says about one message in its separator line and status fields: those of UW IMAP,
+ * Dovecot and mutt, of Thunderbird, and of Google Takeout. Filled by one thread.
+ */
+final class MboxStatus {
+  private static final Pattern SEPARATOR =
+      Pattern.compile(
+          "From +(?:\"[^\"]*\")?\\S* +[A-Za-z]{3},? ([A-Za-z]{3}) +(\\d\\d?) +(\\d\\d?):(\\d\\d)(?::(\\d\\d))?"
+              + "(?: +([+-]\\d{4})| +[A-Z]{2,5})* +(\\d{4})(?: +([+-]\\d{4}))?(?: .*)?");
+
+  private static final List<String> MONTHS =
+      List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
+
+  /** Fields that belong to the file, not to the message. */
+  private static final Set<String> DROPPED =
+      Set.of(
+          "status",
+          "x-status",
+          "x-keywords",
+          "x-uid",
+          "x-imap",
+          "x-imapbase",
+          "content-length",
+          "x-mozilla-status",
+          "x-mozilla-status2",
+          "x-mozilla-keys");
+
+  private static final Set<String> READ = Set.of("x-uidl", "x-gmail-labels", "date");
+
+  private static final Map<Integer, String> MOZILLA_FLAGS =
+      Map.of(
+          0x1,
+          "\\Seen",
+          0x2,
+          "\\Answered",
+          0x4,
+          "\\Flagged",
+          0x8,
+          "\\Deleted",
+          0x1000,
+          "$Forwarded");
+
+  private static final Splitter WORDS = Splitter.onPattern("[\\s,]+").omitEmptyStrings();
+  private static final int MAX_VALUE_LENGTH = 256 * 1024;
+
+  private final String separator;
+  private final Map<String, StringBuilder> fields = new HashMap<>();
+  private Optional<StringBuilder> current = Optional.empty();
+  private boolean isCurrentDropped;
+  private boolean isFirstLine = true;
+
+  /** How many fields of our own export are still to come; -1: another program wrote the file. */
+  private long exportedFields = -1;
+
+  MboxStatus(String separator) {
+    this.separator = separator;
+  }
+
+  static boolean isDatedSeparator(String line) {
+    return SEPARATOR.matcher(line).matches();
+  }
+
+  /** Reads a header line, and returns whether it is left out of the message. */
+  boolean take(String line) {
+    boolean isContinued = line.startsWith(" ") || line.startsWith("\t");
+    if (isContinued) {
+      current
+          .filter(value -> value.length() < MAX_VALUE_LENGTH)
+          .ifPresent(value -> value.append(line));
+      return isCurrentDropped;
+    }
+    int colon = line.indexOf(':');
+    String name = line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT);
+    current = Optional.empty();
+    if (isFirstLine && name.equalsIgnoreCase(MboxFields.COUNT)) {
+      exportedFields = SourceText.number(line.substring(colon + 1).strip());
+      isCurrentDropped = true;
+    } else if (exportedFields == 0) {
+      isCurrentDropped = false;
+    } else {
+      isCurrentDropped = exportedFields > 0 || DROPPED.contains(name);
+      exportedFields -= exportedFields > 0 ? 1 : 0;
+      if (DROPPED.contains(name) || READ.contains(name)) {
+        current = Optional.of(new StringBuilder(line.substring(colon + 1)));
+        fields.put(name, current.get());
+      }
+    }
+    isFirstLine = false;
+    return isCurrentDropped;
+  }
+
+  private String field(String name) {
+    return fields.getOrDefault(name, new StringBuilder()).toString().strip();
+  }
+
+  long uid() {
+    return SourceText.uid(field("x-uid"));
+  }
+
+  long uidValidity() {
+    return imapBase(0);
+  }
+
+  long lastUid() {
+    return imapBase(1);
+  }
+
+  private long imapBase(int index) {
+    return WORDS
+        .splitToStream(field(isFolderData() ? "x-imap" : "x-imapbase"))
+        .skip(index)
+        .findFirst()
+        .map(SourceText::uid)
+        .orElse(0L);
+  }
+
+  /** Whether it is the pseudo message that holds the UIDVALIDITY of a file. */
+  boolean isFolderData() {
+    return fields.containsKey("x-imap");
+  }
+
+  long contentLength() {
+    return SourceText.number(field("content-length"));
+  }
+
+  Optional<String> uidl() {
+    return Optional.of(field("x-uidl")).filter(uidl -> !uidl.isEmpty());
+  }
+
+  Set<String> flags() {
+    Set<String> flags =
+        new HashSet<>(
+            WORDS.splitToList(
+                SourceText.text(field("x-keywords") + " " + field("x-mozilla-keys"))));
+    List<String> labels = Splitter.on(',').trimResults().splitToList(field("x-gmail-labels"));
+    if (field("status").contains("R")
+        || (fields.containsKey("x-gmail-labels") && !labels.contains("Unread"))) {
+      flags.add("\\Seen");
+    }
+    if (labels.contains("Starred")) {
+      flags.add("\\Flagged");
+    }
+    field("x-status")
+        .chars()
+        .mapToObj(letter -> MboxFields.X_STATUS.get((char) letter))
+        .filter(Objects::nonNull)
+        .forEach(flags::add);
+    if (field("x-mozilla-status").matches("\\p{XDigit}{4}")) {
+      int bits = Integer.parseInt(field("x-mozilla-status"), 16);
+      MOZILLA_FLAGS.keySet().stream()
+          .filter(bit -> (bits & bit) != 0)
+          .map(MOZILLA_FLAGS::get)
+          .forEach(flags::add);
+    }
+    return flags;
+  }
+
+  /** The separator's date, in UTC unless it names an offset; else that of the Date field. */
+  Optional<Instant> date() {
+    Matcher date = SEPARATOR.matcher(separator);
+    try {
+      if (!date.matches()) {
+        return Optional.of(
+            OffsetDateTime.parse(
+                    field("date").replaceFirst(" *\\(.*", ""), DateTimeFormatter.RFC_1123_DATE_TIME)
+                .toInstant());
+      }
+      String offset =
+          Stream.of(date.group(6), date.group(8), "Z")
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElseThrow();
+      return Optional.of(
+          LocalDateTime.of(
+                  Integer.parseInt(date.group(7)),
+                  MONTHS.indexOf(date.group(1).toLowerCase(Locale.ROOT)) + 1,
+                  Integer.parseInt(date.group(2)),
+                  Integer.parseInt(date.group(3)),
+                  Integer.parseInt(date.group(4)),
+                  date.group(5) == null ? 0 : Integer.parseInt(date.group(5)))
+              .toInstant(ZoneOffset.of(offset)));
+    } catch (DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+}

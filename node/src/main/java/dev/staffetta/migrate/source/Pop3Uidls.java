@@ -1,0 +1,99 @@
+package dev.staffetta.migrate.source;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Asks a POP3 server for its unique-ids and headers (RFC 1939 7). Changes nothing there. */
+final class Pop3Uidls {
+  private static final int PIPELINE_DEPTH = 50;
+
+  private final RemoteServer server;
+  private final RemoteConnection connection;
+
+  private Pop3Uidls(RemoteServer server, RemoteConnection connection) {
+    this.server = server;
+    this.connection = connection;
+  }
+
+  /** The unique-ids by {@link HeaderCapture#hash}, in the server's order. */
+  static Map<Long, Deque<String>> byHeader(RemoteServer server, RemoteLogin login)
+      throws IOException {
+    try (RemoteConnection connection = RemoteConnection.open(server)) {
+      Pop3Uidls session = new Pop3Uidls(server, connection);
+      session.logIn(login);
+      return session.read();
+    }
+  }
+
+  private void logIn(RemoteLogin login) throws IOException {
+    if (!connection.readGreeting().startsWith("+OK")) {
+      throw new IOException(server + " is not a POP3 server");
+    }
+    if (server.tls() == RemoteServer.Tls.STARTTLS) {
+      call("STLS", "STLS");
+      connection.startTls();
+    }
+    String what = "the POP3 login of " + login;
+    if (login.isPlainText()) {
+      call("USER " + login.user(), what);
+      call("PASS " + login.password(), what);
+    } else {
+      call("AUTH PLAIN", what);
+      call(login.plain(), what);
+    }
+  }
+
+  private Map<Long, Deque<String>> read() throws IOException {
+    List<String> capabilities = new ArrayList<>();
+    connection.send("CAPA");
+    if (connection.readLine().startsWith("+")) {
+      readLines(capabilities::add);
+    }
+    call("UIDL", "UIDL");
+    List<List<String>> listing = new ArrayList<>();
+    readLines(line -> listing.add(Splitter.on(' ').limit(2).trimResults().splitToList(line)));
+    listing.removeIf(entry -> entry.size() != 2);
+    Map<Long, Deque<String>> uidls = new HashMap<>();
+    for (List<List<String>> some :
+        Lists.partition(listing, capabilities.contains("PIPELINING") ? PIPELINE_DEPTH : 1)) {
+      connection.send(
+          some.stream()
+              .map(entry -> "TOP " + SourceText.number(entry.get(0)) + " 0")
+              .collect(Collectors.joining("\r\n")));
+      for (List<String> entry : some) {
+        if (connection.readLine().startsWith("+")) {
+          HeaderCapture header = new HeaderCapture();
+          readLines(line -> header.write((line + "\n").getBytes(ISO_8859_1), 0, line.length() + 1));
+          uidls.computeIfAbsent(header.hash(), hash -> new ArrayDeque<>(1)).add(entry.get(1));
+        }
+      }
+    }
+    call("QUIT", "QUIT");
+    return uidls;
+  }
+
+  private void call(String command, String what) throws IOException {
+    connection.send(command);
+    String reply = connection.readLine();
+    if (!reply.startsWith("+")) {
+      throw new IOException(server + " refused " + what + ": " + reply);
+    }
+  }
+
+  private void readLines(Consumer<String> action) throws IOException {
+    for (String line = connection.readLine(); !line.equals("."); line = connection.readLine()) {
+      action.accept(line.startsWith(".") ? line.substring(1) : line);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.staffetta.migrate.source;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.base.Throwables;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/** A connection to the old server, for a protocol of lines. Not thread-safe. */
+final class RemoteConnection implements Closeable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
+  /** A server may build its index of a large folder before it answers. */
+  private static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
+
+  private final RemoteServer server;
+  private Socket socket;
+  private LineInput input;
+  private OutputStream output;
+
+  private RemoteConnection(RemoteServer server, Socket socket) throws IOException {
+    this.server = server;
+    this.socket = socket;
+    this.input = new LineInput(socket.getInputStream(), 0);
+    this.output = new BufferedOutputStream(socket.getOutputStream());
+  }
+
+  static RemoteConnection open(RemoteServer server) throws IOException {
+    Socket socket = new Socket();
+    try {
+      socket.connect(
+          new InetSocketAddress(server.host(), server.port()), (int) CONNECT_TIMEOUT.toMillis());
+      socket.setSoTimeout((int) CONNECT_TIMEOUT.toMillis());
+      socket.setTcpNoDelay(true);
+    } catch (IOException e) {
+      socket.close();
+      String reason = e instanceof UnknownHostException ? "unknown host" : SourceText.reason(e);
+      throw new IOException("cannot connect to " + server + ": " + reason, e);
+    }
+    RemoteConnection connection = new RemoteConnection(server, socket);
+    if (server.tls() == RemoteServer.Tls.IMPLICIT) {
+      connection.startTls();
+    }
+    return connection;
+  }
+
+  String readGreeting() throws IOException {
+    try {
+      String greeting = readLine();
+      socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
+      return greeting;
+    } catch (IOException e) {
+      throw new IOException(server + " sent no greeting; check the port and --tls", e);
+    }
+  }
+
+  /** What was received before the handshake is dropped (RFC 9051 6.2.1). */
+  void startTls() throws IOException {
+    SSLSocket secured =
+        (SSLSocket)
+            server
+                .trust()
+                .getSocketFactory()
+                .createSocket(socket, server.host(), server.port(), true);
+    SSLParameters parameters = secured.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    secured.setSSLParameters(parameters);
+    try {
+      secured.startHandshake();
+    } catch (IOException e) {
+      secured.close();
+      String reason = Throwables.getRootCause(e).getMessage();
+      throw new IOException(
+          e.getCause() instanceof GeneralSecurityException
+              ? "the certificate of "
+                  + server
+                  + " cannot be verified ("
+                  + reason
+                  + "); use the name in the certificate, or trust it with --ca-file"
+              : "TLS with " + server + " failed (" + reason + "); check the port and --tls",
+          e);
+    }
+    socket = secured;
+    input = new LineInput(secured.getInputStream(), 0);
+    output = new BufferedOutputStream(secured.getOutputStream());
+  }
+
+  /** Sends a line, a byte for each character. */
+  void send(String line) throws IOException {
+    output.write((line + "\r\n").getBytes(ISO_8859_1));
+    output.flush();
+  }
+
+  /** Reads a line of up to 1 MiB, a character for each byte. */
+  String readLine() throws IOException {
+    StringBuilder line = new StringBuilder();
+    do {
+      if (!input.advance()) {
+        throw new EOFException(server + " closed the connection");
+      }
+      if (line.append(input.text()).length() > 1024 * 1024) {
+        throw new IOException(server + " sent a line of more than 1 MiB");
+      }
+    } while (!input.endsLine());
+    return line.toString();
+  }
+
+  void copy(long count, OutputStream out) throws IOException {
+    input.copy(count, out);
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

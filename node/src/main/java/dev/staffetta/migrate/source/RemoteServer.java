@@ -1,0 +1,63 @@
+package dev.staffetta.migrate.source;
+
+import com.google.common.net.HostAndPort;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.Locale;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** The IMAP or POP3 port of the old server. With TLS, its certificate and name are verified. */
+public record RemoteServer(String host, int port, Tls tls, SSLContext trust) {
+  /** How the connection is encrypted. */
+  public enum Tls {
+    IMPLICIT,
+    STARTTLS,
+    NONE;
+
+    /** As the command line spells it. */
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Trusts the certificates of a PEM file, or without one the CAs of the JDK. */
+  public static SSLContext trust(Optional<Path> caFile) throws IOException {
+    try {
+      if (caFile.isEmpty()) {
+        return SSLContext.getDefault();
+      }
+      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
+      anchors.load(null, null);
+      try (InputStream in = Files.newInputStream(caFile.get())) {
+        for (Certificate certificate :
+            CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+          anchors.setCertificateEntry("ca" + anchors.size(), certificate);
+        }
+      }
+      if (anchors.size() == 0) {
+        throw new IOException("it holds no certificate");
+      }
+      TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
+      managers.init(anchors);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, managers.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("it is not a PEM file of certificates", e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return HostAndPort.fromParts(host, port).toString();
+  }
+}

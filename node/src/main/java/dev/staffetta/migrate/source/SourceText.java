@@ -1,0 +1,61 @@
+package dev.staffetta.migrate.source;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.staffetta.imap.grammar.ModifiedUtf7;
+import dev.staffetta.migrate.FolderInfo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+
+/**
+ * Decodes names and numbers as other servers write them. Text in ISO 8859-1 stands for raw bytes.
+ */
+public final class SourceText {
+  private SourceText() {}
+
+  /** A folder name in modified UTF-7 (RFC 3501 5.1.3), else UTF-8, else ISO 8859-1. */
+  static String folderName(String raw) {
+    return ModifiedUtf7.decodeTyped(raw.getBytes(ISO_8859_1)).orElseGet(() -> text(raw));
+  }
+
+  /** Raw bytes as UTF-8, if they are that. */
+  static String text(String raw) {
+    try {
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(raw.getBytes(ISO_8859_1))).toString();
+    } catch (CharacterCodingException e) {
+      return raw;
+    }
+  }
+
+  /** A decimal number; 0 if it is not one. */
+  static long number(String text) {
+    return text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')
+        ? 0
+        : Long.parseLong(text);
+  }
+
+  /** A UID or UIDVALIDITY; 0 if it is not one. */
+  static long uid(String text) {
+    long number = number(text);
+    return number < FolderInfo.MAX_UID ? number : 0;
+  }
+
+  /** Why a file or a connection failed, in a few words. */
+  public static String reason(IOException failure) {
+    if (failure instanceof NoSuchFileException) {
+      return "no such file or directory";
+    }
+    if (failure instanceof AccessDeniedException) {
+      return "permission denied";
+    }
+    if (failure instanceof FileSystemException file && file.getReason() != null) {
+      return file.getReason();
+    }
+    return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+  }
+}

@@ -1,0 +1,78 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.migrate.ExportStream;
+import dev.staffetta.migrate.Frame;
+import dev.staffetta.migrate.archive.ZipExport;
+import dev.staffetta.model.AccountId;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** {@code /jmap/export/ACCOUNT}: all of the account's own mail, as a ZIP file of mbox files. */
+final class MailExportRoute extends JmapRoute {
+  private final AccountConcurrencyLimiter running =
+      new AccountConcurrencyLimiter("maxConcurrentExports", 2);
+  private final ExportStream exports;
+
+  MailExportRoute(WebContext context) {
+    super(context);
+    JmapPorts ports = context.ports();
+    this.exports =
+        new ExportStream(
+            ports.folders(),
+            ports.mailboxes(),
+            ports.contents(),
+            context.importedUidls(),
+            ports.directory());
+  }
+
+  @Override
+  public Route route() {
+    return pathPrefix(
+        "jmap", () -> pathPrefix("export", () -> path(account -> get(() -> export(account)))));
+  }
+
+  private Route export(String accountId) {
+    return authenticated(
+        login ->
+            inAccount(
+                accountId,
+                login,
+                () ->
+                    respondOrProblem(
+                        () ->
+                            exports
+                                .of(login.account())
+                                .thenApply(frames -> response(login.account(), frames)))));
+  }
+
+  /** It counts as running only once it is read: the body of a HEAD request never is. */
+  private HttpResponse response(AccountId account, Source<Frame, NotUsed> frames) {
+    Source<ByteString, ?> zip =
+        Source.lazyCompletionStageSource(
+            () ->
+                running.run(
+                    account,
+                    (Runnable ended) ->
+                        CompletableFuture.completedStage(
+                            ZipExport.of(frames)
+                                .watchTermination(
+                                    (unused, end) ->
+                                        end.whenComplete((done, failure) -> ended.run())))));
+    return HttpResponse.create()
+        .withEntity(HttpEntities.createChunked(MediaTypes.APPLICATION_ZIP.toContentType(), zip))
+        .addHeader(
+            RawHeader.create(
+                "Content-Disposition", JmapDownloadRoute.disposition(account.address() + ".zip")))
+        .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
+        .addHeader(RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"))
+        .addHeader(RawHeader.create("Cache-Control", "no-store"));
+  }
+}
