@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
@@ -47,6 +48,9 @@ public final class ShardedMailboxes implements Mailboxes {
   /** Names the entities. */
   public static final EntityTypeKey<MailboxCommand> TYPE =
       EntityTypeKey.create(MailboxCommand.class, "Mailbox");
+
+  /** The highest that there can be (RFC 9051 2.3.1.1). */
+  private static final long ANY_UID_VALIDITY = 0xFFFF_FFFFL;
 
   private final ActorSystem<?> system;
   private final EntitySharding shards;
@@ -277,6 +281,17 @@ public final class ShardedMailboxes implements Mailboxes {
                   new Expunged(expunged.modseq(), UidSets.union(all)))
               : expunge(id, rest.get(), retention, all);
         });
+  }
+
+  /**
+   * Completes when nothing is left of a mailbox that its account no longer has. Not for INBOX,
+   * whose number is used again.
+   */
+  public CompletionStage<Void> completeDeletion(MailboxId id) {
+    return shards
+        .<MailboxCommand, Done>ask(
+            entity(id), replyTo -> new MailboxCommand.Delete(ANY_UID_VALIDITY, replyTo))
+        .thenAccept(done -> {});
   }
 
   /** As much of it as fits one message. */

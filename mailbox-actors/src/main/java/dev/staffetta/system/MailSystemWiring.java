@@ -51,7 +51,6 @@ import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.MailboxImports;
-import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Spool;
@@ -108,7 +107,7 @@ final class MailSystemWiring implements AutoCloseable {
 
   final AuthenticationServices logins;
   final Folders folders;
-  final Mailboxes mailboxes;
+  final ShardedMailboxes mailboxes;
   final MailboxImports imports;
   final EmailIndex mails;
   final ContentStore contents;

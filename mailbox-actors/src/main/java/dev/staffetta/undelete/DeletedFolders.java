@@ -1,5 +1,6 @@
 package dev.staffetta.undelete;
 
+import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
@@ -29,11 +30,14 @@ final class DeletedFolders {
   private final RecordStore records;
   private final RetentionPolicy policy;
   private final Folders folders;
+  private final ShardedMailboxes mailboxes;
 
-  DeletedFolders(RecordStore records, RetentionPolicy policy, Folders folders) {
+  DeletedFolders(
+      RecordStore records, RetentionPolicy policy, Folders folders, ShardedMailboxes mailboxes) {
     this.records = records;
     this.policy = policy;
     this.folders = folders;
+    this.mailboxes = mailboxes;
   }
 
   static DeletedFolder parse(byte[] value) {
@@ -81,6 +85,16 @@ final class DeletedFolders {
                 found
                     .map(DeletedFolders::retention)
                     .filter(retention -> !retention.hasExpired(policy.now())));
+  }
+
+  /** Completes when all messages of a deleted folder have their records, which may take a while. */
+  CompletionStage<?> awaitRecords(AccountId account, DeletedFolder folder) {
+    return RecordStore.unless(Refusal.Code.NONEXISTENT, folders.tree(account))
+        .thenCompose(
+            tree ->
+                tree.filter(now -> !names(now).containsKey(folder.getMailbox())).isPresent()
+                    ? mailboxes.completeDeletion(new MailboxId(account, folder.getMailbox()))
+                    : RecordStore.done());
   }
 
   /** Creates a folder again, unless there is one of its name; then its messages join that one. */
@@ -133,7 +147,11 @@ final class DeletedFolders {
         page -> {
           WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
           page.forEach(pair -> batch.delete(pair.key()));
-          return records.write(account.key(), batch);
+          return records
+              .write(account.key(), batch)
+              .thenCompose(
+                  erased ->
+                      RecordStore.each(page, pair -> awaitRecords(account, parse(pair.value()))));
         });
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 
 /** Reads and writes keys at the leader of a name's partition, from any node. Thread-safe. */
@@ -46,7 +47,8 @@ final class RecordStore {
               } else {
                 done.complete(null);
               }
-            });
+            },
+            ForkJoinPool.commonPool());
   }
 
   /** Runs a step for each item, one after the other. */

@@ -52,7 +52,8 @@ final class RestoreRun {
             page.folders(),
             folder ->
                 folders
-                    .restore(account, folder)
+                    .awaitRecords(account, folder)
+                    .thenCompose(done -> folders.restore(account, folder))
                     .thenRun(() -> restoredFolders.add(folder.getName())))
         .thenCompose(done -> withinQuota(page.messages()))
         .thenCompose(

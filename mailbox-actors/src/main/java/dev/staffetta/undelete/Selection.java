@@ -20,10 +20,10 @@ public record Selection(
     Optional<Instant> since,
     List<String> ids,
     boolean includesReplacedDrafts) {
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{40}");
+
   public static final Selection ALL =
       new Selection(Optional.empty(), Optional.empty(), List.of(), false);
-
-  private static final Pattern ID = Pattern.compile("[0-9a-f]{40}");
 
   public Selection {
     folder = folder.map(name -> FolderTree.toNfc(FolderTree.canonical(name)));

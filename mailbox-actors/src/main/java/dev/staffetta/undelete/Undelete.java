@@ -4,13 +4,13 @@ import dev.staffetta.account.AccountRetention;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.rules.FilterSettingsStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.deleted.DueTask;
@@ -42,7 +42,7 @@ public final class Undelete {
       ShardedDirectory directory,
       DomainSettingsStore domains,
       Folders folders,
-      Mailboxes mailboxes,
+      ShardedMailboxes mailboxes,
       ContentStore contents,
       FilterSettingsStore filters,
       AccountRetention entities) {}
@@ -59,7 +59,7 @@ public final class Undelete {
     RecordStore records = new RecordStore(with.store());
     ShardedDirectory directory = with.directory();
     this.policy = new RetentionPolicy(settings, directory, with.domains(), isUpgraded, clock);
-    this.folders = new DeletedFolders(records, policy, with.folders());
+    this.folders = new DeletedFolders(records, policy, with.folders(), with.mailboxes());
     this.restorer = new MessageRestorer(records, with.mailboxes(), clock);
     DeletedMailReader reader = new DeletedMailReader(records, policy, with.folders());
     Duration grace = StoreExtension.of(system).settings().contents().grace();

@@ -46,7 +46,7 @@ final class AccountPurgeCommand implements Callable<Integer> {
       response = client.undelete().purge(address);
       accounts += response.accounts();
       messages += response.messages();
-      if (response.hasMore() && !isJson) {
+      if (response.hasMore() && response.messages() > 0 && !isJson) {
         spec.commandLine().getErr().println(QuantityFormat.count(messages, "message") + " so far");
       }
     } while (response.hasMore());
