@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A month's log of the messages that disappeared from the user's view or reappeared, stored beside
@@ -69,33 +70,49 @@ public final class VisibilityChangeLog {
   public record ExpiredEntry(byte[] key, ContentId content, String account) {}
 
   /**
-   * Some of those that are older than {@code before}, of any mailbox. Those of a mailbox are in the
-   * order of time, so no more is read of each than is old.
+   * What a part of the log has that is old.
+   *
+   * @param mailboxesLeft of those that might have been visited
+   * @param rest the keys that were not looked at; empty: the end was reached
    */
-  public static List<ExpiredEntry> before(ReplicaReader reader, Instant before, int most) {
+  public record Expired(List<ExpiredEntry> entries, int mailboxesLeft, Optional<KeyRange> rest) {}
+
+  /**
+   * Up to {@code most} entries of a range that are older than {@code before}. Those of a mailbox
+   * are in the order of time, so it is left at its first recent one.
+   *
+   * @param maxMailboxes how many mailboxes with recent entries are visited
+   */
+  public static Expired before(
+      ReplicaReader reader, KeyRange range, Instant before, int most, int maxMailboxes) {
     List<ExpiredEntry> old = new ArrayList<>();
-    KeyRange left = StoreKeys.visibilityChanges();
-    boolean isMore = true;
-    while (isMore && old.size() < most) {
-      isMore = false;
-      try (KeyValueScan scan = reader.scan(left)) {
-        while (scan.hasNext() && old.size() < most) {
+    KeyRange rest = range;
+    int mailboxesLeft = maxMailboxes;
+    while (mailboxesLeft > 0 && old.size() < most) {
+      try (KeyValueScan scan = reader.scan(rest)) {
+        boolean isOld = true;
+        while (isOld && old.size() < most) {
+          if (!scan.hasNext()) {
+            return new Expired(old, mailboxesLeft, Optional.empty());
+          }
           KeyValueScan.Pair pair = scan.next();
           String mailbox = StoreKeys.visibilityChangePersistenceId(pair.key());
           ByteBuffer value = ByteBuffer.wrap(pair.value());
           ContentId content = new ContentId(value.getLong(), value.getLong());
           value.get();
-          if (Integer.toUnsignedLong(value.getInt()) >= before.getEpochSecond()) {
-            left =
+          isOld = Integer.toUnsignedLong(value.getInt()) < before.getEpochSecond();
+          if (isOld) {
+            old.add(new ExpiredEntry(pair.key(), content, EntityPartitioner.nameOf(mailbox)));
+            rest = rest.after(pair.key());
+          } else {
+            mailboxesLeft--;
+            rest =
                 new KeyRange(
-                    StoreKeys.visibilityChangesAfter(mailbox, Long.MAX_VALUE - 1).to(), left.to());
-            isMore = true;
-            break;
+                    StoreKeys.visibilityChangesAfter(mailbox, Long.MAX_VALUE - 1).to(), rest.to());
           }
-          old.add(new ExpiredEntry(pair.key(), content, EntityPartitioner.nameOf(mailbox)));
         }
       }
     }
-    return old;
+    return new Expired(old, mailboxesLeft, Optional.of(rest));
   }
 }

@@ -10,6 +10,7 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.Cancellable;
@@ -29,6 +30,14 @@ final class VisibilityChangeSweeper {
 
   private static final Duration INTERVAL = Duration.ofHours(1);
   private static final int BATCH_SIZE = 1000;
+
+  /**
+   * Bounds what a sweep reads in vain. An entry may be deleted some days late, which does no harm.
+   */
+  private static final int MAILBOXES_PER_SWEEP = 1000;
+
+  /** In each partition: the key at which the next sweep begins; no value: at the first. */
+  private static final byte[] CURSOR = {0x72};
 
   private final Store store;
   private final Clock clock;
@@ -64,27 +73,54 @@ final class VisibilityChangeSweeper {
     }
   }
 
-  /** Sweeps all that is old. */
+  /** Goes on where the last sweep stopped, until the end of the log or its share of mailboxes. */
   CompletionStage<Void> sweep(int partition) {
-    return store
-        .read(partition, this::next)
-        .thenCompose(
-            batch ->
-                batch.changes() == 0
-                    ? CompletableFuture.completedStage(null)
-                    : store.write(partition, batch.build()).thenCompose(done -> sweep(partition)));
+    return sweep(partition, MAILBOXES_PER_SWEEP);
   }
 
-  private WriteBatch.Builder next(ReplicaReader reader) {
+  CompletionStage<Void> sweep(int partition, int maxMailboxes) {
+    return store
+        .read(partition, reader -> next(reader, maxMailboxes))
+        .thenCompose(
+            step ->
+                step.batch().changes() == 0
+                    ? CompletableFuture.completedStage(null)
+                    : store
+                        .write(partition, step.batch().build())
+                        .thenCompose(
+                            done ->
+                                step.mailboxesLeft() == 0
+                                    ? CompletableFuture.completedStage(null)
+                                    : sweep(partition, step.mailboxesLeft())));
+  }
+
+  /**
+   * @param mailboxesLeft 0: this sweep ends with the batch
+   */
+  private record Step(WriteBatch.Builder batch, int mailboxesLeft) {}
+
+  private Step next(ReplicaReader reader, int maxMailboxes) {
+    KeyRange all = StoreKeys.visibilityChanges();
+
+    Optional<byte[]> cursor = reader.get(CURSOR);
+    VisibilityChangeLog.Expired expired =
+        VisibilityChangeLog.before(
+            reader,
+            new KeyRange(cursor.orElse(all.from()), all.to()),
+            clock.instant().minus(RETENTION),
+            BATCH_SIZE,
+            maxMailboxes);
     WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-    for (ExpiredEntry old :
-        VisibilityChangeLog.before(reader, clock.instant().minus(RETENTION), BATCH_SIZE)) {
+    for (ExpiredEntry old : expired.entries()) {
       batch.delete(old.key());
       if (!isReferred(reader, old)) {
         batch.delete(StoreKeys.thread(old.account(), old.content()));
       }
     }
-    return batch;
+    if (expired.rest().isPresent()) {
+      return new Step(batch.put(CURSOR, expired.rest().get().from()), expired.mailboxesLeft());
+    }
+    return new Step(cursor.isPresent() ? batch.delete(CURSOR) : batch, 0);
   }
 
   private static boolean isReferred(ReplicaReader reader, ExpiredEntry old) {
