@@ -6,10 +6,10 @@ import dev.staffetta.domain.DirectoryKeys.Entry;
 import dev.staffetta.domain.DirectoryKeys.Kind;
 import dev.staffetta.journal.KeyChangingEvent.KeyChange;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
+import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.ports.DirectoryListing.Query;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
-import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
@@ -158,9 +158,13 @@ final class DirectoryKeysMigration {
     WriteBatch.Builder progress = WriteBatch.builder().markFreesSpace();
     last.ifPresentOrElse(
         value -> progress.requireEquals(PROGRESS, value), () -> progress.requireAbsent(PROGRESS));
+    // Removed domains too: they may have left keys behind.
     List<String> domains =
-        domainsAfter(
-            replica, last.map(name -> new String(name, StandardCharsets.UTF_8)).orElse(""));
+        StoreJournal.idsAfter(
+            replica,
+            DomainStateReader.persistenceId(""),
+            last.map(name -> new String(name, StandardCharsets.UTF_8)).orElse(""),
+            DOMAINS_PER_STEP);
     if (domains.isEmpty()) {
       correctCounters(replica, progress);
       return Optional.of(new Step(List.of(), progress.put(PROGRESS, COMPLETE).build()));
@@ -170,23 +174,6 @@ final class DirectoryKeysMigration {
         new Step(
             domains.stream().flatMap(domain -> corrections(replica, domain)).toList(),
             progress.build()));
-  }
-
-  /** Removed domains too: they may have left keys behind. */
-  private static List<String> domainsAfter(ReplicaReader replica, String last) {
-    byte[] none = StoreKeys.highest(DomainStateReader.persistenceId(""));
-    int nameStart = none.length - 1;
-    KeyRange range =
-        KeyRange.beginningWith(Arrays.copyOf(none, nameStart))
-            .after(StoreKeys.highest(DomainStateReader.persistenceId(last)));
-    List<String> domains = new ArrayList<>();
-    try (KeyValueScan scan = replica.scan(range)) {
-      while (domains.size() < DOMAINS_PER_STEP && scan.hasNext()) {
-        byte[] key = scan.next().key();
-        domains.add(new String(key, nameStart, key.length - none.length, StandardCharsets.UTF_8));
-      }
-    }
-    return domains;
   }
 
   private Stream<WriteBatch> corrections(ReplicaReader replica, String domain) {

@@ -7,8 +7,10 @@ import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -132,6 +134,28 @@ public final class StoreJournal extends AsyncWriteJournal {
         .get(StoreKeys.highest(persistenceId))
         .map(value -> ByteBuffer.wrap(value).getLong())
         .orElse(0L);
+  }
+
+  /**
+   * The entities that have or had events and whose persistence ids begin with a prefix, ascending.
+   *
+   * @param after like the results, what follows the prefix; empty: from the start
+   */
+  public static List<String> idsAfter(
+      ReplicaReader reader, String prefix, String after, int limit) {
+    byte[] none = StoreKeys.highest(prefix);
+    int start = none.length - 1;
+    List<String> ids = new ArrayList<>();
+    try (KeyValueScan scan =
+        reader.scan(
+            KeyRange.beginningWith(Arrays.copyOf(none, start))
+                .after(StoreKeys.highest(prefix + after)))) {
+      while (ids.size() < limit && scan.hasNext()) {
+        byte[] key = scan.next().key();
+        ids.add(new String(key, start, key.length - none.length, StandardCharsets.UTF_8));
+      }
+    }
+    return ids;
   }
 
   /** Deletes events; the highest sequence number stays. */

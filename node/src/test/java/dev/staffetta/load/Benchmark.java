@@ -154,6 +154,21 @@ public final class Benchmark implements Callable<Integer> {
           "instead of the rest: what a follower fetches after a pause, a long absence and the loss of its disk")
   private boolean catchesUp;
 
+  @Option(
+      names = "--domains",
+      paramLabel = "N",
+      split = ",",
+      description =
+          "instead of the rest: grow three nodes to each of these numbers of domains, and compare cold accounts with busy ones")
+  private List<Integer> domains = List.of();
+
+  @Option(
+      names = "--idle-seconds",
+      defaultValue = "60",
+      description =
+          "of --domains: how long the idle cluster is watched (default ${DEFAULT-VALUE}; 0: skip that and the trained spam filters)")
+  private int idleSeconds;
+
   @Option(names = "--beside-postfix", description = "with --relay: the same through Postfix")
   private boolean besidePostfix;
 
@@ -215,6 +230,19 @@ public final class Benchmark implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (!domains.isEmpty()) {
+      if (domains.get(0) < 100 || !domains.equals(domains.stream().distinct().sorted().toList())) {
+        throw new ParameterException(
+            command.commandLine(), "--domains takes ascending numbers from 100");
+      }
+      new DomainScaleBenchmark(
+              data().toAbsolutePath(),
+              Duration.ofSeconds(idleSeconds),
+              javaOptions,
+              Benchmark::print)
+          .run(domains);
+      return 0;
+    }
     if (besidePostfixDovecot) {
       compare();
       return 0;

@@ -92,10 +92,15 @@ public final class ServerProcess implements AutoCloseable {
 
   /** What its heap holds after a collection; the last line of the histogram is the sum. */
   public long liveHeapBytes() throws IOException {
+    return liveHeapBytes(pid());
+  }
+
+  /** The same of any JVM. */
+  public static long liveHeapBytes(long pid) throws IOException {
     Process jcmd =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(pid()),
+                Long.toString(pid),
                 "GC.class_histogram")
             .redirectErrorStream(true)
             .start();

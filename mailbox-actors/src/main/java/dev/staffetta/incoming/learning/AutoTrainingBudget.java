@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  */
 final class AutoTrainingBudget {
   static final int LOADS_PER_SECOND = 2;
-  static final int BURST = 50;
+  static final int BURST = 10;
 
   private static final long NANOS_PER_LOAD = Duration.ofSeconds(1).toNanos() / LOADS_PER_SECOND;
 
