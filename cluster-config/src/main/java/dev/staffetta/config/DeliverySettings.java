@@ -29,7 +29,8 @@ public record DeliverySettings(
     String forwardingKey,
     int maxReturnedBytes,
     Spool spool,
-    Sieve sieve) {
+    Sieve sieve,
+    Trace trace) {
 
   private static final int MIN_KEY_LENGTH = 16;
 
@@ -88,6 +89,33 @@ public record DeliverySettings(
     }
   }
 
+  /**
+   * Section {@code trace}: what each node keeps for {@code staffetta trace}.
+   *
+   * @param days 0: nothing is kept
+   */
+  public record Trace(int days, long maxDeliveryBytes, long maxRefusalBytes) {
+    private static final long MIN_BYTES = 64 * 1024;
+    private static final int MAX_DAYS = 3650;
+
+    public Trace {
+      if (days < 0 || days > MAX_DAYS) {
+        throw new IllegalArgumentException("must be from 0 to " + MAX_DAYS + ", not " + days);
+      }
+      if (Math.min(maxDeliveryBytes, maxRefusalBytes) < MIN_BYTES) {
+        throw new IllegalArgumentException(
+            "must be at least 64 KiB, not " + Math.min(maxDeliveryBytes, maxRefusalBytes));
+      }
+    }
+
+    private static Trace from(Config section) {
+      return new Trace(
+          section.getInt("days"),
+          section.getBytes("max-deliveries-size"),
+          section.getBytes("max-refusals-size"));
+    }
+  }
+
   /** Reads the section. */
   public static DeliverySettings from(Config section) {
     Config spool = section.getConfig("spool");
@@ -101,6 +129,7 @@ public record DeliverySettings(
         section.getString("forwarding-key"),
         Math.toIntExact(section.getBytes("max-returned-size")),
         new Spool(Math.toIntExact(spool.getBytes("memory-bytes")), spool.getBytes("budget-bytes")),
-        Sieve.from(section.getConfig("sieve")));
+        Sieve.from(section.getConfig("sieve")),
+        Trace.from(section.getConfig("trace")));
   }
 }

@@ -21,6 +21,7 @@ public record NodeSettings(
     Path dataDirectory,
     Optional<String> hostName,
     Duration shutdownDeadline,
+    LogFormat logFormat,
     String zone,
     boolean isTiebreaker) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
@@ -32,6 +33,12 @@ public record NodeSettings(
               + "(\\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*+");
 
   private static final Pattern ZONE = Pattern.compile("[a-zA-Z0-9._-]{0,63}");
+
+  /** How log lines are written. */
+  public enum LogFormat {
+    TEXT,
+    JSON
+  }
 
   public NodeSettings {
     requireName(name);
@@ -63,6 +70,7 @@ public record NodeSettings(
         Path.of(section.getString("data-directory")),
         Optional.of(section.getString("host-name")).filter(host -> !host.isEmpty()),
         section.getDuration("shutdown-deadline"),
+        PerDomainSections.choice(section, "log-format", LogFormat.TEXT),
         section.getString("zone"),
         section.getBoolean("tiebreaker"));
   }

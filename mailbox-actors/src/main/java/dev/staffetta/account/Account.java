@@ -262,8 +262,7 @@ public final class Account
   private Effect<AccountChange, AccountState> onCount(AccountState state, CountRecipients command) {
     try {
       AccountDecisions.requireActive(state);
-      List<AccountChange> changes =
-          recipients.count(state.submitted(), command.recipients(), clock.instant());
+      List<AccountChange> changes = recipients.count(state.submitted(), command, clock.instant());
       EntityReply<Done> done = EntityReply.done(Done.getInstance());
       if (changes.isEmpty()) {
         command.replyTo().tell(done);

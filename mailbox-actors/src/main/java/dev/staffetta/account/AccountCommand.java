@@ -354,7 +354,11 @@ public sealed interface AccountCommand extends EntityMessage
    * Counts recipients that the account is to send to; refused with LIMIT when they are too many in
    * an hour or a day.
    */
-  record CountRecipients(int recipients, ActorRef<EntityReply<Done>> replyTo)
+  record CountRecipients(
+      int recipients,
+      Optional<Integer> perHour,
+      Optional<Integer> perDay,
+      ActorRef<EntityReply<Done>> replyTo)
       implements AccountCommand, EntityRequest<Done> {}
 
   /** The first thing that an account does after a rollback of the store. */

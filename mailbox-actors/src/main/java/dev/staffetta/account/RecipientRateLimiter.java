@@ -28,21 +28,23 @@ final class RecipientRateLimiter {
   }
 
   /**
-   * Counts recipients.
+   * Counts recipients, against the command's limits where it has some; a negative number refunds.
    *
    * @param written what the account has written so far
    * @return what is to be written before they are answered; mostly nothing
    * @throws Refusal with LIMIT if they are too many
    */
-  List<AccountChange> count(SentRecipientCounts written, int recipients, Instant now) {
+  List<AccountChange> count(
+      SentRecipientCounts written, AccountCommand.CountRecipients command, Instant now) {
+    int recipients = command.recipients();
     long current = SentRecipientCounts.slot(now);
     SentRecipientCounts all = written.plus(slot, counted);
-    if (all.lastHour(current) + recipients > limits.recipientsPerHour()) {
+    if (all.lastHour(current) + recipients > command.perHour().orElse(limits.recipientsPerHour())) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "you have sent to %d recipients in an hour".formatted(all.lastHour(current)));
     }
-    if (all.lastDay(current) + recipients > limits.recipientsPerDay()) {
+    if (all.lastDay(current) + recipients > command.perDay().orElse(limits.recipientsPerDay())) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "you have sent to %d recipients in a day".formatted(all.lastDay(current)));

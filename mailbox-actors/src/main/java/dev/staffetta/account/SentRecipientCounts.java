@@ -11,8 +11,8 @@ import java.util.List;
  *
  * @param slots of the last day, ascending
  */
-record SentRecipientCounts(List<Slot> slots) {
-  static final SentRecipientCounts NONE = new SentRecipientCounts(List.of());
+public record SentRecipientCounts(List<Slot> slots) {
+  public static final SentRecipientCounts NONE = new SentRecipientCounts(List.of());
 
   private static final Duration SLOT = Duration.ofMinutes(10);
   private static final long SLOTS_PER_HOUR = 6;
@@ -23,14 +23,14 @@ record SentRecipientCounts(List<Slot> slots) {
    *
    * @param number since 1970
    */
-  record Slot(long number, int recipients) {}
+  public record Slot(long number, int recipients) {}
 
-  SentRecipientCounts {
+  public SentRecipientCounts {
     slots = List.copyOf(slots);
   }
 
   /** The number of the slot of a time. */
-  static long slot(Instant time) {
+  public static long slot(Instant time) {
     return time.getEpochSecond() / SLOT.toSeconds();
   }
 
@@ -38,7 +38,7 @@ record SentRecipientCounts(List<Slot> slots) {
    * With more in a slot; what is a day older is forgotten, and what a clock that was ahead has left
    * in the time to come.
    */
-  SentRecipientCounts plus(long slot, int recipients) {
+  public SentRecipientCounts plus(long slot, int recipients) {
     List<Slot> result = new ArrayList<>();
     int there = 0;
     for (Slot old : slots) {
@@ -53,12 +53,12 @@ record SentRecipientCounts(List<Slot> slots) {
   }
 
   /** In the hour that ends with a slot. */
-  int lastHour(long slot) {
+  public int lastHour(long slot) {
     return since(slot - SLOTS_PER_HOUR);
   }
 
   /** In the day that ends with a slot. */
-  int lastDay(long slot) {
+  public int lastDay(long slot) {
     return since(slot - SLOTS_PER_DAY);
   }
 

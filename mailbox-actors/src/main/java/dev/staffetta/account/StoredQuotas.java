@@ -12,10 +12,14 @@ import dev.staffetta.store.keys.StoreKeys;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 
 /**
@@ -68,8 +72,44 @@ public final class StoredQuotas implements Quotas {
 
   @Override
   public CompletionStage<Boolean> hasRoom(AccountId account, long octets) {
+    return quotaIfLimited(account)
+        .thenApply(quota -> quota.map(limited -> limited.hasRoom(octets)).orElse(true));
+  }
+
+  /** The quotas of many accounts, with one request per partition. */
+  public CompletionStage<Map<AccountId, Quota>> quotas(List<AccountId> accounts) {
+    Map<AccountId, Quota> found = new ConcurrentHashMap<>();
+    CompletionStage<Map<AccountId, Quota>> all = CompletableFuture.completedStage(found);
+    for (Map.Entry<Integer, List<AccountId>> group :
+        accounts.stream()
+            .collect(Collectors.groupingBy(id -> EntityPartitioner.ofEntity(store, id.key())))
+            .entrySet()) {
+      List<AccountId> ids = group.getValue();
+      List<byte[]> keys =
+          ids.stream()
+              .flatMap(id -> Stream.of(StoreKeys.used(id.key()), StoreKeys.quota(id.key())))
+              .toList();
+      all =
+          all.thenCombine(
+              store.getAtLeader(group.getKey(), keys),
+              (before, values) -> {
+                for (int i = 0; i < ids.size(); i++) {
+                  found.put(
+                      ids.get(i),
+                      new Quota(
+                          number(values.get(2 * i)).orElse(0L),
+                          number(values.get(2 * i + 1)).orElse(usual)));
+                }
+                return found;
+              });
+    }
+    return all;
+  }
+
+  /** The account's quota; empty if it had no limit a moment ago, which costs no round trip. */
+  public CompletionStage<Optional<Quota>> quotaIfLimited(AccountId account) {
     if (unlimited.getIfPresent(account) != null) {
-      return CompletableFuture.completedStage(true);
+      return CompletableFuture.completedStage(Optional.empty());
     }
     return isUnlimitedInReplica(account)
         .thenCompose(
@@ -82,7 +122,7 @@ public final class StoredQuotas implements Quotas {
               if (!quota.isLimited()) {
                 unlimited.put(account, true);
               }
-              return quota.hasRoom(octets);
+              return Optional.of(quota).filter(Quota::isLimited);
             });
   }
 

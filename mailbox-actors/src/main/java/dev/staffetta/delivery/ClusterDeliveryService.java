@@ -6,17 +6,22 @@ import dev.staffetta.domain.ResolvedRecipients;
 import dev.staffetta.incoming.learning.LazyMessageFeatures;
 import dev.staffetta.incoming.learning.SpamFilterService;
 import dev.staffetta.incoming.reports.DmarcReportReceiver;
+import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailClient;
+import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.DeliveryLog;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.DsnRequest.ReportedRecipient;
 import dev.staffetta.relay.DsnSender;
@@ -56,7 +61,9 @@ public final class ClusterDeliveryService implements DeliveryService {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final RecipientResolver recipients;
-  private final Quotas quotas;
+  private final DomainQuotas quotas;
+  private final DeliveryLog deliveryLog;
+  private final RelayHostSelector relayHosts;
   private final Accounts accounts;
   private final ForwardingGuard guard;
   private final LocalDelivery placement;
@@ -84,7 +91,9 @@ public final class ClusterDeliveryService implements DeliveryService {
   public ClusterDeliveryService(
       RecipientResolver recipients,
       Directory directory,
-      Quotas quotas,
+      DomainQuotas quotas,
+      DomainSettingsStore domainSettings,
+      DeliveryLog deliveryLog,
       Accounts accounts,
       Mailboxes mailboxes,
       Folders folders,
@@ -100,9 +109,12 @@ public final class ClusterDeliveryService implements DeliveryService {
       MeterRegistry meters) {
     this.recipients = recipients;
     this.quotas = quotas;
+    this.deliveryLog = deliveryLog;
+    this.relayHosts = new RelayHostSelector(domainSettings);
     this.accounts = accounts;
     this.guard = new ForwardingGuard(recipients);
-    this.placement = new LocalDelivery(mailboxes, folders, readers, incomingReports, meters);
+    this.placement =
+        new LocalDelivery(mailboxes, quotas, folders, readers, incomingReports, meters);
     this.readers = readers;
     this.distribution = distribution;
     this.materializer = materializer;
@@ -180,10 +192,23 @@ public final class ClusterDeliveryService implements DeliveryService {
                 return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
               }
               // Where others are behind it too, they are to have their mail.
-              return all.remote().isEmpty() && all.accounts().size() == 1
+              if (!all.remote().isEmpty()) {
+                return CompletableFuture.completedStage(RecipientStatus.LOCAL);
+              }
+              return all.accounts().size() == 1
                   ? localIfRoom(all.accounts().keySet().iterator().next())
-                  : CompletableFuture.completedStage(RecipientStatus.LOCAL);
+                  : localIfRoomInDomain(all.accounts().keySet());
             });
+  }
+
+  /** An alias of several accounts must not be a way around their domain's storage limit. */
+  private CompletionStage<RecipientStatus> localIfRoomInDomain(Set<AccountId> accounts) {
+    List<String> domains = accounts.stream().map(AccountId::domain).distinct().limit(2).toList();
+    return domains.size() > 1
+        ? CompletableFuture.completedStage(RecipientStatus.LOCAL)
+        : quotas
+            .hasRoomInDomain(domains.get(0), 1)
+            .thenApply(hasRoom -> hasRoom ? RecipientStatus.LOCAL : RecipientStatus.FULL);
   }
 
   private CompletionStage<RecipientStatus> localIfRoom(AccountId account) {
@@ -193,7 +218,20 @@ public final class ClusterDeliveryService implements DeliveryService {
   }
 
   @Override
+  public DeliveryLog log() {
+    return deliveryLog;
+  }
+
+  @Override
   public CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
+    return deliver(envelope, message, MailClient.NONE);
+  }
+
+  @Override
+  public CompletionStage<Void> deliver(
+      Envelope envelope, SpooledMessage message, MailClient client) {
+    RecipientTrace.MessageTrace trace =
+        new RecipientTrace.MessageTrace(deliveryLog, client, envelope, message);
     Instant now = clock.instant();
     return destinations(envelope, now)
         .thenCompose(
@@ -203,7 +241,9 @@ public final class ClusterDeliveryService implements DeliveryService {
                     Refusal.Code.UNAVAILABLE, "none of the recipients exists any more");
               }
               return bring(
-                  new DeliveryProgress(envelope, message, message, now, Set.of()), all, () -> DONE);
+                  new DeliveryProgress(envelope, message, message, now, Set.of(), trace),
+                  all,
+                  () -> DONE);
             })
         .thenRun(
             () ->
@@ -229,7 +269,8 @@ public final class ClusterDeliveryService implements DeliveryService {
       SpooledMessage message,
       SpooledMessage onward,
       Instant now,
-      Set<AccountId> passed) {}
+      Set<AccountId> passed,
+      RecipientTrace.MessageTrace trace) {}
 
   /**
    * Places a message here and queues it for other servers.
@@ -290,6 +331,17 @@ public final class ClusterDeliveryService implements DeliveryService {
         .deliverAll(places)
         .thenCompose(
             refused -> {
+              for (DeliveryFanOut.FailedDestination one : refused) {
+                one.destination()
+                    .recipients()
+                    .forEach(
+                        recipient ->
+                            mail.trace()
+                                .of(
+                                    all.remote().getOrDefault(recipient, recipient),
+                                    Optional.empty())
+                                .record(DeliveryEvent.Outcome.FAILED, one.refusal().getMessage()));
+              }
               List<ReportedRecipient> failed = SenderNotifier.failed(all, refused, now);
               return news.reportFailures(envelope, all, failed, message, now)
                   .thenCompose(told -> news.reportSuccess(envelope, all, failed, message, now));
@@ -335,13 +387,31 @@ public final class ClusterDeliveryService implements DeliveryService {
           new DeliveryFanOut.Destination(
               copy.outbound().recipients(),
               () ->
-                  queues
-                      .orElseThrow()
-                      .accept(copy.outbound(), copy.message())
+                  relayHosts
+                      .route(copy)
+                      .thenCompose(
+                          outbound -> queues.orElseThrow().accept(outbound, copy.message()))
+                      .thenRun(() -> traceQueued(mail, all, copy))
                       .whenComplete(
                           (accepted, failure) -> logged(copy, mail.message(), failure == null))));
     }
     return places;
+  }
+
+  private static void traceQueued(
+      DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy) {
+    for (MailAddress target : copy.outbound().recipients()) {
+      RecipientTrace trace =
+          mail.trace()
+              .of(
+                  all.remote().getOrDefault(target, target),
+                  Optional.ofNullable(all.forwarders().get(target)));
+      if (copy.forwarder().isPresent()) {
+        trace.record(DeliveryEvent.Outcome.FORWARDED, "to " + target);
+      } else {
+        trace.record(DeliveryEvent.Outcome.QUEUED, "");
+      }
+    }
   }
 
   private Supplier<CompletionStage<Void>> way(
@@ -354,13 +424,20 @@ public final class ClusterDeliveryService implements DeliveryService {
         && !mail.passed().contains(account)) {
       return ruled.newTask(arrival(mail, all, account, recipient, reading))::execute;
     }
+    RecipientTrace trace = mail.trace().of(recipient, Optional.of(account));
     if (mail.envelope().isJunkFor(recipient)) {
-      return () -> placement.deliver(account, mail.message(), true, mail.now());
+      return () ->
+          placement
+              .deliverToJunk(account, mail.message(), Set.of(), mail.now())
+              .thenAccept(folder -> trace.delivered(folder, LocalDelivery.BY_INBOUND_CHECKS));
     }
     Supplier<CompletionStage<Void>> good =
-        () -> placement.deliver(account, mail.message(), false, mail.now());
+        () ->
+            placement
+                .deliverTo(MailboxId.inboxOf(account), mail.message(), Set.of(), mail.now())
+                .thenRun(() -> trace.delivered(LocalDelivery.INBOX, ""));
     return SanitizedEnvelope.isInbound(mail.envelope().options())
-        ? placement.spamFilteredDelivery(account, mail.message(), reading, good, mail.now())
+        ? placement.spamFilteredDelivery(account, mail.message(), reading, good, trace, mail.now())
         : good;
   }
 
@@ -380,6 +457,7 @@ public final class ClusterDeliveryService implements DeliveryService {
         mail.message(),
         features,
         mail.now(),
+        mail.trace().of(recipient, Optional.of(account)),
         (message, targets) -> sendOn(mail, all, account, recipient, message, targets));
   }
 
@@ -404,7 +482,8 @@ public final class ClusterDeliveryService implements DeliveryService {
                     message, message.content().derived("rules"), ByteString.emptyByteString(), 0)
                 : message,
             mail.now(),
-            passed);
+            passed,
+            mail.trace());
     return recipients
         .destinations(targets)
         .thenCompose(

@@ -8,6 +8,7 @@ import dev.staffetta.rules.AccountFilterSettings;
 import dev.staffetta.rules.SieveInput;
 import dev.staffetta.sieve.SieveMessage.SpamStatus;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -49,13 +50,14 @@ final class FilteredDeliveryTask {
     Envelope envelope = mail.envelope();
     boolean isJunk = envelope.isJunkFor(mail.recipient());
     if (isJunk && SenderListCheck.failsRejectPolicy(envelope)) {
-      return toJunk(mail.message());
+      return toJunk(mail.message(), LocalDelivery.BY_INBOUND_CHECKS);
     }
     SenderLists.Listing listing =
         SenderListCheck.of(settings.senders(), envelope, mail.message().summary());
     if (listing == SenderLists.Listing.BLOCKED) {
       return toJunk(
-          LocalDelivery.withJunkReason(mail.message(), "the sender is on your block list"));
+          LocalDelivery.withJunkReason(mail.message(), "the sender is on your block list"),
+          "the sender is on the block list");
     } else if (listing == SenderLists.Listing.ALLOWED) {
       return runScripts(settings, mail.message(), SpamStatus.CLEAN, Optional.empty());
     } else if (isJunk || !isInbound()) {
@@ -78,9 +80,13 @@ final class FilteredDeliveryTask {
                     : runScripts(settings, mail.message(), SpamStatus.CLEAN, Optional.of(found)));
   }
 
-  private CompletionStage<Supplier<CompletionStage<Void>>> toJunk(SpooledMessage message) {
+  private CompletionStage<Supplier<CompletionStage<Void>>> toJunk(
+      SpooledMessage message, String reason) {
     return CompletableFuture.completedStage(
-        () -> with.placement().deliver(mail.account(), message, true, mail.now()));
+        () ->
+            with.placement()
+                .deliverToJunk(mail.account(), message, Set.of(), mail.now())
+                .thenAccept(folder -> mail.trace().delivered(folder, reason)));
   }
 
   private CompletionStage<Supplier<CompletionStage<Void>>> runScripts(

@@ -6,6 +6,7 @@ import dev.staffetta.incoming.learning.SpamClassification;
 import dev.staffetta.incoming.learning.SpamFilterService;
 import dev.staffetta.incoming.reports.DmarcReportReceiver;
 import dev.staffetta.junk.SpamVerdict;
+import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
@@ -19,6 +20,7 @@ import io.micrometer.core.instrument.Timer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,10 +38,15 @@ import org.apache.pekko.util.ByteString;
  * was lost or another mailbox was unreachable.
  */
 final class LocalDelivery {
+  static final String INBOX = "INBOX";
+  static final String BY_INBOUND_CHECKS = "spam by the inbound checks";
+  static final String BY_SPAM_FILTER = "spam by the trained filter";
+
   private static final String JUNK = "Junk";
   private static final int MAX_REASONS = 5;
 
   private final Mailboxes mailboxes;
+  private final DomainQuotas quotas;
   private final Folders folders;
   private final SpamFilterService readers;
   private final DmarcReportReceiver reports;
@@ -51,6 +58,7 @@ final class LocalDelivery {
    */
   LocalDelivery(
       Mailboxes mailboxes,
+      DomainQuotas quotas,
       Folders folders,
       SpamFilterService readers,
       DmarcReportReceiver reports,
@@ -61,6 +69,7 @@ final class LocalDelivery {
     this.placed = timer(meters, "placed");
     this.failed = timer(meters, "failed");
     this.mailboxes = mailboxes;
+    this.quotas = quotas;
   }
 
   private static Timer timer(MeterRegistry meters, String result) {
@@ -74,20 +83,18 @@ final class LocalDelivery {
         .register(meters);
   }
 
-  /** Into INBOX, or into Junk, which is made where there is none. */
-  CompletionStage<Void> deliver(
-      AccountId account, SpooledMessage message, boolean isJunk, Instant now) {
-    return isJunk
-        ? deliverToJunk(account, message, Set.of(), now)
-        : deliverTo(MailboxId.inboxOf(account), message, Set.of(), now);
-  }
-
-  CompletionStage<Void> deliverToJunk(
+  /** Into Junk, which is made where there is none; returns the name of the folder. */
+  CompletionStage<String> deliverToJunk(
       AccountId account, SpooledMessage message, Set<String> flags, Instant now) {
     return measured(
         () ->
             junk(account)
-                .thenCompose(junk -> orLater(mailboxes.append(junk, message, flags, now))));
+                .thenCompose(
+                    junk ->
+                        orLater(mailboxes.append(junk.getValue(), message, flags, now))
+                            .thenApply(appended -> junk.getKey())),
+        account,
+        message);
   }
 
   /**
@@ -128,10 +135,13 @@ final class LocalDelivery {
   /** Into a mailbox, which may be gone: then it is refused. */
   CompletionStage<Void> deliverTo(
       MailboxId mailbox, SpooledMessage message, Set<String> flags, Instant now) {
-    return measured(() -> mailboxes.append(mailbox, message, flags, now));
+    return measured(
+            () -> mailboxes.append(mailbox, message, flags, now), mailbox.account(), message)
+        .thenAccept(appended -> {});
   }
 
-  private CompletionStage<Void> measured(Supplier<CompletionStage<Mailboxes.Appended>> append) {
+  private <T> CompletionStage<T> measured(
+      Supplier<CompletionStage<T>> append, AccountId account, SpooledMessage message) {
     long begin = System.nanoTime();
     return append
         .get()
@@ -139,7 +149,11 @@ final class LocalDelivery {
             (appended, failure) ->
                 (failure == null ? placed : failed)
                     .record(Duration.ofNanos(System.nanoTime() - begin)))
-        .thenAccept(appended -> {});
+        .thenApply(
+            appended -> {
+              quotas.onDelivered(account, message.size());
+              return appended;
+            });
   }
 
   /**
@@ -154,13 +168,14 @@ final class LocalDelivery {
       SpooledMessage message,
       LazyMessageFeatures reading,
       Supplier<CompletionStage<Void>> good,
+      RecipientTrace trace,
       Instant now) {
     Supplier<CompletionStage<SpamClassification>> hearing =
         Suppliers.memoize(() -> readers.classify(account, reading));
     return () ->
         hearing
             .get()
-            .thenCompose(heard -> placed(account, message, reading, heard, good, now))
+            .thenCompose(heard -> placed(account, message, reading, heard, good, trace, now))
             .thenRun(() -> lookForReport(account, message));
   }
 
@@ -170,10 +185,14 @@ final class LocalDelivery {
       LazyMessageFeatures reading,
       SpamClassification heard,
       Supplier<CompletionStage<Void>> good,
+      RecipientTrace trace,
       Instant now) {
     boolean isJunk = heard.verdict().isJunk();
     SpooledMessage kept = isJunk ? explained(message, heard.verdict()) : message;
-    return (isJunk ? deliver(account, kept, true, now) : good.get())
+    return (isJunk
+            ? deliverToJunk(account, kept, Set.of(), now)
+                .thenAccept(folder -> trace.delivered(folder, BY_SPAM_FILTER))
+            : good.get())
         .thenRun(() -> readers.onDelivered(account, kept.content(), heard, reading));
   }
 
@@ -212,17 +231,27 @@ final class LocalDelivery {
         });
   }
 
-  private CompletionStage<MailboxId> junk(AccountId account) {
+  /** The name and the mailbox of the Junk folder. */
+  private CompletionStage<Map.Entry<String, MailboxId>> junk(AccountId account) {
     return folders
         .tree(account)
         .thenCompose(
             tree ->
-                tree.folders().values().stream()
-                    .filter(folder -> folder.use().equals(Optional.of(SpecialUse.JUNK)))
-                    .flatMap(folder -> folder.mailbox().stream())
+                tree.folders().entrySet().stream()
+                    .filter(folder -> folder.getValue().use().equals(Optional.of(SpecialUse.JUNK)))
+                    .flatMap(
+                        folder ->
+                            folder
+                                .getValue()
+                                .mailbox()
+                                .map(id -> Map.entry(folder.getKey(), id))
+                                .stream())
                     .findFirst()
-                    .or(() -> tree.mailbox(JUNK))
+                    .or(() -> tree.mailbox(JUNK).map(id -> Map.entry(JUNK, id)))
                     .map(CompletableFuture::completedStage)
-                    .orElseGet(() -> createFolder(account, JUNK, Optional.of(SpecialUse.JUNK))));
+                    .orElseGet(
+                        () ->
+                            createFolder(account, JUNK, Optional.of(SpecialUse.JUNK))
+                                .thenApply(id -> Map.entry(JUNK, id))));
   }
 }

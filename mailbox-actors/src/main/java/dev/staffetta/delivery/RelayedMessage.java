@@ -26,8 +26,11 @@ import org.apache.pekko.util.ByteString;
  * <p>The relayed copy differs from the one delivered locally. It has no Return-Path (RFC 5321 4.4),
  * and an alias adds a Delivered-To field for loop detection. It therefore has its own content ids,
  * which are the same on every attempt.
+ *
+ * @param forwarder the alias or account that sends it on; empty: the sender named its recipients
  */
-record RelayedMessage(OutboundEnvelope outbound, SpooledMessage message) {
+record RelayedMessage(
+    OutboundEnvelope outbound, SpooledMessage message, Optional<MailAddress> forwarder) {
 
   /**
    * All mails of a message.
@@ -61,7 +64,8 @@ record RelayedMessage(OutboundEnvelope outbound, SpooledMessage message) {
                         start.isTlsOptional(),
                         rewriting,
                         now),
-                    entry.getKey().message(message, start)))
+                    entry.getKey().message(message, start),
+                    entry.getKey().alias()))
         .toList();
   }
 

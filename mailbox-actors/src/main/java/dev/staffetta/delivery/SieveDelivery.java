@@ -51,6 +51,7 @@ record SieveDelivery(
       SpooledMessage message,
       LazyMessageFeatures features,
       Instant now,
+      RecipientTrace trace,
       BiFunction<SpooledMessage, List<MailAddress>, CompletionStage<Void>> sendOn) {}
 
   /** The delivery of a message, to be executed again until it has succeeded. */

@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
@@ -51,7 +52,7 @@ final class SieveDeliveryTask {
   private final SieveFilterResult result;
 
   /** The mailboxes of the scripts' folders, once found. */
-  private final Map<SieveAction.FileInto, MailboxId> found = new ConcurrentHashMap<>();
+  private final Map<SieveAction.FileInto, NamedFolder> found = new ConcurrentHashMap<>();
 
   private volatile Optional<SpooledMessage> stored = Optional.empty();
   private volatile boolean isInJunk;
@@ -77,6 +78,7 @@ final class SieveDeliveryTask {
     List<DeliveryFanOut.Destination> places = places();
     if (places.isEmpty()) {
       log.info("{}: discarded by the Sieve script of {}", mail.message().content(), mail.account());
+      mail.trace().record(DeliveryEvent.Outcome.DISCARDED, "by a Sieve script");
     }
     List<SieveResult.TrackedId> ids = result.script().trackedIds();
     return with.distribution()
@@ -128,7 +130,7 @@ final class SieveDeliveryTask {
     for (SieveAction action : result.script().actions()) {
       HeaderEdits edits = result.script().editsOf(action);
       if (action instanceof SieveAction.Keep keep) {
-        places.add(place(edits, () -> keep(edits, keep)));
+        places.add(place(edits, () -> keep(edits, keep, "")));
       } else if (action instanceof SieveAction.FileInto filing) {
         places.add(
             place(
@@ -142,10 +144,16 @@ final class SieveDeliveryTask {
                                     message ->
                                         with.placement()
                                             .deliverTo(
-                                                folder,
+                                                folder.mailbox(),
                                                 message,
                                                 filing.flags().allNames(),
-                                                mail.now())))));
+                                                mail.now())
+                                            .thenRun(
+                                                () ->
+                                                    mail.trace()
+                                                        .delivered(
+                                                            folder.name(),
+                                                            "by a Sieve script"))))));
       } else if (action instanceof SieveAction.Redirect redirect) {
         redirects.computeIfAbsent(edits, same -> new ArrayList<>()).add(redirect.address());
       }
@@ -154,6 +162,8 @@ final class SieveDeliveryTask {
     redirects.forEach((edits, targets) -> places.add(place(edits, () -> redirect(edits, targets))));
     return places;
   }
+
+  private record NamedFolder(String name, MailboxId mailbox) {}
 
   private interface Attempt {
     CompletionStage<Void> run();
@@ -176,23 +186,37 @@ final class SieveDeliveryTask {
                           mail.message().content(),
                           mail.account(),
                           refusal.getMessage());
-                      return keep(edits, new SieveAction.Keep(FlagSet.NONE));
+                      return keep(
+                          edits,
+                          new SieveAction.Keep(FlagSet.NONE),
+                          "a Sieve action failed: " + refusal.getMessage());
                     }));
   }
 
-  private CompletionStage<Void> keep(HeaderEdits edits, SieveAction.Keep keep) {
+  private CompletionStage<Void> keep(HeaderEdits edits, SieveAction.Keep keep, String reason) {
     Set<String> flags = keep.flags().allNames();
     if (input.spamStatus() == SieveMessage.SpamStatus.SPAM && !keep.isFiled()) {
       isInJunk = true;
       return store(
           edits,
-          message -> with.placement().deliverToJunk(mail.account(), message, flags, mail.now()));
+          message ->
+              with.placement()
+                  .deliverToJunk(mail.account(), message, flags, mail.now())
+                  .thenAccept(
+                      folder ->
+                          mail.trace()
+                              .delivered(
+                                  folder,
+                                  mail.envelope().isJunkFor(mail.recipient())
+                                      ? LocalDelivery.BY_INBOUND_CHECKS
+                                      : LocalDelivery.BY_SPAM_FILTER)));
     }
     return store(
         edits,
         message ->
             with.placement()
-                .deliverTo(MailboxId.inboxOf(mail.account()), message, flags, mail.now()));
+                .deliverTo(MailboxId.inboxOf(mail.account()), message, flags, mail.now())
+                .thenRun(() -> mail.trace().delivered(LocalDelivery.INBOX, reason)));
   }
 
   private CompletionStage<Void> store(
@@ -219,11 +243,16 @@ final class SieveDeliveryTask {
     return with.authors()
         .requireOwnAuthors(mail.account(), edits.addedFields())
         .thenCompose(checked -> EditedMessage.of(input.message(), marked, with.materializer()))
-        .thenCompose(message -> mail.sendOn().apply(message, targets));
+        .thenCompose(message -> mail.sendOn().apply(message, targets))
+        .thenRun(
+            () ->
+                targets.forEach(
+                    target ->
+                        mail.trace().record(DeliveryEvent.Outcome.REDIRECTED, "to " + target)));
   }
 
-  private CompletionStage<MailboxId> folder(SieveAction.FileInto filing) {
-    Optional<MailboxId> known = Optional.ofNullable(found.get(filing));
+  private CompletionStage<NamedFolder> folder(SieveAction.FileInto filing) {
+    Optional<NamedFolder> known = Optional.ofNullable(found.get(filing));
     return known.isPresent()
         ? CompletableFuture.completedStage(known.get())
         : with.folders()
@@ -236,8 +265,10 @@ final class SieveDeliveryTask {
                 });
   }
 
-  private CompletionStage<MailboxId> folder(SieveAction.FileInto filing, FolderTree tree) {
-    Optional<MailboxId> there = SieveFolderNames.find(tree, filing).flatMap(tree::mailbox);
+  private CompletionStage<NamedFolder> folder(SieveAction.FileInto filing, FolderTree tree) {
+    Optional<NamedFolder> there =
+        SieveFolderNames.find(tree, filing)
+            .flatMap(name -> tree.mailbox(name).map(id -> new NamedFolder(name, id)));
     if (there.isPresent()) {
       return CompletableFuture.completedStage(there.get());
     }
@@ -245,9 +276,10 @@ final class SieveDeliveryTask {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.NONEXISTENT, "there is no folder '" + filing.mailbox() + "'"));
     }
+    String name = SieveFolderNames.nameToCreate(tree, filing.mailbox());
     return with.placement()
-        .createFolder(
-            mail.account(), SieveFolderNames.nameToCreate(tree, filing.mailbox()), filing.use());
+        .createFolder(mail.account(), name, filing.use())
+        .thenApply(id -> new NamedFolder(name, id));
   }
 
   private CompletionStage<Void> sendAutomaticMessages() {

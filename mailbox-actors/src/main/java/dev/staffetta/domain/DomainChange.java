@@ -1,5 +1,6 @@
 package dev.staffetta.domain;
 
+import dev.staffetta.domain.rotation.RotationSchedule;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.ContentId;
@@ -11,6 +12,7 @@ import dev.staffetta.store.deleted.UndeleteKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A persisted event of a domain. The format is defined in {@code domain.proto} and must stay
@@ -167,6 +169,14 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
     @Override
     public DomainState applyTo(DomainState state) {
       return state.withSettings(settings);
+    }
+
+    @Override
+    public List<KeyChange> keys(String persistenceId) {
+      return Stream.concat(
+              DomainChange.super.keys(persistenceId).stream(),
+              RotationSchedule.onChange(EntityPartitioner.nameOf(persistenceId), settings).stream())
+          .toList();
     }
 
     /** A limit must be changeable when the disk is nearly full. */

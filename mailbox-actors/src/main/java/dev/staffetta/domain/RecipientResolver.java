@@ -2,6 +2,7 @@ package dev.staffetta.domain;
 
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
@@ -42,6 +43,21 @@ public final class RecipientResolver {
   /** The settings that came with the answers of domains. */
   DomainSettingsCache settingsCache() {
     return settings;
+  }
+
+  /** A domain's settings from the cache or this node's replica; empty: it must be asked. */
+  CompletionStage<Optional<DomainSettings>> localSettings(String domain) {
+    Optional<DomainSettings> cached = settings.find(domain);
+    if (cached.isPresent()) {
+      return CompletableFuture.completedStage(cached);
+    }
+    return replica
+        .settings(domain)
+        .thenApply(
+            read -> {
+              read.ifPresent(recent -> settings.put(domain, recent.value(), recent.asOfNanos()));
+              return settings.find(domain);
+            });
   }
 
   /** What the address's domain says of it; for an alias domain, what its target says. */

@@ -3,6 +3,7 @@ package dev.staffetta.domain;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
 import dev.staffetta.journal.StoreJournal;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.RecentRead;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -39,7 +40,27 @@ final class ReplicaAddressResolver {
             read ->
                 read.flatMap(
                     recent ->
-                        recent.value().map(reply -> new RecentRead<>(reply, recent.asOfNanos()))));
+                        recent
+                            .value()
+                            .filter(
+                                reply -> reply.resolution() instanceof AddressResolution.Account)
+                            .map(reply -> new RecentRead<>(reply, recent.asOfNanos()))));
+  }
+
+  /** The settings that the domain had a moment ago; empty: it must be asked. */
+  CompletionStage<Optional<RecentRead<DomainSettings>>> settings(String domain) {
+    AccountId any = new AccountId(DomainDecisions.POSTMASTER + "@" + domain);
+    return store
+        .readRecent(store.partitionOf(domain), replica -> resolve(replica, any))
+        .thenApply(
+            read ->
+                read.flatMap(
+                    recent ->
+                        recent
+                            .value()
+                            .map(
+                                reply ->
+                                    new RecentRead<>(reply.domainSettings(), recent.asOfNanos()))));
   }
 
   private Optional<ResolveReply> resolve(ReplicaReader replica, AccountId address) {
@@ -52,8 +73,7 @@ final class ReplicaAddressResolver {
     VersionedState<DomainState> domain = states.read(replica, address.domain());
     DomainContext context = new DomainContext(0, Optional.empty(), domain.sequenceNumber());
     return Optional.of(
-            new DomainCommand.Resolve(address.localPart(), system.ignoreRef())
-                .answer(domain.state(), context))
-        .filter(reply -> reply.resolution() instanceof AddressResolution.Account);
+        new DomainCommand.Resolve(address.localPart(), system.ignoreRef())
+            .answer(domain.state(), context));
   }
 }

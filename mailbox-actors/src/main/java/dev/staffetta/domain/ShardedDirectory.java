@@ -479,6 +479,11 @@ public final class ShardedDirectory implements Directory {
   }
 
   @Override
+  public CompletionStage<List<Key>> existingDkimKeys(String domain) {
+    return dkimKeys.list(domain, false);
+  }
+
+  @Override
   public CompletionStage<Void> activateDkimKey(String domain, String selector) {
     return dkimKeys.activate(domain, selector);
   }

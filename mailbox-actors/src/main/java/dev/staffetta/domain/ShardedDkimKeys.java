@@ -24,18 +24,19 @@ final class ShardedDkimKeys {
 
   private final EntitySharding shards;
   private final Clock clock;
+  private final InitialDkimKeys initial;
 
   ShardedDkimKeys(EntitySharding shards, Clock clock) {
     this.shards = shards;
     this.clock = clock;
+    this.initial = new InitialDkimKeys(shards, clock);
   }
 
   CompletionStage<DkimKeys.Key> add(
       String domain, Optional<String> wanted, DkimAlgorithm algorithm) {
     ContentId operation = ContentId.random();
-    // Some tenths of a second of computing, seldom; on a thread that nothing else waits for.
-    return CompletableFuture.supplyAsync(
-            () -> key(selector(wanted.orElseGet(() -> today(algorithm))), algorithm))
+    return InitialDkimKeys.generate(
+            () -> key(selector(wanted.orElseGet(() -> today(algorithm, clock))), algorithm))
         .thenCompose(
             key ->
                 shards
@@ -57,12 +58,12 @@ final class ShardedDkimKeys {
         .orElseThrow(() -> new Refusal(Refusal.Code.NONEXISTENT, "the key was removed meanwhile"));
   }
 
-  private String today(DkimAlgorithm algorithm) {
+  static String today(DkimAlgorithm algorithm, Clock clock) {
     LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
     return algorithm.keyType() + DateTimeFormatter.BASIC_ISO_DATE.format(today);
   }
 
-  private static DomainDkimKey key(String selector, DkimAlgorithm algorithm) {
+  static DomainDkimKey key(String selector, DkimAlgorithm algorithm) {
     KeyPair pair = algorithm.generate();
     return new DomainDkimKey(
         selector,
@@ -85,14 +86,24 @@ final class ShardedDkimKeys {
   }
 
   CompletionStage<List<DkimKeys.Key>> list(String domain) {
+    return list(domain, true);
+  }
+
+  /**
+   * @param generates whether a new domain's first key is generated if it has not been yet
+   */
+  CompletionStage<List<DkimKeys.Key>> list(String domain, boolean generates) {
     return CompletableFuture.completedStage(domain)
         .thenApply(AccountAddressValidator::domain)
         .thenCompose(
             name ->
-                shards
-                    .ask(
-                        shards.entity(ShardedDirectory.DOMAINS, name),
-                        DomainCommand.ListDkimKeys::new)
+                initial
+                    .stored(name)
+                    .thenCompose(
+                        stored ->
+                            generates
+                                ? initial.complete(name, stored)
+                                : CompletableFuture.completedStage(stored))
                     .thenApply(all -> all.keys().stream().map(key -> shown(name, key)).toList()));
   }
 

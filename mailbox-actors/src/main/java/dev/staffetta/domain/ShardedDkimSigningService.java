@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -35,11 +36,12 @@ public final class ShardedDkimSigningService implements DkimSigningService {
   private static final Logger LOG = LoggerFactory.getLogger(ShardedDkimSigningService.class);
 
   private static final Duration CACHE_TTL = Duration.ofSeconds(30);
+  private static final Duration MAX_KEY_WAIT = Duration.ofSeconds(10);
 
   /** Senders choose the domains, so there may be many. */
   private static final int MAX_CACHED = 10_000;
 
-  private final EntitySharding shards;
+  private final InitialDkimKeys initial;
   private final Clock clock;
   private final Materializer materializer;
   private final Map<String, CachedKeys> known = new ConcurrentHashMap<>();
@@ -47,7 +49,7 @@ public final class ShardedDkimSigningService implements DkimSigningService {
   private record CachedKeys(List<DkimSigningKey> keys, Instant until) {}
 
   public ShardedDkimSigningService(EntitySharding shards, Clock clock, Materializer materializer) {
-    this.shards = shards;
+    this.initial = new InitialDkimKeys(shards, clock);
     this.clock = clock;
     this.materializer = materializer;
   }
@@ -71,11 +73,25 @@ public final class ShardedDkimSigningService implements DkimSigningService {
     if (remembered != null && clock.instant().isBefore(remembered.until())) {
       return CompletableFuture.completedStage(remembered.keys());
     }
-    return shards
-        .ask(shards.entity(ShardedDirectory.DOMAINS, domain), DomainCommand.ListDkimKeys::new)
+    return initial
+        .stored(domain)
+        .thenCompose(stored -> withInitialKey(domain, stored))
         .thenApply(all -> signing(domain, all))
         .exceptionally(ShardedDkimSigningService::noneIfNoDomain)
         .thenApply(keys -> remember(domain, keys));
+  }
+
+  /** Mail does not fail, or wait long, for a key that it did not have before: it goes unsigned. */
+  private CompletionStage<DomainDkimKeys> withInitialKey(String domain, DomainDkimKeys stored) {
+    return initial
+        .complete(domain, stored)
+        .toCompletableFuture()
+        .orTimeout(MAX_KEY_WAIT.toSeconds(), TimeUnit.SECONDS)
+        .exceptionally(
+            failure -> {
+              LOG.warn("the first DKIM key of {} is not ready; its mail is not signed yet", domain);
+              return stored;
+            });
   }
 
   private List<DkimSigningKey> remember(String domain, List<DkimSigningKey> keys) {

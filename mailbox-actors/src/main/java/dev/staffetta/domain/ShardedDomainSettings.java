@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 public final class ShardedDomainSettings implements DomainSettingsStore {
   private final EntitySharding shards;
   private final DomainSettingsCache cache;
+  private final RecipientResolver recipients;
   private final RollingUpgradeGate upgrade;
   private final BiFunction<String, Set<String>, CompletionStage<Void>> afterChange;
 
@@ -34,6 +35,7 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
       BiFunction<String, Set<String>, CompletionStage<Void>> afterChange) {
     this.shards = shards;
     this.cache = recipients.settingsCache();
+    this.recipients = recipients;
     this.upgrade = upgrade;
     this.afterChange = afterChange;
   }
@@ -41,14 +43,16 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
   @Override
   public CompletionStage<DomainSettings> cached(String domain) {
     String name = domain.toLowerCase(Locale.ROOT);
-    return cache
-        .find(name)
-        .map(CompletableFuture::completedStage)
-        .orElseGet(
-            () ->
-                AccountAddressValidator.isDomain(name)
-                    ? lookUp(name).thenApply(ResolveReply::domainSettings)
-                    : CompletableFuture.completedStage(DomainSettings.NONE));
+    if (!AccountAddressValidator.isDomain(name)) {
+      return CompletableFuture.completedStage(DomainSettings.NONE);
+    }
+    return recipients
+        .localSettings(name)
+        .thenCompose(
+            local ->
+                local
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> lookUp(name).thenApply(ResolveReply::domainSettings)));
   }
 
   @Override

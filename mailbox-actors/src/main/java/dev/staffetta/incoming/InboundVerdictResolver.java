@@ -1,5 +1,6 @@
 package dev.staffetta.incoming;
 
+import com.google.common.util.concurrent.RateLimiter;
 import dev.staffetta.dmarc.AuthorDomains;
 import dev.staffetta.dmarc.DmarcPolicy;
 import dev.staffetta.dmarc.DmarcResult;
@@ -41,6 +42,9 @@ record InboundVerdictResolver(
     InboundMetrics tally,
     String hostName) {
   private static final Logger log = LoggerFactory.getLogger(InboundVerdictResolver.class);
+
+  /** Per second, so that a flood of refused messages does not fill the log. */
+  private static final RateLimiter refusalLines = RateLimiter.create(5);
 
   /** What was found out about a message, and what is known of its header. */
   record CheckedMessage(
@@ -84,7 +88,9 @@ record InboundVerdictResolver(
 
   /** Of one that has to come again, whatever else may be said of it. */
   CheckResult deferred(Arrival arrival, Rejection why) {
-    log.info("{}: deferred: {}", arrival.id(), why.text());
+    if (refusalLines.tryAcquire()) {
+      log.info("{}: deferred: {}", arrival.id(), why.text());
+    }
     tally.countDeferred();
     return new CheckResult(Optional.of(why), ByteString.emptyByteString(), false);
   }
@@ -165,11 +171,13 @@ record InboundVerdictResolver(
       Optional<Rejection> refusal,
       Optional<String> junk,
       Set<MailAddress> wantedBy) {
-    log.info(
-        "{}: {}{}",
-        message.findings().arrival().id(),
-        message.findings(),
-        refusal.isPresent() ? ", refused" : junk.isPresent() ? ", to Junk" : "");
+    if (refusal.isEmpty() || refusalLines.tryAcquire()) {
+      log.info(
+          "{}: {}{}",
+          message.findings().arrival().id(),
+          message.findings(),
+          refusal.isPresent() ? ", refused" : junk.isPresent() ? ", to Junk" : "");
+    }
     String fields =
         message.findings().authenticationResultsField(hostName)
             + junk.map(why -> "X-Staffetta-Junk: " + why + "\r\n").orElse("")

@@ -12,6 +12,7 @@ import dev.staffetta.relay.RelayQueueCommand.ConnectionLimitReached;
 import dev.staffetta.relay.RelayQueueCommand.ConnectionReady;
 import dev.staffetta.relay.RelayQueueCommand.NotAttempted;
 import dev.staffetta.relay.route.Route;
+import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.relay.route.RouteResolver;
 import dev.staffetta.relay.route.TlsRequirement;
 import dev.staffetta.smtp.client.HopFailedException;
@@ -155,7 +156,7 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
     this.putOffBy = putOffBy;
     this.owner = owner;
     this.means = means;
-    this.most = means.settings().of(destination);
+    this.most = means.settings().of(RouteName.parse(destination).destination());
     this.queue = queue;
     ActorRef<Command> self = context.getSelf();
     this.giveWay = () -> self.tell(new IdleTimeout());

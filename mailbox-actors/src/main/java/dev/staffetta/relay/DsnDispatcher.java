@@ -47,7 +47,7 @@ final class DsnDispatcher {
   }
 
   private void changed(QueueItem before, QueueItem after, Runnable then) {
-    work.meters().changed(before, after, destinations.get(before.mail().destination()));
+    work.meters().changed(before, after, destinations.get(before.mail().routeName()));
     if (after.hasReportsDue()) {
       send(after);
     } else {

@@ -3,6 +3,7 @@ package dev.staffetta.relay;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.relay.route.TlsRequirement;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param recipients at least one, each once
  * @param isTlsOptional its header says so (TLS-Required: No, RFC 8689 3)
  * @param accepted when we took the message over
+ * @param relayDomain the local domain whose relay host it takes
  */
 public record OutboundEnvelope(
     String destination,
@@ -24,11 +26,23 @@ public record OutboundEnvelope(
     List<MailAddress> recipients,
     EnvelopeOptions options,
     boolean isTlsOptional,
-    Instant accepted) {
+    Instant accepted,
+    Optional<String> relayDomain) {
   public OutboundEnvelope {
     recipients = List.copyOf(recipients);
     // As the store has it: what is read again is the same.
     accepted = accepted.truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /** Of a message that takes its destination's own route. */
+  public OutboundEnvelope(
+      String destination,
+      Optional<MailAddress> reversePath,
+      List<MailAddress> recipients,
+      EnvelopeOptions options,
+      boolean isTlsOptional,
+      Instant accepted) {
+    this(destination, reversePath, recipients, options, isTlsOptional, accepted, Optional.empty());
   }
 
   /** Of a message whose header says nothing of TLS. */
@@ -39,6 +53,23 @@ public record OutboundEnvelope(
       EnvelopeOptions options,
       Instant accepted) {
     this(destination, reversePath, recipients, options, false, accepted);
+  }
+
+  /** The same, through the relay host of a local domain. */
+  public OutboundEnvelope viaRelayOf(String domain) {
+    return new OutboundEnvelope(
+        destination,
+        reversePath,
+        recipients,
+        options,
+        isTlsOptional,
+        accepted,
+        Optional.of(domain));
+  }
+
+  /** Messages with the same {@link RouteName} share connections and backoff. */
+  String routeName() {
+    return new RouteName(destination, relayDomain).toString();
   }
 
   /** What it asks for; REQUIRETLS stands above its header (RFC 8689 4.1). */

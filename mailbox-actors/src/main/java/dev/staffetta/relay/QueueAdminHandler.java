@@ -98,7 +98,7 @@ final class QueueAdminHandler {
         held++;
         continue;
       }
-      DestinationState to = destinations.get(item.mail().destination());
+      DestinationState to = destinations.get(item.mail().routeName());
       // What has changed since it was read may be ready again, but not as it was read.
       if (changed.contains(item.id()) || !takeBack(to, item)) {
         continue;

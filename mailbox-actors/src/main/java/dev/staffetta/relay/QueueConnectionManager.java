@@ -9,6 +9,7 @@ import dev.staffetta.relay.RelayQueueCommand.ConnectionReady;
 import dev.staffetta.relay.RelayQueueCommand.Drain;
 import dev.staffetta.relay.RelayQueueCommand.NotAttempted;
 import dev.staffetta.relay.RelayQueueCommand.Signal;
+import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.relay.route.TlsRequirement;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.time.Duration;
@@ -101,7 +102,13 @@ final class QueueConnectionManager {
       return false;
     }
     int most =
-        to.failures > 0 ? 1 : work.means().delivery().settings().of(to.name).connectionsToHosts();
+        to.failures > 0
+            ? 1
+            : work.means()
+                .delivery()
+                .settings()
+                .of(RouteName.parse(to.name).destination())
+                .connectionsToHosts();
     boolean connected = false;
     int free = to.connections.size() - to.sending.size();
     while (free < to.ready.size() && to.connections.size() < most) {

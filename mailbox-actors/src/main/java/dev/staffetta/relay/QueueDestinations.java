@@ -1,6 +1,7 @@
 package dev.staffetta.relay;
 
 import dev.staffetta.relay.RelayQueueCommand.Signal;
+import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.store.content.SmallContent;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -26,7 +27,12 @@ final class QueueDestinations {
   }
 
   private DestinationState fresh(String name) {
-    int messagesPerMinute = work.means().delivery().settings().of(name).messagesPerMinute();
+    int messagesPerMinute =
+        work.means()
+            .delivery()
+            .settings()
+            .of(RouteName.parse(name).destination())
+            .messagesPerMinute();
     return new DestinationState(name, new DestinationRateLimiter(messagesPerMinute));
   }
 
@@ -47,7 +53,7 @@ final class QueueDestinations {
    * loaded with them.
    */
   void accepted(QueueItem item, Optional<SmallContent> content) {
-    DestinationState to = get(item.mail().destination());
+    DestinationState to = get(item.mail().routeName());
     if (to.offer(item, work.millis())) {
       content.ifPresent(small -> recent.keep(item, small));
       scheduleDispatch();
@@ -64,14 +70,14 @@ final class QueueDestinations {
 
   /** An item that is not loaded waits until its time. */
   void due(QueueItem item) {
-    DestinationState to = get(item.mail().destination());
+    DestinationState to = get(item.mail().routeName());
     to.nextDueMillis = Math.min(to.nextDueMillis, QueueChange.dueMillis(item));
     scheduleDispatch();
   }
 
   /** Nobody works on an item any more. */
   void release(QueueItem item) {
-    get(item.mail().destination()).busy.remove(item.id());
+    get(item.mail().routeName()).busy.remove(item.id());
     if (!item.isFinished()) {
       due(item);
     }

@@ -65,6 +65,7 @@ final class QueueItemCodec {
             .setWaitsForDestination(item.waitsForDestination())
             .addAllPutOffBy(item.putOffBy());
     mail.reversePath().ifPresent(path -> to.setReversePath(address(path)));
+    mail.relayDomain().ifPresent(to::setRelayDomain);
     options.envelopeId().ifPresent(to::setEnvelopeId);
     options.submitter().ifPresent(submitter -> to.setSubmitter(submitter.key()));
     item.recipients().forEach(r -> to.addRecipients(recipient(r, options.recipients())));
@@ -142,7 +143,8 @@ final class QueueItemCodec {
                     : Optional.empty(),
                 asked),
             from.getIsTlsOptional(),
-            Instant.ofEpochMilli(from.getAcceptedMillis()));
+            Instant.ofEpochMilli(from.getAcceptedMillis()),
+            from.hasRelayDomain() ? Optional.of(from.getRelayDomain()) : Optional.empty());
     return new QueueItem(
         new ContentId(from.getContentHigh(), from.getContentLow()),
         from.getSize(),

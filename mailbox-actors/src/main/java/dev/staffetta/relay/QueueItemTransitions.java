@@ -6,6 +6,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.relay.QueueItem.Attempt;
 import dev.staffetta.relay.RecipientState.PendingDsn;
 import dev.staffetta.relay.RecipientState.Stage;
+import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.smtp.client.RecipientOutcome;
 import dev.staffetta.smtp.client.RemoteReply;
 import java.time.Duration;
@@ -34,12 +35,13 @@ final class QueueItemTransitions {
 
   /** How long a destination is left alone that failed so often in a row. */
   Duration destinationBackoff(String destination, int failures) {
-    return schedule.destinationBackoff(destination, failures, random);
+    return schedule.destinationBackoff(
+        RouteName.parse(destination).destination(), failures, random);
   }
 
   /** Until a destination is tried of which it is not known whether it failed. */
   Duration probeDelay(String destination) {
-    return schedule.probeDelay(destination, random);
+    return schedule.probeDelay(RouteName.parse(destination).destination(), random);
   }
 
   /** After it was sent, or not. */

@@ -2,6 +2,7 @@ package dev.staffetta.relay;
 
 import dev.staffetta.model.ContentId;
 import dev.staffetta.relay.QueueChange.ExpiredItem;
+import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.smtp.client.LineTruncator;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
@@ -117,7 +118,8 @@ record QueueReader(ReplicaReader reader) {
           last = pair.key();
           DestinationCount count =
               counts.computeIfAbsent(
-                  QueueKeys.destinationOfDue(last), name -> new DestinationCount());
+                  RouteName.parse(QueueKeys.destinationOfDue(last)).destination(),
+                  name -> new DestinationCount());
           long due = QueueKeys.millisOfDue(last);
           count.waiting++;
           count.held += due == QueueKeys.HELD ? 1 : 0;

@@ -1,5 +1,6 @@
 package dev.staffetta.relay;
 
+import dev.staffetta.relay.route.RouteName;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -169,7 +170,7 @@ final class RelayMeters {
     if (kept.isPresent()) {
       return kept.get();
     }
-    DestinationStats found = destinations.of(to.name);
+    DestinationStats found = destinations.of(RouteName.parse(to.name).destination());
     to.tally = Optional.of(found);
     return found;
   }

@@ -10,6 +10,7 @@ import dev.staffetta.account.auth.ShardedBrowserSessions;
 import dev.staffetta.account.auth.ShardedTwoFactorAuth;
 import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.config.AccountSettings;
+import dev.staffetta.limits.SendingRateLimiter;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
@@ -44,6 +45,7 @@ final class AuthenticationServices implements AutoCloseable {
       AccountSettings settings,
       AccountLocator locator,
       Authenticator.AccountProvisioner newcomers,
+      SendingRateLimiter rates,
       Clock clock,
       MeterRegistry registry) {
     this.passwords = new PasswordVerifier(settings.passwords());
@@ -55,7 +57,7 @@ final class AuthenticationServices implements AutoCloseable {
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
-          new ShardedAccounts(protocol, system, shards, timeout, entrance, logins, clock));
+          new ShardedAccounts(protocol, system, shards, timeout, entrance, logins, rates, clock));
     }
     this.appPasswords = new ShardedAppPasswords(logins, revocations);
     this.pageLogins =

@@ -21,6 +21,7 @@ import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DkimRotation;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -28,13 +29,16 @@ import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SenderListStore;
+import dev.staffetta.ports.SendingLimits;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.ports.UsageReport;
 import dev.staffetta.ports.VacationSettingsStore;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.relay.route.MxRouteResolver;
@@ -255,6 +259,23 @@ public final class MailSystem implements AutoCloseable {
 
   public DomainSettingsStore domainSettings() {
     return parts.domainSettings;
+  }
+
+  public UsageReport usage() {
+    return parts.limits.usage;
+  }
+
+  public SendingLimits sendingLimits() {
+    return parts.limits.rates;
+  }
+
+  public DkimRotation dkimRotation() {
+    return parts.dkimRotation;
+  }
+
+  /** The deliveries and refusals of all nodes. */
+  public MailTrace trace() {
+    return parts.trace;
   }
 
   public Spool spool() {

@@ -6,7 +6,6 @@ import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.ReplicaMailboxFinder;
 import dev.staffetta.account.ShardedFolders;
 import dev.staffetta.account.StoredDeclaredPasswords;
-import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.account.WeakHashUpgrader;
 import dev.staffetta.certificate.CertificateStore;
 import dev.staffetta.config.DeliverySettings;
@@ -22,6 +21,8 @@ import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.domain.ShardedDkimSigningService;
 import dev.staffetta.domain.ShardedDomainSettings;
 import dev.staffetta.domain.SieveFlagUpdater;
+import dev.staffetta.domain.rotation.DkimKeyRotator;
+import dev.staffetta.domain.rotation.RotationSchedule;
 import dev.staffetta.incoming.KnownSenderLookup;
 import dev.staffetta.incoming.StandardInboundChecker;
 import dev.staffetta.incoming.learning.SpamFilterService;
@@ -32,6 +33,8 @@ import dev.staffetta.incoming.reports.DmarcReportService;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
 import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
+import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.limits.QuotaWarningSender;
 import dev.staffetta.mailbox.MailboxCommand;
 import dev.staffetta.mailbox.ShardedMailboxImports;
 import dev.staffetta.mailbox.ShardedMailboxes;
@@ -45,16 +48,19 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.DkimRotation;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.QueueAdmin;
-import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.relay.route.DomainRelayRoutes;
 import dev.staffetta.rules.AutomaticMessageSender;
 import dev.staffetta.rules.DuplicateTracker;
 import dev.staffetta.rules.FilterSettingsStore;
@@ -72,6 +78,8 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.notes.StoredAccountNoteStore;
+import dev.staffetta.trace.ClusterTrace;
+import dev.staffetta.trace.NodeTrace;
 import dev.staffetta.undelete.Undelete;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,6 +126,10 @@ final class MailSystemWiring implements AutoCloseable {
   final ShardedDirectory directory;
   final StoredDeclaredPasswords declaredPasswords;
   final DomainSettingsStore domainSettings;
+  final LimitServices limits;
+  final NodeTrace deliveryLog;
+  final MailTrace trace;
+  final DkimRotation dkimRotation;
   final Spool spool;
   final DkimSigningService signatures;
   final QueueAdmin queues;
@@ -183,6 +195,24 @@ final class MailSystemWiring implements AutoCloseable {
             system, StoredAccountNoteStore.start(system, store, clock));
     RecipientResolver recipients = new RecipientResolver(system, store, shards);
     AccountAddresses addresses = new AccountAddresses(recipients, notes);
+    this.domainSettings =
+        new ShardedDomainSettings(
+            shards,
+            recipients,
+            new RollingUpgradeGate(system),
+            (domain, names) -> undelete().afterSettingsChange(domain, names));
+    this.limits =
+        new LimitServices(
+            system,
+            store,
+            shards,
+            settings.accounts(),
+            notes,
+            domainSettings,
+            recipients,
+            addresses,
+            this::listing,
+            clock);
     this.logins =
         new AuthenticationServices(
             system,
@@ -191,15 +221,10 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts(),
             addresses,
             this::addAccount,
+            limits.rates,
             clock,
             metering.registry());
-    this.domainSettings =
-        new ShardedDomainSettings(
-            shards,
-            recipients,
-            new RollingUpgradeGate(system),
-            (domain, names) -> undelete().afterSettingsChange(domain, names));
-    Quotas quotas = new StoredQuotas(store, shards, settings.accounts().quota());
+    DomainQuotas quotas = limits.quotas;
     this.imports = new ShardedMailboxImports(system, shards, store, contents, mailboxes, quotas);
     this.readers =
         SpamFilterService.start(
@@ -233,7 +258,8 @@ final class MailSystemWiring implements AutoCloseable {
               public CompletionStage<Done> forgetDomain(String domain) {
                 return new DomainRemovals(store)
                     .record(domain, clock.instant())
-                    .thenCompose(recorded -> readers.forgetDomain(domain));
+                    .thenCompose(recorded -> limits.rates.forgetDomain(domain))
+                    .thenCompose(forgotten -> readers.forgetDomain(domain));
               }
 
               @Override
@@ -271,11 +297,21 @@ final class MailSystemWiring implements AutoCloseable {
                 new AccountRetention(shards, logins.passwords())),
             new RollingUpgradeGate(system)::isDone,
             clock);
+    this.deliveryLog =
+        new NodeTrace(
+            spoolDirectory.resolveSibling("trace"),
+            store.peerAddress().node(),
+            settings.delivery().trace(),
+            clock,
+            () -> store.diskState() == DiskState.ROOMY);
+    this.trace = new ClusterTrace(system, store, deliveryLog);
     this.deliveries =
         new ClusterDeliveryService(
             recipients,
             directory,
             quotas,
+            domainSettings,
+            deliveryLog,
             logins.accounts(MailProtocol.SMTP),
             mailboxes,
             folders,
@@ -330,7 +366,9 @@ final class MailSystemWiring implements AutoCloseable {
             contents,
             settings.relay(),
             new ShardedRelayQueues.ExternalServices(
-                outside.routes(), outside.transport(), deliveries.reports()),
+                new DomainRelayRoutes(outside.routes(), domainSettings),
+                outside.transport(),
+                deliveries.reports()),
             outside.clock(),
             places,
             metering);
@@ -395,6 +433,20 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     undelete.start();
+    new QuotaWarningSender(notes, directory, mailboxes, spool).start();
+    DkimKeyRotator rotator =
+        new DkimKeyRotator(
+            directory,
+            domainSettings,
+            outside.names(),
+            new RollingUpgradeGate(system),
+            outside.clock());
+    new RotationSchedule(store, rotator, outside.clock()).start(system);
+    this.dkimRotation = rotator;
+  }
+
+  private DirectoryListing listing() {
+    return directory.listing();
   }
 
   /** For the components that undelete is built on, which are constructed before it. */
@@ -430,6 +482,7 @@ final class MailSystemWiring implements AutoCloseable {
   /** Stops what the actor system does not stop by itself. */
   @Override
   public void close() {
+    deliveryLog.close();
     texts.close();
     strongerPasswords.close();
     logins.close();

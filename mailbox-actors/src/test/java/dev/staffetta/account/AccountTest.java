@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Test;
 class AccountTest extends AccountFixture {
   private EntityReply<Done> count() {
     return account
-        .<EntityReply<Done>>runCommand(replyTo -> new AccountCommand.CountRecipients(1, replyTo))
+        .<EntityReply<Done>>runCommand(
+            replyTo ->
+                new AccountCommand.CountRecipients(1, Optional.empty(), Optional.empty(), replyTo))
         .reply();
   }
 

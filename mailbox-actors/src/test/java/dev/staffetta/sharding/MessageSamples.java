@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -89,7 +90,7 @@ final class MessageSamples {
     if (plain == long.class || plain == Long.class) {
       return (long) random.nextInt(1_000_000) << random.nextInt(12);
     }
-    if (plain == int.class) {
+    if (plain == int.class || plain == Integer.class) {
       return random.nextInt(1_000_000);
     }
     if (plain == boolean.class || plain == Boolean.class) {
@@ -202,6 +203,9 @@ final class MessageSamples {
     }
     if (raw == List.class) {
       return List.of(value(owner, argument), value(owner, argument));
+    }
+    if (raw == Map.class) {
+      return Map.of(value(owner, argument), value(owner, type.getActualTypeArguments()[1]));
     }
     if (raw == Set.class) {
       return Set.of(value(owner, argument));

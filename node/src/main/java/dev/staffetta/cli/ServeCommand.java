@@ -3,9 +3,11 @@ package dev.staffetta.cli;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.config.InvalidSettingsException;
+import dev.staffetta.config.NodeSettings;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.listen.Listeners;
+import dev.staffetta.node.JsonLogEncoder;
 import dev.staffetta.node.Node;
 import dev.staffetta.node.NodeStartException;
 import java.io.IOException;
@@ -47,6 +49,9 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Settings settings = settings(file);
+    if (settings.node().logFormat() == NodeSettings.LogFormat.JSON) {
+      JsonLogEncoder.install(settings.node().name());
+    }
     if (file.isEmpty()) {
       ExistingSettings.warnIfIgnored(settings.node().dataDirectory(), spec.commandLine().getErr());
     }

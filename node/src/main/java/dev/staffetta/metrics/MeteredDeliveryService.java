@@ -2,7 +2,9 @@ package dev.staffetta.metrics;
 
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailClient;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryLog;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.SpooledMessage;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -53,9 +55,20 @@ public final class MeteredDeliveryService implements DeliveryService {
 
   @Override
   public CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
+    return deliver(envelope, message, MailClient.NONE);
+  }
+
+  @Override
+  public DeliveryLog log() {
+    return deliveries.log();
+  }
+
+  @Override
+  public CompletionStage<Void> deliver(
+      Envelope envelope, SpooledMessage message, MailClient client) {
     long begin = System.nanoTime();
     return deliveries
-        .deliver(envelope, message)
+        .deliver(envelope, message, client)
         .whenComplete(
             (done, failure) ->
                 (failure == null ? accepted : of(failure))

@@ -81,7 +81,14 @@ final class ListenersTest {
   }
 
   private NodeSettings node() {
-    return new NodeSettings("node1", directory, Optional.empty(), Duration.ofSeconds(1), "", false);
+    return new NodeSettings(
+        "node1",
+        directory,
+        Optional.empty(),
+        Duration.ofSeconds(1),
+        NodeSettings.LogFormat.TEXT,
+        "",
+        false);
   }
 
   private ListenersSettings settings(int port, int maxOfService) {

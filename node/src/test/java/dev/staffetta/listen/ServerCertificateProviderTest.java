@@ -44,7 +44,13 @@ final class ServerCertificateProviderTest {
 
   private NodeSettings node() {
     return new NodeSettings(
-        "node1", directory, Optional.of("mail.example.com"), Duration.ofSeconds(1), "", false);
+        "node1",
+        directory,
+        Optional.of("mail.example.com"),
+        Duration.ofSeconds(1),
+        NodeSettings.LogFormat.TEXT,
+        "",
+        false);
   }
 
   private ServerCertificateProvider open() throws InvalidCertificateException {

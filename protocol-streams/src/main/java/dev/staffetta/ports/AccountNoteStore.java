@@ -26,13 +26,16 @@ public interface AccountNoteStore {
           ADMINISTRATOR,
           "answers",
           "declared-password",
+          "domain-storage-warning",
           "duplicates",
           "identities",
           "identity",
           "metadata",
           PUSH,
+          "quota-warning",
           "rules",
           "search",
+          "sending-limits",
           "submissions");
 
   /** The largest note, in bytes. */

@@ -2,6 +2,7 @@ package dev.staffetta.ports;
 
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailClient;
 import java.util.concurrent.CompletionStage;
 
 /** Looks up recipients and delivers accepted mail. */
@@ -42,4 +43,15 @@ public interface DeliveryService {
    *     servers; one without it is taken as it is
    */
   CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message);
+
+  /** The same, with the client that the log names. */
+  default CompletionStage<Void> deliver(
+      Envelope envelope, SpooledMessage message, MailClient client) {
+    return deliver(envelope, message);
+  }
+
+  /** Where callers record the mail that they refuse. Deliveries are recorded without them. */
+  default DeliveryLog log() {
+    return DeliveryLog.NONE;
+  }
 }

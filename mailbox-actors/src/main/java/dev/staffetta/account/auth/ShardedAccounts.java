@@ -10,6 +10,7 @@ import dev.staffetta.account.MaildropLease;
 import dev.staffetta.account.auth.Authenticator.LoginAttempt;
 import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
 import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.limits.SendingRateLimiter;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
@@ -38,6 +38,7 @@ public final class ShardedAccounts implements Accounts {
   private final Authenticator entrance;
   private final CredentialStore stored;
   private final Clock clock;
+  private final SendingRateLimiter rates;
 
   public ShardedAccounts(
       MailProtocol protocol,
@@ -46,7 +47,9 @@ public final class ShardedAccounts implements Accounts {
       EntitySharding.Timeouts timeout,
       Authenticator entrance,
       CredentialStore stored,
+      SendingRateLimiter rates,
       Clock clock) {
+    this.rates = rates;
     this.protocol = protocol;
     this.system = system;
     this.shards = shards;
@@ -139,10 +142,7 @@ public final class ShardedAccounts implements Accounts {
 
   @Override
   public CompletionStage<Void> countRecipient(AccountId account) {
-    return shards
-        .<AccountCommand, Done>ask(
-            entity(account), replyTo -> new AccountCommand.CountRecipients(1, replyTo))
-        .thenAccept(counted -> {});
+    return rates.countRecipient(account);
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {

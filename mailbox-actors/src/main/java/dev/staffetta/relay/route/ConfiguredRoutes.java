@@ -25,6 +25,11 @@ final class ConfiguredRoutes {
     return byDomain.find(domain);
   }
 
+  /** The same, without the route for all other domains. */
+  Optional<ConfiguredRoute> findByName(String domain) {
+    return byDomain.findByName(domain);
+  }
+
   /**
    * The way over a configured host.
    *

@@ -15,6 +15,11 @@ record DomainTable<T>(Map<String, T> entries) {
 
   /** The entry that names the domain most exactly. */
   Optional<T> find(String domain) {
+    return findByName(domain).or(() -> Optional.ofNullable(entries.get("*")));
+  }
+
+  /** The same, without the entry {@code *}. */
+  Optional<T> findByName(String domain) {
     T own = entries.get(domain);
     if (own != null) {
       return Optional.of(own);
@@ -25,6 +30,6 @@ record DomainTable<T>(Map<String, T> entries) {
         return Optional.of(above);
       }
     }
-    return Optional.ofNullable(entries.get("*"));
+    return Optional.empty();
   }
 }

@@ -130,8 +130,26 @@ public final class MxRouteResolver implements RouteResolver {
 
   @Override
   public CompletionStage<Route> find(String domain, TlsRequirement demand) {
+    return find(domain, name -> route(name, demand));
+  }
+
+  @Override
+  public CompletionStage<Route> findVia(
+      ConfiguredRoute relayHost, String domain, TlsRequirement demand) {
+    return find(
+        domain,
+        name ->
+            configured(
+                configured
+                    .findByName(DnsNames.of(name).map(DnsNames::text).orElse(name))
+                    .orElse(relayHost),
+                demand == TlsRequirement.VERIFIED));
+  }
+
+  private CompletionStage<Route> find(
+      String domain, Function<String, CompletionStage<Route>> lookUp) {
     return CompletableFuture.completedStage(domain.toLowerCase(Locale.ROOT))
-        .thenCompose(name -> route(name, demand))
+        .thenCompose(lookUp)
         .toCompletableFuture()
         .orTimeout(DEADLINE_IN_SECONDS, TimeUnit.SECONDS)
         .exceptionally(failure -> none(domain, failure));

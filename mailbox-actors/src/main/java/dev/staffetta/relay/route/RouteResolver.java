@@ -1,5 +1,8 @@
 package dev.staffetta.relay.route;
 
+import dev.staffetta.config.RelayRoutesSettings;
+import dev.staffetta.smtp.client.RemoteReply;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Resolves the route to a domain. */
@@ -12,4 +15,11 @@ public interface RouteResolver {
    * @return never fails: what goes wrong is a {@link Route.None}
    */
   CompletionStage<Route> find(String domain, TlsRequirement demand);
+
+  /** The same, but through a relay host, unless a route is configured for this very domain. */
+  default CompletionStage<Route> findVia(
+      RelayRoutesSettings.ConfiguredRoute relayHost, String domain, TlsRequirement demand) {
+    return CompletableFuture.completedStage(
+        new Route.None(new RemoteReply(0, "4.3.5", "relay hosts are not supported here")));
+  }
 }

@@ -41,6 +41,8 @@ import java.time.Instant;
  * 80  account 0  name 0                                 a note of an account (dev.staffetta.store.notes)
  * 81  milliseconds since 1970 (8)  account 0  name 0    look at that note then
  * 82  name 0  account 0                                 the account has a note of this name
+ * 90  domain 0                                          recipients that it has sent to (dev.staffetta.limits)
+ * 91  seconds since 1970 (8)  domain                    its DKIM key rotation is due (dev.staffetta.domain.rotation)
  * </pre>
  */
 @SuppressWarnings(

@@ -3,7 +3,7 @@ package dev.staffetta.smtp.message;
 import dev.staffetta.config.SmtpSettings;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.model.Refusal;
+import dev.staffetta.model.MailClient;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.InboundChecker.MessageCheck;
@@ -39,8 +39,12 @@ public final class SmtpMessageReceiver {
   private Optional<SpoolingState> intake = Optional.empty();
 
   private final Optional<InboundChecker> examiner;
+  private final MessageIdSniffer sniffer = new MessageIdSniffer();
 
-  private record Delivery(String id, Envelope envelope) {}
+  /** The client's IP address. */
+  private String client = "";
+
+  private record Delivery(String id, String client, Envelope envelope) {}
 
   private record SpoolingState(
       Spool.Writer writer, IncomingHeaderFilter header, Optional<MessageCheck> examination) {}
@@ -62,6 +66,8 @@ public final class SmtpMessageReceiver {
   public CompletionStage<Done> open(
       ByteString trace, InboundChecker.Arrival arrival, Optional<DefaultHeaderFields> missing) {
     discard();
+    sniffer.clear();
+    client = arrival.client().getHostAddress();
     int maxHops = settings.maxReceivedFields();
     IncomingHeaderFilter header =
         missing
@@ -80,12 +86,18 @@ public final class SmtpMessageReceiver {
   /** The answer says that the next octets may come. */
   public CompletionStage<Done> append(ByteString octets) {
     SpoolingState to = intake.orElseThrow();
+    sniffer.offer(octets);
     ByteString known = to.header.take(to.examination.map(e -> e.take(octets)).orElse(octets));
     return taken(known.isEmpty() ? NOTHING : to.writer.append(known));
   }
 
   private static CompletionStage<Done> taken(CompletionStage<Void> appended) {
     return appended.thenApply(taken -> Done.done());
+  }
+
+  /** The Message-ID of the last message that was begun; empty if it is not known. */
+  public String messageId() {
+    return sniffer.messageId();
   }
 
   /** Frees what was received. */
@@ -102,7 +114,7 @@ public final class SmtpMessageReceiver {
    * @param id names the message in the log
    */
   public CompletionStage<SmtpReply> deliver(String id, Envelope envelope) {
-    Delivery delivery = new Delivery(id, envelope);
+    Delivery delivery = new Delivery(id, client, envelope);
     SpoolingState whole = intake.orElseThrow();
     intake = Optional.empty();
     ByteString rest =
@@ -114,7 +126,7 @@ public final class SmtpMessageReceiver {
     Optional<SmtpReply> fault = whole.header.rejection();
     if (fault.isPresent()) {
       whole.writer.discard();
-      LOG.info("{}: not delivered ({})", delivery.id(), fault.get().lines().get(0));
+
       return CompletableFuture.completedStage(fault.get());
     }
     return finish(whole.writer, rest)
@@ -145,7 +157,8 @@ public final class SmtpMessageReceiver {
               }
               CheckedInboundMessage admission = new CheckedInboundMessage(judgement);
               return deliver(
-                  new Delivery(delivery.id(), admission.envelope(delivery.envelope())),
+                  new Delivery(
+                      delivery.id(), delivery.client(), admission.envelope(delivery.envelope())),
                   header,
                   admission.message(delivery.envelope(), message));
             });
@@ -180,20 +193,20 @@ public final class SmtpMessageReceiver {
         .thenCompose(
             finished ->
                 deliveries
-                    .deliver(delivery.envelope(), finished)
+                    .deliver(
+                        delivery.envelope(),
+                        finished,
+                        new MailClient(delivery.client(), delivery.id()))
                     .whenComplete((done, failure) -> finished.release()))
-        .whenComplete((done, failure) -> log(delivery, message, Optional.ofNullable(failure)))
+        .thenRun(() -> log(delivery, message))
         .whenComplete((done, failure) -> message.release())
         .thenApply(done -> SmtpReply.of(250, "2.0.0", "ok: accepted " + message.content()));
   }
 
-  private static void log(Delivery delivery, SpooledMessage message, Optional<Throwable> failure) {
+  private static void log(Delivery delivery, SpooledMessage message) {
     LOG.info(
-        "{}: {} as {}: from <{}> to {}, {} octets",
+        "{}: delivered as {}: from <{}> to {}, {} octets",
         delivery.id(),
-        failure.isPresent()
-            ? "not delivered (" + Refusal.of(failure.get()).getMessage() + ")"
-            : "delivered",
         message.content(),
         delivery.envelope().reversePath().map(MailAddress::toString).orElse(""),
         delivery.envelope().recipients(),

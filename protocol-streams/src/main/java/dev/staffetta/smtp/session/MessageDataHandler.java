@@ -47,6 +47,7 @@ record MessageDataHandler(
         new SmtpEffect.OpenSpool(trace.fields(transaction), trace.arrival(transaction), missing),
         (t, opened) -> opened(t, transaction, new ReceiveProgress(trace.id()), bdat),
         (t, refusal) -> {
+          t.messageRefusal(transaction, false, NO_ROOM);
           t.abortTransaction();
           bdat.ifPresentOrElse(b -> RejectedDataHandler.skip(t, b, NO_ROOM), () -> t.emit(NO_ROOM));
         });
@@ -105,11 +106,11 @@ record MessageDataHandler(
       refuse(turn, SmtpCommandHandler.tooBig(turn));
     } else {
       turn.expect(new MessageDataHandler(transaction, next, bdat));
-      turn.ask(new SmtpEffect.Append(octets), (t, taken) -> {}, MessageDataHandler::notTaken);
+      turn.ask(new SmtpEffect.Append(octets), (t, taken) -> {}, this::notTaken);
     }
   }
 
-  private static void notTaken(SmtpStepBuilder turn, Refusal refusal) {
+  private void notTaken(SmtpStepBuilder turn, Refusal refusal) {
     refuse(
         turn,
         switch (refusal.code()) {
@@ -119,7 +120,8 @@ record MessageDataHandler(
         });
   }
 
-  private static void refuse(SmtpStepBuilder turn, SmtpReply reply) {
+  private void refuse(SmtpStepBuilder turn, SmtpReply reply) {
+    turn.messageRefusal(transaction, true, reply);
     turn.abortTransaction();
     turn.expect(new RejectedDataHandler(reply));
   }
@@ -129,7 +131,7 @@ record MessageDataHandler(
     boolean whole = bdat.isEmpty() || bdat.get().last();
     if (!clean || (whole && intake.afterCr())) {
       turn.abortTransaction();
-      turn.emit(BARE_CR_OR_LF);
+      turn.emit(turn.messageRefusal(transaction, true, BARE_CR_OR_LF));
     } else if (whole) {
       deliver(turn);
     } else {
@@ -148,10 +150,12 @@ record MessageDataHandler(
         (t, reply) -> {
           if (reply.isPositive()) {
             t.state(t.state().messageDelivered());
+          } else {
+            t.messageRefusal(transaction, true, reply);
           }
           t.emit(reply);
         },
-        (t, refusal) -> t.emit(notDelivered(t, refusal)));
+        (t, refusal) -> t.emit(t.messageRefusal(transaction, true, notDelivered(t, refusal))));
   }
 
   private static SmtpReply notDelivered(SmtpStepBuilder turn, Refusal refusal) {

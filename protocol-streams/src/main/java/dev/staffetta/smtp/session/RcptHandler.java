@@ -7,6 +7,7 @@ import dev.staffetta.ports.InboundChecker.Offence;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.grammar.SmtpPathSyntax;
 import dev.staffetta.smtp.grammar.SmtpReply;
+import java.util.Optional;
 
 /** Accepts or rejects the recipient of a RCPT once it has been looked up (RFC 5321 4.1.1.3). */
 final class RcptHandler {
@@ -49,8 +50,8 @@ final class RcptHandler {
     RcptHandler taking = new RcptHandler(turn, transaction, found.address(), parameters);
     switch (found.kind()) {
       case LOCAL -> taking.take(transaction.hasAccount(found.address()));
-      case FULL -> turn.emit(FULL);
-      case SUSPENDED -> turn.emit(SUSPENDED);
+      case FULL -> turn.emit(taking.refusal(FULL));
+      case SUSPENDED -> turn.emit(taking.refusal(SUSPENDED));
       case RETURN -> taking.takeReturn();
       case UNKNOWN -> taking.refuseUnknown();
       case REMOTE -> taking.takeOrRefuseRemote();
@@ -59,7 +60,7 @@ final class RcptHandler {
 
   /** Who tries many names is let wait for each answer. */
   private void refuseUnknown() {
-    SmtpReply reply = unknown(address);
+    SmtpReply reply = refusal(unknown(address));
     if (turn.rules().isJudging()) {
       turn.ask(
           new SmtpEffect.RecordOffence(
@@ -72,11 +73,14 @@ final class RcptHandler {
   }
 
   /** Nobody can say who it is, or the client has sent to as many as it may. */
-  static void lookupFailed(SmtpStepBuilder turn, Refusal refusal) {
-    turn.emit(
-        refusal.code() == Refusal.Code.LIMIT
-            ? SmtpReply.of(450, "4.7.1", refusal.getMessage() + ", try again later")
-            : SmtpReply.of(451, "4.3.0", "temporary recipient lookup failure, try again later"));
+  static SmtpReply lookupFailed(Refusal refusal) {
+    return refusal.code() == Refusal.Code.LIMIT
+        ? SmtpReply.of(450, "4.7.1", refusal.getMessage() + ", try again later")
+        : SmtpReply.of(451, "4.3.0", "temporary recipient lookup failure, try again later");
+  }
+
+  private SmtpReply refusal(SmtpReply reply) {
+    return turn.recipientRefusal(transaction, Optional.of(address), reply);
   }
 
   private static SmtpReply unknown(MailAddress address) {
@@ -96,24 +100,28 @@ final class RcptHandler {
   private void takeReturn() {
     if (transaction.sender().isPresent()) {
       turn.refuseRecipient(
-          SmtpReply.of(550, "5.7.1", "this address accepts only bounces, from the null sender"));
+          refusal(
+              SmtpReply.of(
+                  550, "5.7.1", "this address accepts only bounces, from the null sender")));
     } else if (transaction.asked().isEmpty() || transaction.hasAccount(address)) {
       take(transaction.hasAccount(address));
     } else {
       turn.emit(
-          SmtpReply.of(
-              452, "4.5.3", "send the bounce for this recipient in a separate transaction"));
+          refusal(
+              SmtpReply.of(
+                  452, "4.5.3", "send the bounce for this recipient in a separate transaction")));
     }
   }
 
   /** Only the owner of an account may send to others; where there is no way, the mail waits. */
   private void takeOrRefuseRemote() {
     if (turn.rules().role() != SmtpRole.SUBMISSION) {
-      turn.refuseRecipient(SmtpReply.of(550, "5.7.1", "relaying denied"));
+      turn.refuseRecipient(refusal(SmtpReply.of(550, "5.7.1", "relaying denied")));
     } else if (turn.rules().relays()) {
       take(transaction.has(address));
     } else {
-      turn.emit(SmtpReply.of(451, "4.4.4", "outbound mail is not available on this server"));
+      turn.emit(
+          refusal(SmtpReply.of(451, "4.4.4", "outbound mail is not available on this server")));
     }
   }
 }

@@ -79,19 +79,24 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
     if (state.hello().isEmpty()) {
       turn.protocolError(SmtpReply.of(503, "5.5.1", "send EHLO or HELO first"));
     } else if (lacksAuthentication()) {
-      turn.protocolError(authenticationRequired());
+      turn.protocolError(turn.senderRefusal(mail.sender(), authenticationRequired()));
     } else if (transaction.isPresent()) {
       turn.protocolError(SmtpReply.of(503, "5.5.1", "transaction in progress; send RSET first"));
     } else if (needsUtf8(mail.sender()) && !mail.parameters().utf8()) {
       turn.protocolError(
-          SmtpReply.of(553, "5.6.7", "this sender address needs the parameter SMTPUTF8"));
+          turn.senderRefusal(
+              mail.sender(),
+              SmtpReply.of(553, "5.6.7", "this sender address needs the parameter SMTPUTF8")));
     } else if (mail.parameters().requiresTls() && !state.tls()) {
       // RFC 8689 3: it is offered under TLS only.
-      turn.protocolError(SmtpReply.of(530, "5.7.10", "REQUIRETLS needs TLS; send STARTTLS first"));
+      turn.protocolError(
+          turn.senderRefusal(
+              mail.sender(),
+              SmtpReply.of(530, "5.7.10", "REQUIRETLS needs TLS; send STARTTLS first")));
     } else if (mail.parameters().sizeInOctets().orElse(0)
         > turn.rules().settings().maxMessageSizeInOctets()) {
       // RFC 1870 6.1.
-      turn.emit(tooBig(turn));
+      turn.emit(turn.senderRefusal(mail.sender(), tooBig(turn)));
     } else if (mail.sender().isPresent() && mustBeChecked(mail.sender().get())) {
       checkSender(mail, mail.sender().get(), state.account().get());
     } else {
@@ -120,12 +125,20 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
             begin(t, mail);
           } else {
             t.protocolError(
-                SmtpReply.of(
-                    553, "5.7.1", "the sender is <" + AuthorVerifier.notOwnedText(sender, own)));
+                t.senderRefusal(
+                    mail.sender(),
+                    SmtpReply.of(
+                        553,
+                        "5.7.1",
+                        "the sender is <" + AuthorVerifier.notOwnedText(sender, own))));
           }
         },
         (t, refusal) ->
-            t.emit(SmtpReply.of(451, "4.3.0", "temporary sender lookup failure, try again later")));
+            t.emit(
+                t.senderRefusal(
+                    mail.sender(),
+                    SmtpReply.of(
+                        451, "4.3.0", "temporary sender lookup failure, try again later"))));
   }
 
   @Override
@@ -139,19 +152,29 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
       turn.protocolError(UNDER_BDAT);
     } else if (needsUtf8(recipient) && !transaction.get().utf8()) {
       turn.refuseRecipient(
-          SmtpReply.of(
-              553, "5.6.7", "this address needs the parameter SMTPUTF8 in the MAIL command"));
+          turn.recipientRefusal(
+              transaction.get(),
+              recipient,
+              SmtpReply.of(
+                  553, "5.6.7", "this address needs the parameter SMTPUTF8 in the MAIL command")));
     } else if (recipient.isPresent() && transaction.get().has(recipient.get())) {
       turn.emit(RcptHandler.ACCEPTED);
     } else if (!transaction.get().hasRoom(turn.rules().settings().maxRecipients())) {
       // RFC 5321 4.5.3.1.10.
       turn.emit(
-          SmtpReply.of(452, "4.5.3", "too many recipients; send the rest in another transaction"));
+          turn.recipientRefusal(
+              transaction.get(),
+              recipient,
+              SmtpReply.of(
+                  452, "4.5.3", "too many recipients; send the rest in another transaction")));
     } else {
       turn.ask(
           new RecipientLookup(recipient, state.account()),
           (t, found) -> RcptHandler.found(t, transaction.get(), found, rcpt.parameters()),
-          RcptHandler::lookupFailed);
+          (t, refusal) ->
+              t.emit(
+                  t.recipientRefusal(
+                      transaction.get(), recipient, RcptHandler.lookupFailed(refusal))));
     }
   }
 
@@ -187,7 +210,11 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
     } else if (bdat.octets()
         > limit - transaction.get().intake().map(ReceiveProgress::octets).orElse(0L)) {
       turn.endTransaction();
-      RejectedDataHandler.skip(turn, bdat, tooBig(turn));
+      RejectedDataHandler.skip(
+          turn,
+          bdat,
+          turn.messageRefusal(
+              transaction.get(), transaction.get().intake().isPresent(), tooBig(turn)));
     } else if (transaction.get().intake().isPresent()) {
       MessageDataHandler.resume(turn, transaction.get(), transaction.get().intake().get(), bdat);
     } else {

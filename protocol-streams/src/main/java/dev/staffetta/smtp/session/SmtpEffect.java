@@ -25,6 +25,7 @@ import org.apache.pekko.util.ByteString;
  */
 sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
     permits RecipientLookup,
+        RefusalRecord,
         SmtpEffect.CheckSender,
         SmtpEffect.LogIn,
         SmtpEffect.DelayGreeting,

@@ -1,10 +1,16 @@
 package dev.staffetta.smtp.session;
 
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailClient;
 import dev.staffetta.smtp.framing.SmtpFramingMode;
 import dev.staffetta.smtp.grammar.SmtpOutput;
 import dev.staffetta.smtp.grammar.SmtpReply;
+import dev.staffetta.wire.ConnectionInfo;
 import dev.staffetta.wire.StepBuilder;
+import java.net.InetAddress;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /** Collects the new state, replies and effects of an SMTP session while it handles one input. */
 final class SmtpStepBuilder
@@ -52,6 +58,49 @@ final class SmtpStepBuilder
         reply,
         state().refusedRecipients() >= rules.settings().maxRefusedRecipients(),
         "too many refused recipients");
+  }
+
+  /** Records that MAIL is refused, and returns the reply. */
+  SmtpReply senderRefusal(Optional<MailAddress> sender, SmtpReply reply) {
+    return recorded(sender, List.of(), false, reply);
+  }
+
+  /** Records that RCPT is refused, and returns the reply. */
+  SmtpReply recipientRefusal(
+      SmtpTransaction transaction, Optional<MailAddress> recipient, SmtpReply reply) {
+    return recorded(transaction.sender(), recipient.stream().toList(), false, reply);
+  }
+
+  /**
+   * Records that a message is refused for all its recipients, and returns the reply.
+   *
+   * @param hasBegun whether the spool was opened for it
+   */
+  SmtpReply messageRefusal(SmtpTransaction transaction, boolean hasBegun, SmtpReply reply) {
+    return recorded(transaction.sender(), transaction.recipients(), hasBegun, reply);
+  }
+
+  /** Records a refusal for these recipients, and returns the reply. */
+  SmtpReply recorded(
+      Optional<MailAddress> sender,
+      List<MailAddress> recipients,
+      boolean isOfMessage,
+      SmtpReply reply) {
+    ConnectionInfo connection = state().connection();
+    String address =
+        Optional.ofNullable(connection.remote().getAddress())
+            .map(InetAddress::getHostAddress)
+            .orElse("");
+    String session = isOfMessage ? connection.id() + "-" + state().messages() : connection.id();
+    start(
+        new RefusalRecord(
+            new MailClient(address, session),
+            state().account(),
+            sender,
+            recipients,
+            isOfMessage,
+            reply));
+    return reply;
   }
 
   /** The reply to a wrong password. */

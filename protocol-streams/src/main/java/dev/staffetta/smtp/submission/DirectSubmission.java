@@ -1,10 +1,13 @@
 package dev.staffetta.smtp.submission;
 
+import com.google.common.base.Throwables;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailClient;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
@@ -141,7 +144,43 @@ public final class DirectSubmission {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
         .thenCompose(mayUse -> checkRecipients(Optional.of(account), recipients))
-        .thenCompose(there -> deliver(account, id, sender, recipients, message));
+        .thenCompose(there -> deliver(account, id, sender, recipients, message))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                recordRefusal(account, id, sender, recipients, failure);
+              }
+            });
+  }
+
+  private void recordRefusal(
+      AccountId account,
+      ContentId id,
+      MailAddress sender,
+      List<MailAddress> recipients,
+      Throwable failure) {
+    Throwable cause = Throwables.getRootCause(failure);
+    boolean isTemporary = !(cause instanceof SubmissionRejectedException);
+    String reason = isTemporary ? Refusal.of(failure).getMessage() : cause.getMessage();
+    for (MailAddress recipient : recipients) {
+      service
+          .deliveries()
+          .log()
+          .record(
+              DeliveryEvent.refusal(
+                  isTemporary,
+                  client(id),
+                  Optional.of(account),
+                  Optional.of(sender),
+                  recipient.toString(),
+                  "",
+                  reason));
+    }
+  }
+
+  /** The address of a web client is not known here. */
+  private static MailClient client(ContentId id) {
+    return new MailClient("", "web-" + id);
   }
 
   private CompletionStage<Void> checkLimits(List<MailAddress> recipients, long size) {
@@ -330,7 +369,9 @@ public final class DirectSubmission {
           @Override
           public CompletionStage<Void> deliver(Envelope envelope, SpooledMessage message) {
             return deliveries.deliver(
-                envelope, new HeaderRewrittenMessage(message, id, ByteString.emptyByteString(), 0));
+                envelope,
+                new HeaderRewrittenMessage(message, id, ByteString.emptyByteString(), 0),
+                client(id));
           }
         },
         service.spool(),

@@ -1,0 +1,65 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.relay.OutboundEnvelope;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Decides whose relay host, if any, an outbound message takes. */
+record RelayHostSelector(DomainSettingsStore settings) {
+  /** The envelope to queue. */
+  CompletionStage<OutboundEnvelope> route(RelayedMessage copy) {
+    return firstWithRelayHost(copy.outbound(), senderDomains(copy));
+  }
+
+  /**
+   * Forwarded mail belongs to the domain that forwards it, whatever its sender claims. All other
+   * mail was submitted or made here, so its sender can be trusted; an auto-reply has only a From.
+   */
+  private static List<String> senderDomains(RelayedMessage copy) {
+    if (copy.forwarder().isPresent()) {
+      return List.of(copy.forwarder().get().domain());
+    }
+    OutboundEnvelope mail = copy.outbound();
+    List<String> domains =
+        Stream.concat(
+                mail.reversePath().map(MailAddress::domain).stream(),
+                mail.options().submitter().map(AccountId::domain).stream())
+            .distinct()
+            .toList();
+    return domains.isEmpty()
+        ? copy.message().summary().envelope().from().stream()
+            .flatMap(author -> author.host().stream())
+            .limit(1)
+            .toList()
+        : domains;
+  }
+
+  private CompletionStage<OutboundEnvelope> firstWithRelayHost(
+      OutboundEnvelope mail, List<String> domains) {
+    if (domains.isEmpty()) {
+      return CompletableFuture.completedStage(mail);
+    }
+    String domain = domains.get(0).toLowerCase(Locale.ROOT);
+    return settings
+        .cached(domain)
+        .thenCompose(
+            sender ->
+                sender.get(DomainSettings.RELAY_HOST).isEmpty()
+                    ? firstWithRelayHost(mail, domains.subList(1, domains.size()))
+                    // Mail for a split domain is not outbound, and its sender is not checked.
+                    : settings
+                        .cached(mail.destination())
+                        .thenApply(
+                            target ->
+                                target.get(DomainSettings.SPLIT_DELIVERY_HOST).isPresent()
+                                    ? mail
+                                    : mail.viaRelayOf(domain)));
+  }
+}

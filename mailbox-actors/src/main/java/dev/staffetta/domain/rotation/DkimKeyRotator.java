@@ -1,0 +1,254 @@
+package dev.staffetta.domain.rotation;
+
+import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.ports.DkimKeys;
+import dev.staffetta.ports.DkimRotation;
+import dev.staffetta.ports.DnsResolver;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link DkimRotation} over a domain's keys and settings. Each step changes the keys first and the
+ * stored state last, and can be repeated, so a crash only delays a rotation. A crash while one is
+ * being started may leave a key that does not sign.
+ */
+public final class DkimKeyRotator implements DkimRotation {
+  private static final Logger log = LoggerFactory.getLogger(DkimKeyRotator.class);
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+  private static final Pattern PUBLIC_KEY = Pattern.compile("(?:^|;)p=([^;]+)");
+
+  private final DkimKeys keys;
+  private final DomainSettingsStore settings;
+  private final DnsResolver dns;
+  private final RollingUpgradeGate upgrade;
+  private final Clock clock;
+
+  private record Snapshot(
+      String domain, DomainSettings settings, RotationState state, List<DkimKeys.Key> keys) {
+    List<DkimKeys.Key> named(List<String> selectors) {
+      return keys.stream().filter(key -> selectors.contains(key.selector())).toList();
+    }
+
+    List<DkimKeys.Key> retiring() {
+      return named(state.retiring()).stream().filter(key -> !key.isActive()).toList();
+    }
+  }
+
+  public DkimKeyRotator(
+      DkimKeys keys,
+      DomainSettingsStore settings,
+      DnsResolver dns,
+      RollingUpgradeGate upgrade,
+      Clock clock) {
+    this.keys = keys;
+    this.settings = settings;
+    this.dns = dns;
+    this.upgrade = upgrade;
+    this.clock = clock;
+  }
+
+  @Override
+  public CompletionStage<DkimRotation.Status> rotate(String domain) {
+    return upgrade
+        .orRefuse(() -> read(domain))
+        .thenCompose(
+            now ->
+                now.named(now.state().pending()).isEmpty() ? start(now) : activateIfPublished(now))
+        .thenCompose(done -> status(domain));
+  }
+
+  @Override
+  public CompletionStage<DkimRotation.Status> status(String domain) {
+    return read(domain)
+        .thenApply(
+            now ->
+                new DkimRotation.Status(
+                    now.named(now.state().pending()),
+                    now.retiring(),
+                    now.state().retireAt(),
+                    now.state().nextRotation(now.settings())));
+  }
+
+  /**
+   * Takes the step that is due, if any.
+   *
+   * @return when to call again; empty: not before the domain's settings change
+   */
+  CompletionStage<Optional<Instant>> advance(String domain) {
+    return read(domain)
+        .thenCompose(this::advance)
+        .thenCompose(done -> settings.current(domain))
+        .thenApply(
+            after ->
+                RotationState.of(after).flatMap(state -> state.nextStep(after, clock.instant())));
+  }
+
+  private CompletionStage<Void> advance(Snapshot now) {
+    RotationState state = now.state();
+    if (RotationState.of(now.settings()).isEmpty()) {
+      // The age of the keys is not known: a new schedule counts from now.
+      return state.nextRotation(now.settings()).isPresent() ? store(now, state) : DONE;
+    }
+    if (!state.pending().isEmpty()) {
+      return activateIfPublished(now);
+    }
+    if (isDue(state.retireAt())) {
+      return retire(now);
+    }
+    return isDue(state.nextRotation(now.settings())) ? start(now) : DONE;
+  }
+
+  private boolean isDue(Optional<Instant> time) {
+    return time.filter(due -> !due.isAfter(clock.instant())).isPresent();
+  }
+
+  private CompletionStage<Void> start(Snapshot now) {
+    List<DkimKeys.Key> active = now.keys().stream().filter(DkimKeys.Key::isActive).toList();
+    List<DkimAlgorithm> algorithms =
+        active.isEmpty()
+            ? List.of(DkimAlgorithm.RSA_SHA256)
+            : active.stream().map(DkimKeys.Key::algorithm).toList();
+    List<String> retiring =
+        Stream.concat(now.retiring().stream(), active.stream())
+            .map(DkimKeys.Key::selector)
+            .toList();
+    LocalDate day = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
+    return inTurn(
+            algorithms,
+            algorithm ->
+                keys.addDkimKey(
+                    now.domain(), Optional.of(freeSelector(now, algorithm, day)), algorithm))
+        .thenCompose(
+            added -> {
+              List<String> pending =
+                  algorithms.stream().map(algorithm -> freeSelector(now, algorithm, day)).toList();
+              log.info(
+                  "{}: DKIM key rotation started; publish the DNS records of {}, which 'staffetta domain records {}' shows",
+                  now.domain(),
+                  pending,
+                  now.domain());
+              return store(now, new RotationState(pending, retiring, clock.instant()));
+            });
+  }
+
+  /**
+   * A pending key that was removed cancels its rotation: the old key is still active, and stays.
+   */
+  private CompletionStage<Void> activateIfPublished(Snapshot now) {
+    List<DkimKeys.Key> pending = now.named(now.state().pending());
+    CompletionStage<Boolean> arePublished = CompletableFuture.completedStage(true);
+    for (DkimKeys.Key key : pending) {
+      arePublished =
+          arePublished.thenCombine(
+              key.isActive() ? CompletableFuture.completedStage(true) : isPublished(key),
+              Boolean::logicalAnd);
+    }
+    return arePublished.thenCompose(
+        yes ->
+            !yes
+                ? DONE
+                : inTurn(
+                        pending,
+                        key ->
+                            keys.activateDkimKey(now.domain(), key.selector())
+                                .thenRun(
+                                    () ->
+                                        log.info(
+                                            "{}: the new DKIM key {} signs from now on",
+                                            now.domain(),
+                                            key.selector())))
+                    .thenCompose(
+                        done ->
+                            store(
+                                now,
+                                new RotationState(
+                                    List.of(), now.state().retiring(), clock.instant()))));
+  }
+
+  private CompletionStage<Void> retire(Snapshot now) {
+    return inTurn(
+            now.retiring(),
+            key ->
+                keys.removeDkimKey(now.domain(), key.selector())
+                    .thenRun(
+                        () ->
+                            log.info(
+                                "{}: the old DKIM key {} is removed; its DNS record can be deleted",
+                                now.domain(),
+                                key.selector())))
+        .thenCompose(
+            done -> store(now, new RotationState(List.of(), List.of(), now.state().since())));
+  }
+
+  private CompletionStage<Boolean> isPublished(DkimKeys.Key key) {
+    return dns.txtRecords(key.name())
+        .thenApply(
+            answer ->
+                answer.orNone().stream()
+                    .anyMatch(text -> publicKey(text).equals(publicKey(key.record()))));
+  }
+
+  /** RFC 6376 3.6.1: white space in the key is ignored. */
+  private static String publicKey(String record) {
+    Matcher tag = PUBLIC_KEY.matcher(record.replaceAll("\\s", ""));
+    return tag.find() ? tag.group(1) : "";
+  }
+
+  /** The algorithm and the date, with a number if the domain has that selector already. */
+  private static String freeSelector(Snapshot now, DkimAlgorithm algorithm, LocalDate day) {
+    String base = algorithm.keyType() + DateTimeFormatter.BASIC_ISO_DATE.format(day);
+    String selector = base;
+    for (int number = 2; !now.named(List.of(selector)).isEmpty(); number++) {
+      selector = base + "-" + number;
+    }
+    return selector;
+  }
+
+  private CompletionStage<Snapshot> read(String domain) {
+    return settings
+        .current(domain)
+        .thenCompose(
+            found ->
+                keys.dkimKeys(domain)
+                    .thenApply(
+                        all ->
+                            new Snapshot(
+                                domain,
+                                found,
+                                RotationState.of(found)
+                                    .orElseGet(
+                                        () ->
+                                            new RotationState(
+                                                List.of(), List.of(), clock.instant())),
+                                all)));
+  }
+
+  private CompletionStage<Void> store(Snapshot now, RotationState state) {
+    return settings.change(now.domain(), state.asChange()).thenAccept(changed -> {});
+  }
+
+  private static <T> CompletionStage<Void> inTurn(
+      List<T> items, Function<T, CompletionStage<?>> action) {
+    CompletionStage<Void> all = DONE;
+    for (T item : items) {
+      all = all.thenCompose(before -> action.apply(item).thenAccept(done -> {}));
+    }
+    return all;
+  }
+}

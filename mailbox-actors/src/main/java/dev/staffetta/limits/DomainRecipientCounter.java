@@ -1,0 +1,117 @@
+package dev.staffetta.limits;
+
+import com.google.common.base.Throwables;
+import com.google.common.primitives.Bytes;
+import dev.staffetta.account.SentRecipientCounts;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Counts the remote recipients of the domains that have a sending limit, in one key per domain.
+ * Each count is a conditional write, so all nodes together never exceed the limit. Thread-safe.
+ */
+final class DomainRecipientCounter {
+  private static final byte KEY_PREFIX = (byte) 0x90;
+  private static final int MAX_ATTEMPTS = 50;
+  private static final int SLOT_BYTES = Long.BYTES + Integer.BYTES;
+
+  private final Store store;
+  private final Clock clock;
+
+  /** The last count of each domain that is under way. Counts of one node do not compete. */
+  private final Map<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
+
+  DomainRecipientCounter(Store store, Clock clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  /** Counts one recipient; refused with LIMIT if the domain has sent to as many as it may. */
+  CompletionStage<Void> count(String domain, int perHour, int perDay) {
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    return Optional.ofNullable(last.put(domain, turn))
+        .orElseGet(() -> CompletableFuture.completedFuture(null))
+        .thenCompose(before -> count(domain, perHour, perDay, MAX_ATTEMPTS))
+        .whenCompleteAsync(
+            (done, failure) -> {
+              last.remove(domain, turn);
+              turn.complete(null);
+            });
+  }
+
+  private CompletionStage<Void> count(String domain, int perHour, int perDay, int attempts) {
+    int partition = store.partitionOf(domain);
+    byte[] key = key(domain);
+    return store
+        .getAtLeader(partition, List.of(key))
+        .thenCompose(
+            values -> {
+              Optional<byte[]> stored = values.get(0);
+              long slot = SentRecipientCounts.slot(clock.instant());
+              SentRecipientCounts counts =
+                  stored
+                      .map(DomainRecipientCounter::decode)
+                      .orElse(SentRecipientCounts.NONE)
+                      .plus(slot, 1);
+              require(counts.lastHour(slot), perHour, domain, "hour");
+              require(counts.lastDay(slot), perDay, domain, "day");
+              WriteBatch.Builder batch = WriteBatch.builder().put(key, encode(counts));
+              stored.ifPresentOrElse(
+                  value -> batch.requireEquals(key, value), () -> batch.requireAbsent(key));
+              return store.writeAtLeader(partition, batch.build());
+            })
+        .exceptionallyCompose(
+            failure ->
+                Throwables.getRootCause(failure) instanceof RequirementNotMetException
+                        && attempts > 1
+                    ? count(domain, perHour, perDay, attempts - 1)
+                    : CompletableFuture.failedStage(Refusal.of(failure)));
+  }
+
+  /** The domain is removed. */
+  CompletionStage<Void> forget(String domain) {
+    return store.writeAtLeader(
+        store.partitionOf(domain),
+        WriteBatch.builder().markFreesSpace().delete(key(domain)).build());
+  }
+
+  private static void require(int count, int limit, String domain, String period) {
+    if (count > limit) {
+      throw new Refusal(
+          Refusal.Code.LIMIT,
+          "%s has reached its limit of %d recipients per %s".formatted(domain, limit, period));
+    }
+  }
+
+  private static byte[] key(String domain) {
+    return Bytes.concat(
+        new byte[] {KEY_PREFIX}, domain.getBytes(StandardCharsets.UTF_8), new byte[1]);
+  }
+
+  private static byte[] encode(SentRecipientCounts counts) {
+    byte[] bytes = new byte[counts.slots().size() * SLOT_BYTES];
+    ByteBuffer out = ByteBuffer.wrap(bytes);
+    counts.slots().forEach(slot -> out.putLong(slot.number()).putInt(slot.recipients()));
+    return bytes;
+  }
+
+  private static SentRecipientCounts decode(byte[] bytes) {
+    List<SentRecipientCounts.Slot> slots = new ArrayList<>();
+    for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
+      slots.add(new SentRecipientCounts.Slot(in.getLong(), in.getInt()));
+    }
+    return new SentRecipientCounts(slots);
+  }
+}

@@ -1,0 +1,112 @@
+package dev.staffetta.limits;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.ports.DirectoryListing;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Estimates the storage of domains that have a limit. A domain's accounts are in different
+ * partitions, so no batch can keep their sum. Each node adds up their counters from time to time,
+ * and in between adds what it has let in itself. Thread-safe.
+ */
+final class DomainStorageMeter {
+  private static final Duration MIN_AGE = Duration.ofSeconds(2);
+
+  /** A large domain is measured less often, so that the cost per second stays the same. */
+  private static final Duration AGE_PER_ACCOUNT = Duration.ofMillis(2);
+
+  /** Up to so many accounts take one page, which a request can wait for. */
+  private static final int SMALL_DOMAIN = DirectoryListing.MAX_LIMIT;
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+  private static final int MAX_DOMAINS = 20_000;
+
+  private record Measurement(StoredUsageReport.Totals totals, long atNanos, AtomicLong addedBytes) {
+    long estimate() {
+      return totals.usedBytes() + addedBytes.get();
+    }
+
+    boolean isSmall() {
+      return totals.accounts() <= SMALL_DOMAIN;
+    }
+
+    boolean isFresh() {
+      return System.nanoTime() - atNanos
+          < MIN_AGE.plus(AGE_PER_ACCOUNT.multipliedBy(totals.accounts())).toNanos();
+    }
+  }
+
+  private final StoredUsageReport usage;
+  private final Cache<String, Measurement> measured =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_DOMAINS)
+          .expireAfterWrite(Duration.ofHours(1))
+          .build();
+  private final Map<String, CompletableFuture<Measurement>> running = new ConcurrentHashMap<>();
+
+  DomainStorageMeter(StoredUsageReport usage) {
+    this.usage = usage;
+  }
+
+  /**
+   * The bytes that a domain uses.
+   *
+   * @param doubtAbove a higher estimate of a small domain is measured again, since something that
+   *     was let in may never have been stored
+   */
+  CompletionStage<Long> usedBytes(String domain, long doubtAbove) {
+    Optional<Measurement> last = Optional.ofNullable(measured.getIfPresent(domain));
+    if (last.isPresent() && !last.get().isSmall()) {
+      if (!last.get().isFresh()) {
+        var unused = measure(domain);
+      }
+      return CompletableFuture.completedStage(last.get().estimate());
+    }
+    return last.filter(Measurement::isFresh)
+        .filter(m -> m.addedBytes().get() == 0 || m.estimate() <= doubtAbove)
+        .map(m -> CompletableFuture.completedStage(m.estimate()))
+        .orElseGet(
+            () ->
+                measure(domain)
+                    .thenApply(Measurement::estimate)
+                    .orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  /** Counts bytes that this node has let in. */
+  void add(String domain, long bytes) {
+    Optional.ofNullable(measured.getIfPresent(domain))
+        .ifPresent(m -> m.addedBytes().addAndGet(bytes));
+  }
+
+  private CompletableFuture<Measurement> measure(String domain) {
+    CompletableFuture<Measurement> result = new CompletableFuture<>();
+    CompletableFuture<Measurement> other = running.putIfAbsent(domain, result);
+    if (other != null) {
+      return other;
+    }
+    long begin = System.nanoTime();
+    CompletableFuture.completedStage(domain)
+        .thenCompose(usage::totals)
+        .whenComplete(
+            (totals, failure) -> {
+              if (failure == null) {
+                Measurement measurement = new Measurement(totals, begin, new AtomicLong());
+                measured.put(domain, measurement);
+                running.remove(domain);
+                result.complete(measurement);
+              } else {
+                running.remove(domain);
+                result.completeExceptionally(failure);
+              }
+            });
+    return result;
+  }
+}

@@ -1,0 +1,98 @@
+package dev.staffetta.limits;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.smtp.message.ServerHeaderFormatter;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The warning for one crossing of the threshold, as it is stored in an account's note.
+ *
+ * @param id of the message, by which the INBOX recognizes a repeated delivery
+ */
+record QuotaWarning(
+    ContentId id, Instant time, long usedBytes, long limitBytes, boolean isDelivered) {
+  private static final int BYTES = 5 * Long.BYTES + 1;
+  private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+
+  static QuotaWarning decode(ByteString note) {
+    ByteBuffer in = note.asByteBuffer();
+    return new QuotaWarning(
+        new ContentId(in.getLong(), in.getLong()),
+        Instant.ofEpochSecond(in.getLong()),
+        in.getLong(),
+        in.getLong(),
+        in.get() != 0);
+  }
+
+  ByteString encode() {
+    return ByteString.fromByteBuffer(
+        ByteBuffer.allocate(BYTES)
+            .putLong(id.high())
+            .putLong(id.low())
+            .putLong(time.getEpochSecond())
+            .putLong(usedBytes)
+            .putLong(limitBytes)
+            .put((byte) (isDelivered ? 1 : 0))
+            .flip());
+  }
+
+  QuotaWarning delivered() {
+    return new QuotaWarning(id, time, usedBytes, limitBytes, true);
+  }
+
+  /**
+   * The message.
+   *
+   * @param isOfDomain whether it is about the storage of the account's domain
+   */
+  ByteString message(AccountId to, boolean isOfDomain) {
+    String subject = isOfDomain ? "The storage of " + to.domain() : "Your mailbox";
+    long percent = Math.min(100, (long) (100.0 * usedBytes / Math.max(1, limitBytes)));
+    String text =
+        String.join(
+            "\r\n",
+            "Return-Path: <>",
+            "From: Mail System <postmaster@" + to.domain() + ">",
+            "To: <" + to.address() + ">",
+            "Subject: Quota warning: "
+                + (isOfDomain ? to.domain() : "your mailbox")
+                + " is "
+                + percent
+                + "% full",
+            "Date: " + ServerHeaderFormatter.date(time),
+            "Message-ID: <" + id + "@" + to.domain() + ">",
+            "Auto-Submitted: auto-generated",
+            "MIME-Version: 1.0",
+            "Content-Type: text/plain; charset=us-ascii",
+            "",
+            subject
+                + " is "
+                + percent
+                + "% full: "
+                + size(usedBytes)
+                + " of "
+                + size(limitBytes)
+                + " are used.",
+            "Once it is full, new mail is not accepted.",
+            "",
+            "To free space, delete messages and empty the Trash and Junk folders,",
+            "or ask your " + (isOfDomain ? "provider" : "administrator") + " for a higher limit.",
+            "");
+    return ByteString.fromString(text, StandardCharsets.UTF_8);
+  }
+
+  private static String size(long bytes) {
+    double amount = bytes / 1024.0;
+    int unit = 0;
+    for (; amount >= 1024 && unit < UNITS.size() - 1; unit++) {
+      amount /= 1024;
+    }
+    return String.format(Locale.ROOT, "%.1f %s", amount, UNITS.get(unit));
+  }
+}

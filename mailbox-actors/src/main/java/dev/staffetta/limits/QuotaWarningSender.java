@@ -1,0 +1,117 @@
+package dev.staffetta.limits;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.HeaderRewrittenMessage;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.Spool;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers the warnings that {@link QuotaWarnings} has stored. It runs on the leader of the
+ * account's partition, again after a crash, and the INBOX takes each warning once. A warning
+ * bypasses the quota and Sieve.
+ */
+public final class QuotaWarningSender {
+  private static final Logger log = LoggerFactory.getLogger(QuotaWarningSender.class);
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private final AccountNoteStore notes;
+  private final Directory directory;
+  private final Mailboxes mailboxes;
+  private final Spool spool;
+
+  public QuotaWarningSender(
+      AccountNoteStore notes, Directory directory, Mailboxes mailboxes, Spool spool) {
+    this.notes = notes;
+    this.directory = directory;
+    this.mailboxes = mailboxes;
+    this.spool = spool;
+  }
+
+  /** Delivers warnings from now on. */
+  public void start() {
+    for (String note : List.of(QuotaWarnings.ACCOUNT_NOTE, QuotaWarnings.DOMAIN_NOTE)) {
+      notes.onDue(note, account -> deliverDue(account, note));
+    }
+  }
+
+  private CompletionStage<Void> deliverDue(AccountId key, String note) {
+    return notes
+        .read(key, note)
+        .thenCompose(
+            stored ->
+                stored
+                    .map(QuotaWarning::decode)
+                    .filter(warning -> !warning.isDelivered())
+                    .map(
+                        warning ->
+                            directory
+                                .withCurrentAddress(key)
+                                .thenCompose(
+                                    account ->
+                                        deliver(
+                                            account,
+                                            warning,
+                                            note.equals(QuotaWarnings.DOMAIN_NOTE)))
+                                .exceptionallyCompose(
+                                    failure ->
+                                        Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
+                                            ? CompletableFuture.failedStage(failure)
+                                            : DONE)
+                                .thenCompose(
+                                    done ->
+                                        notes.<Void>change(
+                                            key,
+                                            note,
+                                            now ->
+                                                AccountNoteStore.Change.none(
+                                                    now.equals(stored)
+                                                        ? Optional.of(warning.delivered().encode())
+                                                        : now,
+                                                    null))))
+                    .orElse(DONE));
+  }
+
+  private CompletionStage<Void> deliver(
+      AccountId account, QuotaWarning warning, boolean isOfDomain) {
+    Spool.Writer writer = spool.open();
+    return writer
+        .append(warning.message(account, isOfDomain))
+        .thenCompose(written -> writer.finish())
+        .whenComplete(
+            (message, failure) -> {
+              if (failure != null) {
+                writer.discard();
+              }
+            })
+        .thenCompose(
+            message ->
+                mailboxes
+                    .append(
+                        MailboxId.inboxOf(account),
+                        new HeaderRewrittenMessage(
+                            message, warning.id(), ByteString.emptyByteString(), 0),
+                        Set.of(),
+                        warning.time())
+                    .whenComplete((appended, failure) -> message.release()))
+        .thenRun(
+            () ->
+                log.info(
+                    "Quota warning sent to {}: {} uses {} of {} bytes",
+                    account,
+                    isOfDomain ? "the domain" : "the account",
+                    warning.usedBytes(),
+                    warning.limitBytes()));
+  }
+}

@@ -1,0 +1,183 @@
+package dev.staffetta.limits;
+
+import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Quotas;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when an account, or a domain's postmaster, is warned that storage is running out.
+ *
+ * <p>An account note exists from the crossing of the threshold until usage is seen clearly below it
+ * again. Creating the note is a conditional write, so several nodes cause one warning, which {@link
+ * QuotaWarningSender} delivers. All work happens beside the request that caused it, and a check
+ * that fails is made up for by the next one. Thread-safe.
+ */
+public final class QuotaWarnings {
+  static final String ACCOUNT_NOTE = "quota-warning";
+  static final String DOMAIN_NOTE = "domain-storage-warning";
+
+  private static final Logger log = LoggerFactory.getLogger(QuotaWarnings.class);
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+  private static final int DEFAULT_PERCENT = 90;
+
+  /** Usage must fall to this part of the threshold, so that hovering around it warns once. */
+  private static final double REARM_FACTOR = 0.95;
+
+  /** Lets the message that was admitted be stored, and joins the checks of a busy account. */
+  private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+
+  private final RecentNotes notes;
+  private final Quotas quotas;
+  private final DomainSettingsStore settings;
+  private final RecipientResolver recipients;
+  private final BooleanSupplier isUpgraded;
+
+  /** The account keys and domains whose check is waiting. */
+  private final Set<String> scheduled = ConcurrentHashMap.newKeySet();
+
+  public QuotaWarnings(
+      RecentNotes notes,
+      Quotas quotas,
+      DomainSettingsStore settings,
+      RecipientResolver recipients,
+      BooleanSupplier isUpgraded) {
+    this.notes = notes;
+    this.quotas = quotas;
+    this.settings = settings;
+    this.recipients = recipients;
+    this.isUpgraded = isUpgraded;
+  }
+
+  /** An account's quota has just been read, and so many octets may be added. */
+  void observe(AccountId account, Quotas.Quota quota, long octets) {
+    settings
+        .cached(account.domain())
+        .thenCompose(
+            found ->
+                quota.used() < threshold(quota, found) * REARM_FACTOR
+                    ? rearm(account, ACCOUNT_NOTE)
+                    : DONE);
+    observeGrowth(account, quota, octets);
+  }
+
+  /** So many octets come on top of a quota that was read a while ago. */
+  void observeGrowth(AccountId account, Quotas.Quota quota, long octets) {
+    settings
+        .cached(account.domain())
+        .thenAccept(
+            found -> {
+              if ((double) quota.used() + octets >= threshold(quota, found) * REARM_FACTOR) {
+                checkSoon(account);
+              }
+            });
+  }
+
+  void checkSoon(AccountId account) {
+    schedule(
+        account.key(),
+        () -> quotas.quota(account).thenCompose(quota -> check(account, ACCOUNT_NOTE, quota)));
+  }
+
+  /** A domain with a storage limit is in use. */
+  void observeDomain(String domain, Supplier<CompletionStage<Quotas.Quota>> usage) {
+    schedule(
+        domain,
+        () ->
+            recipients
+                .destinations(List.of(new MailAddress("postmaster", domain)))
+                .thenCompose(
+                    found ->
+                        found.accounts().keySet().stream()
+                            .filter(account -> account.domain().equals(domain))
+                            .findFirst()
+                            .map(
+                                postmaster ->
+                                    usage
+                                        .get()
+                                        .thenCompose(
+                                            quota -> check(postmaster, DOMAIN_NOTE, quota)))
+                            .orElse(DONE)));
+  }
+
+  private void schedule(String subject, Supplier<CompletionStage<Void>> check) {
+    if (scheduled.add(subject)) {
+      var unused =
+          CompletableFuture.runAsync(() -> scheduled.remove(subject), SOON)
+              .thenCompose(due -> isUpgraded.getAsBoolean() ? check.get() : DONE)
+              .exceptionally(
+                  failure -> {
+                    log.debug("Cannot check the storage of {}", subject, failure);
+                    return null;
+                  });
+    }
+  }
+
+  private CompletionStage<Void> check(AccountId account, String note, Quotas.Quota quota) {
+    return settings
+        .cached(account.domain())
+        .thenCompose(
+            found -> {
+              double threshold = threshold(quota, found);
+              if (quota.used() >= threshold) {
+                return warn(account, note, quota);
+              }
+              return quota.used() < threshold * REARM_FACTOR ? rearm(account, note) : DONE;
+            });
+  }
+
+  private CompletionStage<Void> warn(AccountId account, String note, Quotas.Quota quota) {
+    Instant now = Instant.now();
+    ByteString warning =
+        new QuotaWarning(ContentId.random(), now, quota.used(), quota.limit(), false).encode();
+    return notes
+        .all()
+        .change(
+            account,
+            note,
+            stored ->
+                stored.isPresent()
+                    ? AccountNoteStore.Change.none(stored, null)
+                    : new AccountNoteStore.Change<>(Optional.of(warning), Optional.of(now), null));
+  }
+
+  private CompletionStage<Void> rearm(AccountId account, String note) {
+    return notes
+        .read(account, note)
+        .thenCompose(
+            seen ->
+                seen.isEmpty()
+                    ? DONE
+                    : notes
+                        .all()
+                        .change(
+                            account,
+                            note,
+                            now ->
+                                AccountNoteStore.Change.none(
+                                    now.equals(seen) ? Optional.empty() : now, null)));
+  }
+
+  private static double threshold(Quotas.Quota quota, DomainSettings settings) {
+    int percent = settings.get(DomainSettings.QUOTA_WARNING_PERCENT).orElse(DEFAULT_PERCENT);
+    return percent == 0 ? Double.POSITIVE_INFINITY : quota.limit() / 100.0 * percent;
+  }
+}

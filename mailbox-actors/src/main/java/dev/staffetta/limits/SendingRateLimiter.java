@@ -1,0 +1,144 @@
+package dev.staffetta.limits;
+
+import dev.staffetta.account.Account;
+import dev.staffetta.account.AccountCommand;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.SendingLimits;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.util.ByteString;
+
+/** Counts each remote recipient against the limits of the sending account and of its domain. */
+public final class SendingRateLimiter implements SendingLimits {
+  private static final String NOTE = "sending-limits";
+  private static final int UNSET = -1;
+
+  private final EntitySharding shards;
+  private final RecentNotes notes;
+  private final DomainSettingsStore settings;
+  private final Function<AccountId, CompletionStage<AccountId>> currentAddress;
+  private final RollingUpgradeGate upgrade;
+  private final DomainRecipientCounter domains;
+
+  public SendingRateLimiter(
+      EntitySharding shards,
+      RecentNotes notes,
+      DomainSettingsStore settings,
+      Function<AccountId, CompletionStage<AccountId>> currentAddress,
+      RollingUpgradeGate upgrade,
+      Clock clock) {
+    this.shards = shards;
+    this.notes = notes;
+    this.settings = settings;
+    this.currentAddress = currentAddress;
+    this.upgrade = upgrade;
+    this.domains = new DomainRecipientCounter(notes.store(), clock);
+  }
+
+  /** See {@link dev.staffetta.ports.Accounts#countRecipient}. */
+  public CompletionStage<Void> countRecipient(AccountId account) {
+    return currentAddress
+        .apply(account)
+        .thenCompose(
+            current ->
+                settings
+                    .cached(current.domain())
+                    .thenCompose(
+                        domain ->
+                            notes
+                                .read(current, NOTE)
+                                .thenCompose(own -> count(current, decode(own), domain))));
+  }
+
+  /** Forgets the counts of a domain that is removed. */
+  public CompletionStage<Void> forgetDomain(String domain) {
+    return domains.forget(domain);
+  }
+
+  @Override
+  public CompletionStage<SendingLimits.Limits> of(AccountId account) {
+    return notes.all().read(account, NOTE).thenApply(SendingRateLimiter::decode);
+  }
+
+  @Override
+  public CompletionStage<Void> set(AccountId account, SendingLimits.Limits limits) {
+    return upgrade.orRefuse(
+        () ->
+            notes
+                .all()
+                .change(
+                    account, NOTE, before -> AccountNoteStore.Change.none(encode(limits), null)));
+  }
+
+  /** The account comes first, so that one over its own limit cannot use up its domain's. */
+  private CompletionStage<Void> count(
+      AccountId account, SendingLimits.Limits own, DomainSettings domain) {
+    SendingLimits.Limits limits =
+        new SendingLimits.Limits(
+            own.recipientsPerHour()
+                .or(() -> domain.get(DomainSettings.ACCOUNT_RECIPIENTS_PER_HOUR)),
+            own.recipientsPerDay().or(() -> domain.get(DomainSettings.ACCOUNT_RECIPIENTS_PER_DAY)));
+    Optional<Integer> perHour = domain.get(DomainSettings.RECIPIENTS_PER_HOUR);
+    Optional<Integer> perDay = domain.get(DomainSettings.RECIPIENTS_PER_DAY);
+    CompletionStage<Void> counted = addToAccount(account, 1, limits);
+    if (perHour.isEmpty() && perDay.isEmpty()) {
+      return counted;
+    }
+    return counted.thenCompose(
+        done ->
+            domains
+                .count(
+                    account.domain(),
+                    perHour.orElse(Integer.MAX_VALUE),
+                    perDay.orElse(Integer.MAX_VALUE))
+                .exceptionallyCompose(
+                    failure ->
+                        addToAccount(account, -1, limits)
+                            .handle(
+                                (refunded, ignored) -> {
+                                  throw Refusal.of(failure);
+                                })));
+  }
+
+  private CompletionStage<Void> addToAccount(
+      AccountId account, int recipients, SendingLimits.Limits limits) {
+    return shards
+        .<AccountCommand, Done>ask(
+            shards.entity(Account.TYPE, account.key()),
+            replyTo ->
+                new AccountCommand.CountRecipients(
+                    recipients, limits.recipientsPerHour(), limits.recipientsPerDay(), replyTo))
+        .thenAccept(counted -> {});
+  }
+
+  private static Optional<ByteString> encode(SendingLimits.Limits limits) {
+    return limits.equals(SendingLimits.Limits.DEFAULT)
+        ? Optional.empty()
+        : Optional.of(
+            ByteString.fromByteBuffer(
+                ByteBuffer.allocate(2 * Integer.BYTES)
+                    .putInt(limits.recipientsPerHour().orElse(UNSET))
+                    .putInt(limits.recipientsPerDay().orElse(UNSET))
+                    .flip()));
+  }
+
+  private static SendingLimits.Limits decode(Optional<ByteString> note) {
+    return note.map(ByteString::asByteBuffer)
+        .map(in -> new SendingLimits.Limits(limit(in.getInt()), limit(in.getInt())))
+        .orElse(SendingLimits.Limits.DEFAULT);
+  }
+
+  private static Optional<Integer> limit(int stored) {
+    return stored == UNSET ? Optional.empty() : Optional.of(stored);
+  }
+}

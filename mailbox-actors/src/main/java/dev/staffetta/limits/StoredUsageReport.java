@@ -1,0 +1,91 @@
+package dev.staffetta.limits;
+
+import dev.staffetta.account.StoredQuotas;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.UsageReport;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** {@link UsageReport} from the directory's lists and the accounts' counters in the store. */
+public final class StoredUsageReport implements UsageReport {
+  private static final int PARALLEL_DOMAINS = 8;
+
+  private final Supplier<DirectoryListing> listing;
+  private final StoredQuotas quotas;
+  private final DomainSettingsStore settings;
+  private final Materializer materializer;
+
+  /** The accounts of a domain together. */
+  record Totals(long accounts, long usedBytes) {}
+
+  /**
+   * @param listing is not asked for before the first report
+   */
+  public StoredUsageReport(
+      Supplier<DirectoryListing> listing,
+      StoredQuotas quotas,
+      DomainSettingsStore settings,
+      Materializer materializer) {
+    this.listing = listing;
+    this.quotas = quotas;
+    this.settings = settings;
+    this.materializer = materializer;
+  }
+
+  @Override
+  public CompletionStage<DirectoryListing.Page<UsageReport.AccountUsage>> accounts(
+      DirectoryListing.Query query) {
+    return listing
+        .get()
+        .accounts(query)
+        .thenCompose(
+            page ->
+                quotas
+                    .quotas(page.items())
+                    .thenApply(
+                        found ->
+                            page.map(
+                                account ->
+                                    new UsageReport.AccountUsage(account, found.get(account)))));
+  }
+
+  @Override
+  public CompletionStage<DirectoryListing.Page<UsageReport.DomainUsage>> domains(
+      DirectoryListing.Query query) {
+    return listing
+        .get()
+        .domains(query)
+        .thenCompose(
+            page ->
+                Source.from(page.items())
+                    .mapAsync(PARALLEL_DOMAINS, this::usage)
+                    .runWith(Sink.seq(), materializer)
+                    .thenApply(all -> new DirectoryListing.Page<>(all, page.next())));
+  }
+
+  CompletionStage<Totals> totals(String domain) {
+    return DirectoryListing.all(DirectoryListing.Query.ALL.withDomain(domain), this::accounts)
+        .runFold(
+            new Totals(0, 0),
+            (sum, one) -> new Totals(sum.accounts() + 1, sum.usedBytes() + one.quota().used()),
+            materializer);
+  }
+
+  private CompletionStage<UsageReport.DomainUsage> usage(String domain) {
+    CompletionStage<Long> aliases =
+        DirectoryListing.all(DirectoryListing.Query.ALL.withDomain(domain), listing.get()::aliases)
+            .runFold(0L, (count, alias) -> count + 1, materializer);
+    return totals(domain)
+        .thenCompose(
+            totals ->
+                aliases.thenCombine(
+                    settings.cached(domain),
+                    (count, limits) ->
+                        new UsageReport.DomainUsage(
+                            domain, totals.accounts(), count, totals.usedBytes(), limits)));
+  }
+}

@@ -1,0 +1,58 @@
+package dev.staffetta.system;
+
+import dev.staffetta.account.StoredQuotas;
+import dev.staffetta.config.AccountSettings;
+import dev.staffetta.domain.AccountAddresses;
+import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.limits.QuotaWarnings;
+import dev.staffetta.limits.RecentNotes;
+import dev.staffetta.limits.SendingRateLimiter;
+import dev.staffetta.limits.StoredUsageReport;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import java.time.Clock;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.Materializer;
+
+/** The components that enforce and report the limits of domains and accounts. */
+final class LimitServices {
+  final DomainQuotas quotas;
+  final SendingRateLimiter rates;
+  final StoredUsageReport usage;
+
+  /**
+   * @param listing of the directory, which is built on these components
+   */
+  LimitServices(
+      ActorSystem<?> system,
+      Store store,
+      EntitySharding shards,
+      AccountSettings settings,
+      AccountNoteStore notes,
+      DomainSettingsStore domainSettings,
+      RecipientResolver recipients,
+      AccountAddresses addresses,
+      Supplier<DirectoryListing> listing,
+      Clock clock) {
+    RollingUpgradeGate upgrade = new RollingUpgradeGate(system);
+    RecentNotes recentNotes = new RecentNotes(store, notes);
+    StoredQuotas stored = new StoredQuotas(store, shards, settings.quota());
+    this.usage =
+        new StoredUsageReport(listing, stored, domainSettings, Materializer.matFromSystem(system));
+    this.quotas =
+        new DomainQuotas(
+            stored,
+            domainSettings,
+            usage,
+            new QuotaWarnings(recentNotes, stored, domainSettings, recipients, upgrade::isDone));
+    this.rates =
+        new SendingRateLimiter(
+            shards, recentNotes, domainSettings, addresses::withCurrentAddress, upgrade, clock);
+  }
+}

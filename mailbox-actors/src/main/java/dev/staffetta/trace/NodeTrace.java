@@ -1,0 +1,245 @@
+package dev.staffetta.trace;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.config.DeliverySettings;
+import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.ports.DeliveryLog;
+import dev.staffetta.ports.MailTrace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's {@link DeliveryLog}. A delivery only adds its event to a bounded queue. One thread
+ * writes the queued events to the log and to disk, and another runs searches.
+ *
+ * <p>Refusals have a queue and files of their own, so a flood of them evicts no deliveries. A crash
+ * loses the events that are still queued. Thread-safe.
+ */
+public final class NodeTrace implements DeliveryLog, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeTrace.class);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(100);
+  private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_QUEUED_EVENTS = 10_000;
+  private static final int MAX_QUEUED_SEARCHES = 16;
+
+  /** A clock that is set back by more than this is followed. */
+  private static final long MAX_CLOCK_LEAD_MICROS = 60_000_000;
+
+  private record Queued(Instant time, DeliveryEvent event, boolean isLogged) {}
+
+  private record Series(BlockingQueue<Queued> queue, TraceFiles files) {}
+
+  private final String node;
+  private final Duration retention;
+  private final Clock clock;
+  private final BooleanSupplier hasDiskSpace;
+  private final Series deliveries;
+  private final Series refusals;
+  private final RefusalThrottle throttle = new RefusalThrottle();
+  private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
+  private final AtomicLong lost = new AtomicLong();
+  private final ScheduledThreadPoolExecutor writer =
+      new ScheduledThreadPoolExecutor(
+          1, threads("trace-writer"), new ThreadPoolExecutor.DiscardPolicy());
+  private final ExecutorService searcher =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MAX_QUEUED_SEARCHES),
+          threads("trace-search"));
+
+  /** Changed only by the writer's thread, like {@link #lastFailure}. */
+  private long lastMicros;
+
+  private String lastFailure = "the queue or the disk was full";
+
+  /**
+   * Opens the trace in a directory, with what earlier runs have left there.
+   *
+   * @param hasDiskSpace nothing is stored while it is false
+   */
+  public NodeTrace(
+      Path directory,
+      String node,
+      DeliverySettings.Trace settings,
+      Clock clock,
+      BooleanSupplier hasDiskSpace)
+      throws IOException {
+    this.node = node;
+    this.retention = Duration.ofDays(settings.days());
+    this.clock = clock;
+    this.hasDiskSpace = hasDiskSpace;
+    this.deliveries = series(directory.resolve("deliveries"), settings.maxDeliveryBytes());
+    this.refusals = series(directory.resolve("refusals"), settings.maxRefusalBytes());
+    var unused = writer.scheduleWithFixedDelay(this::endMinute, 1, 1, TimeUnit.MINUTES);
+  }
+
+  @Override
+  public void record(DeliveryEvent event) {
+    boolean isRefusal = event.outcome().isRefusal();
+    RefusalThrottle.Decision decision =
+        isRefusal ? throttle.admit(event.client()) : RefusalThrottle.Decision.LOG_AND_STORE;
+    if (decision == RefusalThrottle.Decision.DROP) {
+      return;
+    }
+    Queued queued =
+        new Queued(clock.instant(), event, decision == RefusalThrottle.Decision.LOG_AND_STORE);
+    if (!(isRefusal ? refusals : deliveries).queue().offer(queued)) {
+      lost.incrementAndGet();
+    }
+    if (!isFlushScheduled.get() && !isFlushScheduled.getAndSet(true)) {
+      var unused = writer.schedule(this::flush, BATCH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Writes what is queued, and stops. */
+  @Override
+  public void close() {
+    searcher.shutdownNow();
+    writer.execute(
+        () -> {
+          flush();
+          forEachSeries(TraceFiles::finishSegment);
+        });
+    var unused =
+        MoreExecutors.shutdownAndAwaitTermination(
+            writer, CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /** Searches all that was recorded before the call. Fails if too many searches wait. */
+  CompletionStage<TracePage> search(MailTrace.Query query) {
+    long deadline = System.nanoTime() + SEARCH_TIME.toNanos();
+    MailTrace.Query retained =
+        new MailTrace.Query(
+            query.sender(),
+            query.recipient(),
+            query.message(),
+            query.domains(),
+            Math.max(query.sinceMicros(), oldestMicros()),
+            query.untilMicros(),
+            query.limit());
+    return CompletableFuture.runAsync(this::flush, writer)
+        .thenApplyAsync(flushed -> search(retained, deadline), searcher);
+  }
+
+  private TracePage search(MailTrace.Query query, long deadline) {
+    try {
+      return TracePage.merge(
+          List.of(
+              refusals.files().search(query, deadline - SEARCH_TIME.toNanos() / 2),
+              deliveries.files().search(query, deadline)),
+          query.limit());
+    } catch (IOException e) {
+      log.warn("Cannot search the mail trace: {}", e.toString());
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Logs what the last minute has left out, and deletes what has expired. */
+  void endMinute() {
+    throttle.endMinute().ifPresent(DeliveryLogger::log);
+    forEachSeries(files -> files.deleteBefore(oldestMicros()));
+    long count = lost.getAndSet(0);
+    if (count > 0) {
+      log.warn(
+          "{} events of the last minute are missing from the mail trace: {}", count, lastFailure);
+    }
+  }
+
+  private void flush() {
+    isFlushScheduled.set(false);
+    List<Queued> batch = new ArrayList<>();
+    deliveries.queue().drainTo(batch);
+    refusals.queue().drainTo(batch);
+    batch.sort(Comparator.comparing(Queued::time));
+    List<MailTrace.Entry> delivered = new ArrayList<>();
+    List<MailTrace.Entry> refused = new ArrayList<>();
+    for (Queued queued : batch) {
+      if (queued.isLogged()) {
+        DeliveryLogger.log(queued.event());
+      }
+      (queued.event().outcome().isRefusal() ? refused : delivered)
+          .add(new MailTrace.Entry(uniqueMicros(queued.time()), node, queued.event()));
+    }
+    if (!retention.isZero()) {
+      store(deliveries, delivered);
+      store(refusals, refused);
+    }
+  }
+
+  private void store(Series series, List<MailTrace.Entry> entries) {
+    try {
+      if (hasDiskSpace.getAsBoolean()) {
+        series.files().append(entries);
+      } else {
+        lost.addAndGet(entries.size());
+      }
+    } catch (IOException e) {
+      lost.addAndGet(entries.size());
+      lastFailure = e.toString();
+    }
+  }
+
+  /** Times are unique, so that one can be the cursor of a search. */
+  private long uniqueMicros(Instant time) {
+    long micros = ChronoUnit.MICROS.between(Instant.EPOCH, time);
+    lastMicros =
+        micros > lastMicros || lastMicros - micros > MAX_CLOCK_LEAD_MICROS
+            ? micros
+            : lastMicros + 1;
+    return lastMicros;
+  }
+
+  private long oldestMicros() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant().minus(retention));
+  }
+
+  private interface FileOperation {
+    void run(TraceFiles files) throws IOException;
+  }
+
+  private void forEachSeries(FileOperation operation) {
+    for (Series series : List.of(deliveries, refusals)) {
+      try {
+        operation.run(series.files());
+      } catch (IOException e) {
+        log.warn("Cannot update the files of the mail trace: {}", e.toString());
+      }
+    }
+  }
+
+  private Series series(Path directory, long maxBytes) throws IOException {
+    return new Series(
+        new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS), new TraceFiles(directory, node, maxBytes));
+  }
+
+  private static ThreadFactory threads(String name) {
+    return new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build();
+  }
+}

@@ -1,0 +1,189 @@
+package dev.staffetta.trace;
+
+import com.google.common.collect.Lists;
+import com.google.common.hash.BloomFilter;
+import com.google.common.hash.Funnel;
+import com.google.common.hash.Funnels;
+import dev.staffetta.ports.MailTrace;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Entries in append-only segment files, of which the oldest are deleted by age and by total size.
+ *
+ * <p>A segment is named after the time of its first entry. A finished one gets a Bloom filter of
+ * its search terms, so a search reads only segments that may match. Nothing is fsynced. One thread
+ * appends and prunes; any other may search meanwhile.
+ */
+final class TraceFiles {
+  private static final String SEGMENT = ".trace";
+  private static final String FILTER = ".filter";
+  private static final long MAX_SEGMENT_BYTES = 4 << 20;
+  private static final long MAX_SEGMENT_MICROS = TimeUnit.HOURS.toMicros(1);
+  private static final int MIN_SEGMENTS = 8;
+  private static final double FALSE_POSITIVES = 0.01;
+  private static final Funnel<CharSequence> TERMS = Funnels.unencodedCharsFunnel();
+
+  private final Path directory;
+  private final String node;
+  private final long maxBytes;
+  private final long segmentBytes;
+
+  /** The size of each segment with its filter, by the time of its first entry. */
+  private final ConcurrentNavigableMap<Long, Long> segments = new ConcurrentSkipListMap<>();
+
+  /** The segment that is appended to; 0: none. A restart begins a new one. */
+  private long current;
+
+  private final Set<String> currentTerms = new HashSet<>();
+
+  TraceFiles(Path directory, String node, long maxBytes) throws IOException {
+    this.directory = Files.createDirectories(directory);
+    this.node = node;
+    this.maxBytes = maxBytes;
+    this.segmentBytes = Math.min(MAX_SEGMENT_BYTES, maxBytes / MIN_SEGMENTS);
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        String name = file.getFileName().toString();
+        if (name.matches("[0-9]{1,18}\\.(trace|filter)")) {
+          segments.merge(
+              Long.valueOf(name.substring(0, name.indexOf('.'))), Files.size(file), Long::sum);
+        }
+      }
+    }
+  }
+
+  /** Appends entries, whose times ascend. */
+  void append(List<MailTrace.Entry> entries) throws IOException {
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    for (MailTrace.Entry entry : entries) {
+      if (current == 0
+          || segments.get(current) + lines.size() >= segmentBytes
+          || Math.abs(entry.timeMicros() - current) >= MAX_SEGMENT_MICROS) {
+        write(lines);
+        finishSegment();
+        current = entry.timeMicros();
+        segments.putIfAbsent(current, 0L);
+      }
+      lines.writeBytes(TraceLines.format(entry).getBytes(StandardCharsets.UTF_8));
+      currentTerms.addAll(TraceTerms.of(entry.event()));
+    }
+    write(lines);
+  }
+
+  /** Ends the current segment, and makes room for the next one. */
+  void finishSegment() throws IOException {
+    long finished = current;
+    current = 0;
+    if (finished != 0) {
+      BloomFilter<CharSequence> filter =
+          BloomFilter.create(TERMS, currentTerms.size(), FALSE_POSITIVES);
+      currentTerms.forEach(filter::put);
+      currentTerms.clear();
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      filter.writeTo(bytes);
+      segments.merge(finished, (long) bytes.size(), Long::sum);
+      Files.write(file(finished, FILTER), bytes.toByteArray());
+    }
+    long total = segments.values().stream().mapToLong(Long::longValue).sum();
+    // Twice a segment: its last entry and its filter come on top.
+    while (!segments.isEmpty() && total + 2 * segmentBytes > maxBytes) {
+      total -= deleteOldest();
+    }
+  }
+
+  /** Deletes the segments whose entries are all older than a time. */
+  void deleteBefore(long micros) throws IOException {
+    while (!segments.isEmpty() && segments.firstKey() + MAX_SEGMENT_MICROS < micros) {
+      if (segments.firstKey() == current) {
+        current = 0;
+        currentTerms.clear();
+      }
+      deleteOldest();
+    }
+  }
+
+  /**
+   * Finds the newest entries that match: more than the query's limit, if there are more.
+   *
+   * @param deadlineNanos no further segment is begun after it
+   */
+  TracePage search(MailTrace.Query query, long deadlineNanos) throws IOException {
+    TraceTerms terms = new TraceTerms(query);
+    List<MailTrace.Entry> found = new ArrayList<>();
+    for (long first : segments.headMap(query.untilMicros()).descendingKeySet()) {
+      if (first + MAX_SEGMENT_MICROS < query.sinceMicros()) {
+        break;
+      }
+      if (mayMatch(first, terms)) {
+        List<MailTrace.Entry> matches =
+            read(first)
+                .lines()
+                .flatMap(line -> TraceLines.parse(line, node).flatMap(terms::select).stream())
+                .toList();
+        found.addAll(Lists.reverse(matches));
+      }
+      if (first <= query.sinceMicros()) {
+        break;
+      }
+      if (found.size() > query.limit() || System.nanoTime() - deadlineNanos > 0) {
+        return new TracePage(found, first);
+      }
+    }
+    return new TracePage(found, 0);
+  }
+
+  private boolean mayMatch(long segment, TraceTerms terms) {
+    try (InputStream in = new ByteArrayInputStream(Files.readAllBytes(file(segment, FILTER)))) {
+      return terms.mayMatch(BloomFilter.readFrom(in, TERMS)::mightContain);
+    } catch (IOException missingOrIncomplete) {
+      return true;
+    }
+  }
+
+  private String read(long segment) throws IOException {
+    try {
+      return new String(Files.readAllBytes(file(segment, SEGMENT)), StandardCharsets.UTF_8);
+    } catch (NoSuchFileException deletedMeanwhile) {
+      return "";
+    }
+  }
+
+  private void write(ByteArrayOutputStream lines) throws IOException {
+    if (lines.size() > 0) {
+      segments.merge(current, (long) lines.size(), Long::sum);
+      Files.write(
+          file(current, SEGMENT),
+          lines.toByteArray(),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+      lines.reset();
+    }
+  }
+
+  private long deleteOldest() throws IOException {
+    long oldest = segments.firstKey();
+    Files.deleteIfExists(file(oldest, FILTER));
+    Files.deleteIfExists(file(oldest, SEGMENT));
+    return segments.remove(oldest);
+  }
+
+  private Path file(long segment, String suffix) {
+    return directory.resolve(segment + suffix);
+  }
+}

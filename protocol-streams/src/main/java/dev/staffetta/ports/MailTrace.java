@@ -1,0 +1,56 @@
+package dev.staffetta.ports;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.DeliveryEvent;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Searches the deliveries and refusals that the nodes of the cluster have recorded. */
+public interface MailTrace {
+  /** The most entries of one page. */
+  int MAX_LIMIT = 500;
+
+  /** The newest entries that match, from all nodes that answer. */
+  CompletionStage<Result> search(Query query);
+
+  /**
+   * Selects events. Empty text matches all. Times are microseconds since 1970.
+   *
+   * @param sender an address, a domain, or {@code <>}
+   * @param recipient an address or a domain, as the sender named it or of the account
+   * @param message a Message-ID, or the id in the 250 reply
+   * @param domains only what their administrator may see; none: everything
+   * @param sinceMicros inclusive
+   * @param untilMicros exclusive
+   */
+  @JsonTypeName("MailTrace.Query")
+  record Query(
+      String sender,
+      String recipient,
+      String message,
+      List<String> domains,
+      long sinceMicros,
+      long untilMicros,
+      int limit) {
+    public Query {
+      domains = List.copyOf(domains);
+    }
+  }
+
+  /** An event, and when and where it happened. */
+  record Entry(long timeMicros, String node, DeliveryEvent event) {}
+
+  /**
+   * One page.
+   *
+   * @param entries newest first
+   * @param nextUntilMicros continues the search; 0: there is nothing older
+   * @param silentNodes did not answer, so their entries are missing
+   */
+  record Result(List<Entry> entries, long nextUntilMicros, List<String> silentNodes) {
+    public Result {
+      entries = List.copyOf(entries);
+      silentNodes = List.copyOf(silentNodes);
+    }
+  }
+}

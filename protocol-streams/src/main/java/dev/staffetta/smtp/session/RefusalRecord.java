@@ -1,0 +1,54 @@
+package dev.staffetta.smtp.session;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailClient;
+import dev.staffetta.smtp.grammar.SmtpReply;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+
+/**
+ * The effect that records a refused sender, recipient or message in the delivery log.
+ *
+ * @param recipients none: it was refused at MAIL
+ * @param isOfMessage whether the message had begun, so that its Message-ID may be known
+ */
+record RefusalRecord(
+    MailClient client,
+    Optional<AccountId> submitter,
+    Optional<MailAddress> sender,
+    List<MailAddress> recipients,
+    boolean isOfMessage,
+    SmtpReply reply)
+    implements SmtpEffect<Done> {
+  private static final int FIRST_PERMANENT_CODE = 500;
+
+  @Override
+  public CompletionStage<Done> run(SmtpEnvironment with) {
+    String messageId = isOfMessage ? with.message().messageId() : "";
+    String reason = reply.code() + " " + reply.status() + " " + String.join(" ", reply.lines());
+    List<String> names =
+        recipients.isEmpty()
+            ? List.of("")
+            : recipients.stream().map(MailAddress::toString).toList();
+    for (String recipient : names) {
+      with.service()
+          .deliveries()
+          .log()
+          .record(
+              DeliveryEvent.refusal(
+                  reply.code() < FIRST_PERMANENT_CODE,
+                  client,
+                  submitter,
+                  sender,
+                  recipient,
+                  messageId,
+                  reason));
+    }
+    return CompletableFuture.completedStage(Done.done());
+  }
+}
