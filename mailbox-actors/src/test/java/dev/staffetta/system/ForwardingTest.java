@@ -53,6 +53,7 @@ class ForwardingTest {
     running =
         new RunningMailSystem(
             directory,
+            RunningMailSystem.NO_UNDELETE,
             """
             delivery.forwarding-key = "0123456789abcdef"
             delivery.postmaster = "Ops.Team@net.example"

@@ -126,7 +126,8 @@ class ImportedPasswordsTest {
   @Test
   void anAccountIsImportedHoweverItsEntityStands() {
     AccountId alice = new AccountId("alice@example.com");
-    try (RunningMailSystem running = new RunningMailSystem(directory, NEVER)) {
+    try (RunningMailSystem running =
+        new RunningMailSystem(directory, NEVER, RunningMailSystem.NO_UNDELETE)) {
       Directory accounts = running.mail().directory();
       await(accounts.addDomain("example.com"));
       // Its entity has been asked for, and may be in memory as one that is not there.

@@ -48,7 +48,7 @@ class MailClusterPortsTest
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    cluster = MailCluster.of(3, directory, 3);
+    cluster = MailCluster.of(3, directory, 3, RunningMailSystem.NO_UNDELETE);
     asked = cluster.node(3);
     TestStores.await(asked.mail().nodes().change("node3", DesiredNodeState.DRAINING, false));
     Awaitility.await()

@@ -47,7 +47,7 @@ class MailSystemPortsTest
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    running = new RunningMailSystem(directory);
+    running = new RunningMailSystem(directory, RunningMailSystem.NO_UNDELETE);
   }
 
   @AfterAll

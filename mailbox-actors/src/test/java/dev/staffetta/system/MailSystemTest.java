@@ -57,7 +57,7 @@ class MailSystemTest {
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    running = new RunningMailSystem(directory);
+    running = new RunningMailSystem(directory, RunningMailSystem.NO_UNDELETE);
   }
 
   @AfterAll

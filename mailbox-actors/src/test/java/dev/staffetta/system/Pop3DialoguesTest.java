@@ -35,7 +35,7 @@ class Pop3DialoguesTest {
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    running = new RunningMailSystem(directory);
+    running = new RunningMailSystem(directory, RunningMailSystem.NO_UNDELETE);
     MailSystem mail = running.mail();
     server =
         LocalServer.start(

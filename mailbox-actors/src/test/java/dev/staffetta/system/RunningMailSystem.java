@@ -43,6 +43,11 @@ public final class RunningMailSystem implements AutoCloseable {
   private static final String CHEAP_PASSWORDS =
       "accounts.passwords { memory = 64 KiB, passes = 1 }\n";
 
+  /**
+   * A setting: deletions are final, and a removed account's key goes to the next of its address.
+   */
+  public static final String NO_UNDELETE = "mailboxes.undelete.retention = 0";
+
   /** So many destinations are counted by name. */
   public static final int BUSIEST_DESTINATIONS = 3;
 

@@ -114,6 +114,7 @@ class SieveDeliveryTest {
     running =
         new RunningMailSystem(
             directory,
+            RunningMailSystem.NO_UNDELETE,
             "delivery.forwarding-key = \"0123456789abcdef\"",
             "delivery.sieve { before = [\"DIR/before.sieve\"], after = [\"DIR/after.sieve\"], global-directory = \"DIR\" }"
                 .replace("DIR", scripts.toString()));

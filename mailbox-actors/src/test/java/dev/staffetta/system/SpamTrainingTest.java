@@ -166,7 +166,8 @@ class SpamTrainingTest {
   @Test
   void whoGetsAnAddressNextHasNeitherItsLessonsNorItsContacts(@TempDir Path directory) {
     try (RunningMailSystem running =
-        new RunningMailSystem(directory, "incoming.learning.shared = false")) {
+        new RunningMailSystem(
+            directory, "incoming.learning.shared = false", RunningMailSystem.NO_UNDELETE)) {
       AccountId alice = running.account("alice@example.com");
       teach(running.mail(), alice);
       untilJudged(running.mail(), alice, junk(100), true);

@@ -1,0 +1,141 @@
+package dev.staffetta.undelete;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.content.ContentSweeper;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.system.MailSystem;
+import dev.staffetta.system.RunningMailSystem;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+
+/** A mail system that checks for expiry often, and the steps that the undelete tests share. */
+final class UndeleteFixture implements AutoCloseable {
+  final RunningMailSystem running;
+  final MailSystem mail;
+  private int domains;
+
+  UndeleteFixture(Path directory) {
+    running =
+        new RunningMailSystem(
+            directory, "mailboxes { undelete.sweep-interval = 50ms, expunge-batch-size = 100 }");
+    mail = running.mail();
+  }
+
+  static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await().atMost(RunningMailSystem.timeout()).untilAsserted(assertion);
+  }
+
+  static void assertRefused(CompletionStage<?> stage, Refusal.Code code) {
+    assertThatThrownBy(() -> await(stage))
+        .satisfies(failure -> assertThat(Refusal.of(failure).code()).isEqualTo(code));
+  }
+
+  /** An account in a domain of its own. */
+  AccountId account() {
+    return running.account("alice@d" + ++domains + ".example");
+  }
+
+  void set(AccountId account, String setting, String value) {
+    await(mail.domainSettings().change(account.domain(), Map.of(setting, value)));
+  }
+
+  FolderTree tree(AccountId account) {
+    return await(mail.folders().tree(account));
+  }
+
+  MailboxId folder(AccountId account, String name) {
+    return tree(account).mailbox(name).orElseThrow();
+  }
+
+  Message append(MailboxId mailbox, String subject, String... flags) {
+    long uid = running.append(mailbox, "Subject: " + subject + "\r\n\r\ntext\r\n", flags).uid();
+    return await(mail.mailboxes().view(mailbox)).messages().find(uid).orElseThrow();
+  }
+
+  void expunge(MailboxId mailbox, long... uids) {
+    await(mail.mailboxes().expunge(mailbox, new Mailboxes.Expunge.Exactly(UidSet.of(uids))));
+  }
+
+  List<Message> messages(MailboxId mailbox) {
+    return await(mail.mailboxes().view(mailbox)).messages().stream().toList();
+  }
+
+  List<DeletedItem> list(AccountId account, Selection selection, int pageSize) {
+    List<DeletedItem> items = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      DeletedMail.Listing page =
+          await(mail.undelete().mail().list(account, selection, cursor, pageSize));
+      assertThat(page.items()).hasSizeLessThanOrEqualTo(pageSize);
+      items.addAll(page.items());
+      cursor = page.next();
+    } while (cursor.isPresent());
+    return items;
+  }
+
+  List<String> deletedSubjects(AccountId account) {
+    return list(account, Selection.ALL, 1000).stream().map(DeletedItem::subject).toList();
+  }
+
+  /** Restores to the end; gives the number of messages restored, and of those over quota. */
+  List<Long> restore(AccountId account, Selection selection, boolean ignoresQuota) {
+    long messages = 0;
+    long overQuota = 0;
+    Optional<String> cursor = Optional.empty();
+    do {
+      DeletedMail.Restored done =
+          await(mail.undelete().mail().restore(account, selection, cursor, ignoresQuota));
+      messages += done.messages();
+      overQuota += done.overQuota();
+      cursor = done.next();
+    } while (cursor.isPresent());
+    return List.of(messages, overQuota);
+  }
+
+  long restore(AccountId account) {
+    return restore(account, Selection.ALL, false).get(0);
+  }
+
+  boolean hasKey(AccountId account, byte[] prefix) {
+    return running
+        .store()
+        .reader(running.store().partitionOf(account.key()))
+        .firstKey(prefix)
+        .isPresent();
+  }
+
+  /** Has the content sweeper do what is due in two hours, when every grace time is over. */
+  void sweepContents(AccountId account, Message awaited) {
+    StoreSettings.Contents often = TestStores.settings("contents.sweep-interval = 10ms").contents();
+    Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(2));
+    try (ContentSweeper sweeper = ContentSweeper.start(running.store(), often, later)) {
+      eventually(
+          () -> assertThat(hasKey(account, StoreKeys.newestSweep(awaited.content()))).isFalse());
+    }
+  }
+
+  @Override
+  public void close() {
+    running.close();
+  }
+}
