@@ -8,8 +8,6 @@ import dev.staffetta.undelete.RemovedAccounts;
 import dev.staffetta.undelete.Selection;
 import dev.staffetta.undelete.Undelete;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +35,7 @@ public final class UndeleteRoutes {
   /**
    * What to restore; by default everything, or the removed account if none has the address.
    *
-   * @param since RFC 3339
+   * @param since a duration ago, a date, or RFC 3339
    * @param after the {@code next} of the response before
    * @param removal the id of a removed account
    * @param as another address for a removed account
@@ -93,7 +91,8 @@ public final class UndeleteRoutes {
             .sensitive()
             .query(
                 Parameter.text("folder", "Only this folder and those below it"),
-                Parameter.text("since", "Only what was deleted at this time (RFC 3339) or later"),
+                Parameter.text(
+                    "since", "Only what was deleted since then: 2h, a date, or RFC 3339"),
                 Parameter.flag("replaced-drafts", "Include drafts that a newer version replaced"),
                 Parameter.text("after", "The field 'next' of the page before"),
                 Parameter.number("limit", "The maximum number of items; default 250"))
@@ -222,10 +221,6 @@ public final class UndeleteRoutes {
   }
 
   private static Instant time(String text) {
-    try {
-      return OffsetDateTime.parse(text).toInstant();
-    } catch (DateTimeParseException e) {
-      throw new IllegalArgumentException("'since' must be a time such as 2026-01-02T03:04:05Z", e);
-    }
+    return TimeInput.past("since", text, Instant.now());
   }
 }
