@@ -32,6 +32,9 @@ final class InitialDkimKeys {
           new LinkedBlockingQueue<>(1_000),
           new ThreadFactoryBuilder().setNameFormat("dkim-key-generator").setDaemon(true).build());
 
+  /** Differs from the default of a key that is added by hand on the same day. */
+  private static final String SELECTOR_PREFIX = "mail";
+
   private final EntitySharding shards;
   private final Clock clock;
   private final Map<String, CompletableFuture<Boolean>> generating = new ConcurrentHashMap<>();
@@ -71,7 +74,8 @@ final class InitialDkimKeys {
 
   private CompletableFuture<Boolean> add(String domain) {
     DkimAlgorithm algorithm = DkimAlgorithm.RSA_SHA256;
-    return generate(() -> ShardedDkimKeys.key(ShardedDkimKeys.today(algorithm, clock), algorithm))
+    return generate(
+            () -> ShardedDkimKeys.key(ShardedDkimKeys.today(SELECTOR_PREFIX, clock), algorithm))
         .thenCompose(
             key ->
                 shards.<DomainCommand, Boolean>ask(

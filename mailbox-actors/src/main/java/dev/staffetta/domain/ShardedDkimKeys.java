@@ -36,7 +36,8 @@ final class ShardedDkimKeys {
       String domain, Optional<String> wanted, DkimAlgorithm algorithm) {
     ContentId operation = ContentId.random();
     return InitialDkimKeys.generate(
-            () -> key(selector(wanted.orElseGet(() -> today(algorithm, clock))), algorithm))
+            () ->
+                key(selector(wanted.orElseGet(() -> today(algorithm.keyType(), clock))), algorithm))
         .thenCompose(
             key ->
                 shards
@@ -58,9 +59,9 @@ final class ShardedDkimKeys {
         .orElseThrow(() -> new Refusal(Refusal.Code.NONEXISTENT, "the key was removed meanwhile"));
   }
 
-  static String today(DkimAlgorithm algorithm, Clock clock) {
+  static String today(String prefix, Clock clock) {
     LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
-    return algorithm.keyType() + DateTimeFormatter.BASIC_ISO_DATE.format(today);
+    return prefix + DateTimeFormatter.BASIC_ISO_DATE.format(today);
   }
 
   static DomainDkimKey key(String selector, DkimAlgorithm algorithm) {

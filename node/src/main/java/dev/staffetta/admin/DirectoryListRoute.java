@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Serves a list of the directory as a JSON array: one page if the request has a {@code limit}, and
@@ -34,6 +35,27 @@ public record DirectoryListRoute<T>(
 
   /** Finishes an endpoint whose elements are made by {@code convert}. */
   <B> Endpoint serve(EndpointBuilder endpoint, Class<B> element, Function<T, B> convert) {
+    return declare(endpoint)
+        .streamsList(
+            element, request -> items(request).thenApply(items -> items.map(convert::apply)));
+  }
+
+  /** Finishes an endpoint that responds with CSV: a heading, and a row for each item. */
+  Endpoint serveCsv(
+      EndpointBuilder endpoint, List<String> columns, Function<T, List<String>> cells) {
+    return declare(endpoint)
+        .streams(
+            "text/csv; charset=UTF-8",
+            request ->
+                items(request)
+                    .thenApply(
+                        items ->
+                            Source.single(columns)
+                                .concat(items.map(cells::apply))
+                                .map(row -> ByteString.fromString(CsvLine.of(row) + "\r\n"))));
+  }
+
+  private static EndpointBuilder declare(EndpointBuilder endpoint) {
     return endpoint
         .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
         .query(
@@ -45,9 +67,7 @@ public record DirectoryListRoute<T>(
             Parameter.text("after", "Continue after this cursor, from the header " + NEXT_CURSOR))
         .responseHeader(
             NEXT_CURSOR,
-            "With 'limit': the percent-encoded 'after' of the next page; absent on the last page")
-        .streamsList(
-            element, request -> items(request).thenApply(items -> items.map(convert::apply)));
+            "With 'limit': the percent-encoded 'after' of the next page; absent on the last page");
   }
 
   /** The first page is fetched before the response begins, so that its failure has a status. */

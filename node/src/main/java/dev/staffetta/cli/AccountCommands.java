@@ -28,6 +28,8 @@ import picocli.CommandLine.Spec;
       AccountRenameCommand.class,
       SuspensionCommands.SuspendAccount.class,
       SuspensionCommands.ResumeAccount.class,
+      UsageCommands.OfAccounts.class,
+      AccountLimitsCommand.class,
       ForwardCommand.class,
       AccountAppPasswordCommand.class,
       AccountUndeleteCommand.class,

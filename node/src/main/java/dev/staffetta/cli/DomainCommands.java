@@ -3,6 +3,7 @@ package dev.staffetta.cli;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.client.DomainsClient;
+import dev.staffetta.cli.client.PolicyClient;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,9 @@ import picocli.CommandLine.Spec;
     description = "Manage the domains that this cluster accepts mail for.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
+      DomainShowCommand.class,
+      DomainSetCommand.class,
+      UsageCommands.OfDomains.class,
       DomainRecordsCommand.class,
       DomainCheckCommand.class,
       DomainAliasCommand.class,
@@ -95,8 +99,7 @@ final class DomainCommands implements Runnable {
       name = "dkim",
       description = {
         "Generate a DKIM signing key and print the DNS record to publish.",
-        "A domain's first key for an algorithm is active immediately; later keys must be"
-            + " activated."
+        "A new domain has an RSA key already, which --list shows; --rotate replaces it safely. A domain's first key for an algorithm is active immediately; later keys must be activated."
       })
   void dkim(
       @Mixin AdminApiOptions access,
@@ -134,11 +137,28 @@ final class DomainCommands implements Runnable {
       List<DomainsClient.DkimKey> before = client.domains().dkimKeys(name);
       client.domains().activateDkimKey(name, wish.get().activate.get());
       printDeactivatedKeys(name, before, wish.get().activate.get(), false);
+    } else if (wish.get().rotate || wish.get().rotation) {
+      printRotation(client.policy().dkimRotation(name, wish.get().rotate), out);
     } else if (wish.get().list) {
       for (DomainsClient.DkimKey key : client.domains().dkimKeys(name)) {
         out.println(record(key) + (key.active() ? " ; signs" : " ; does not sign"));
       }
     }
+  }
+
+  private static void printRotation(PolicyClient.Rotation rotation, PrintWriter out) {
+    rotation.pending().forEach(key -> out.println(record(key)));
+    if (!rotation.pending().isEmpty()) {
+      out.println("; publish the above; the new key signs once its record is found in DNS");
+    } else if (rotation.retiring().isEmpty()) {
+      out.println("; no rotation is in progress");
+    }
+    for (DomainsClient.DkimKey key : rotation.retiring()) {
+      out.println(
+          "; %s no longer signs; keep its record until %s"
+              .formatted(key.name(), rotation.retireAt().orElse("a week after this rotation")));
+    }
+    rotation.nextRotation().ifPresent(time -> out.println("; the next rotation starts at " + time));
   }
 
   /** Tells what stops to sign when a key begins to, or goes. */
@@ -165,6 +185,15 @@ final class DomainCommands implements Runnable {
   static final class DkimAction {
     @Option(names = "--list", description = "List the domain's keys.")
     private boolean list;
+
+    @Option(
+        names = "--rotate",
+        description =
+            "Generate new keys, which sign once their records are in DNS. The old ones are removed a week later. Run it again to look for the records at once.")
+    private boolean rotate;
+
+    @Option(names = "--rotation", description = "Show how far a rotation is.")
+    private boolean rotation;
 
     @Option(
         names = "--activate",

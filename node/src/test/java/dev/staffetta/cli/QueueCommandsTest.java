@@ -3,6 +3,9 @@ package dev.staffetta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.admin.StubQueueAdmin;
+import dev.staffetta.ports.MailTrace;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -64,6 +67,9 @@ class QueueCommandsTest {
   @Test
   void queuesThatDidNotAnswerAreTold() {
     node.queues.silent = 2;
+    node.services.bind(
+        MailTrace.class,
+        query -> CompletableFuture.completedStage(new MailTrace.Result(List.of(), 0, List.of())));
     String told = "skipped: 2 queues that did not respond; see 'staffetta status'";
     assertThat(node.run("queue", "list")).isZero();
     assertThat(node.out().lines()).last().isEqualTo(told);

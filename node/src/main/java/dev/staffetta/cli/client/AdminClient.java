@@ -61,6 +61,10 @@ public final class AdminClient {
     return new MigrationClient(node, address);
   }
 
+  public PolicyClient policy() {
+    return new PolicyClient(node);
+  }
+
   public QueueClient queue() {
     return new QueueClient(node);
   }

@@ -1,0 +1,101 @@
+package dev.staffetta.cli.client;
+
+import static dev.staffetta.cli.client.AdminConnection.parameter;
+import static dev.staffetta.cli.client.AdminConnection.segment;
+
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.DomainSettingsRoutes;
+import dev.staffetta.admin.TraceRoutes;
+import dev.staffetta.admin.UsageRoutes;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The admin API client for domain settings, limits, usage and DKIM key rotation. */
+public final class PolicyClient {
+  private final AdminConnection node;
+
+  /** How far a DKIM key rotation is. */
+  public record Rotation(
+      List<DomainsClient.DkimKey> pending,
+      List<DomainsClient.DkimKey> retiring,
+      Optional<String> retireAt,
+      Optional<String> nextRotation) {}
+
+  PolicyClient(AdminConnection node) {
+    this.node = node;
+  }
+
+  public List<DomainSettingsRoutes.SettingDefinition> definitions() throws CommandFailedException {
+    return List.of(
+        AdminJson.read(
+            node.call("GET", "/v1/domain-settings"),
+            DomainSettingsRoutes.SettingDefinition[].class));
+  }
+
+  public DomainSettingsRoutes.DomainSettingsBody settings(String domain)
+      throws CommandFailedException {
+    return AdminJson.read(
+        node.call("GET", "/v1/domains/" + segment(domain) + "/settings"),
+        DomainSettingsRoutes.DomainSettingsBody.class);
+  }
+
+  public void changeSettings(String domain, Map<String, String> changes)
+      throws CommandFailedException {
+    node.call("PATCH", "/v1/domains/" + segment(domain) + "/settings", Map.of("settings", changes));
+  }
+
+  public DomainSettingsRoutes.SendingLimitsBody sendingLimits(String account)
+      throws CommandFailedException {
+    return AdminJson.read(
+        node.call("GET", "/v1/accounts/" + segment(account) + "/sending-limits"),
+        DomainSettingsRoutes.SendingLimitsBody.class);
+  }
+
+  public void setSendingLimits(String account, DomainSettingsRoutes.SendingLimitsBody limits)
+      throws CommandFailedException {
+    node.call(
+        "PUT",
+        "/v1/accounts/" + segment(account) + "/sending-limits",
+        BodyPublishers.ofString(AdminJson.write(limits)));
+  }
+
+  public void forEachAccountUsage(
+      Optional<String> domain, Consumer<UsageRoutes.AccountUsageBody> action)
+      throws CommandFailedException {
+    node.forEach(
+        "/v1/usage/accounts",
+        domain,
+        Optional.empty(),
+        UsageRoutes.AccountUsageBody[].class,
+        action);
+  }
+
+  public void forEachDomainUsage(
+      Optional<String> domain, Consumer<UsageRoutes.DomainUsageBody> action)
+      throws CommandFailedException {
+    node.forEach(
+        "/v1/usage/domains", domain, Optional.empty(), UsageRoutes.DomainUsageBody[].class, action);
+  }
+
+  /**
+   * @param advances whether to start a rotation, or have a waiting one look for its records
+   */
+  public Rotation dkimRotation(String domain, boolean advances) throws CommandFailedException {
+    return AdminJson.read(
+        node.call(advances ? "POST" : "GET", "/v1/domains/" + segment(domain) + "/dkim-rotation"),
+        Rotation.class);
+  }
+
+  /** One page of the mail trace, by the query parameters of its route. */
+  public TraceRoutes.TraceEvents traceEvents(Map<String, String> query)
+      throws CommandFailedException {
+    String parameters =
+        AdminConnection.query(
+            query.keySet().stream().map(name -> parameter(name, Optional.of(query.get(name)))));
+    return AdminJson.read(
+        node.call("GET", "/v1/trace/events" + parameters), TraceRoutes.TraceEvents.class);
+  }
+}
