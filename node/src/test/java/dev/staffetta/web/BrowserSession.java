@@ -13,9 +13,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.apache.commons.codec.binary.Base32;
 
 /** A webmail session without a browser: requests carry its cookie. */
-record BrowserSession(WebClient client, String cookie) {
+public record BrowserSession(WebClient client, String cookie) {
   /** Logs in with {@link TestNode#PASSWORD}. */
-  static BrowserSession logIn(WebClient client, String address) throws Exception {
+  public static BrowserSession logIn(WebClient client, String address) throws Exception {
     HttpResponse<String> response =
         new BrowserSession(client, "none=none")
             .send(
@@ -41,7 +41,7 @@ record BrowserSession(WebClient client, String cookie) {
   }
 
   /** Enables two-factor authentication; returns the recovery codes. */
-  JsonNode enableTotp() throws Exception {
+  public JsonNode enableTotp() throws Exception {
     String secret =
         WebClient.json(
                 send("POST", "/login/two-factor", "{'password':'" + TestNode.PASSWORD + "'}"))

@@ -1,0 +1,161 @@
+package dev.staffetta.admin.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.ApiClient;
+import dev.staffetta.admin.TenantNodeFixture;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Named tokens, and the limits of a tenant, on a real node. */
+class TokensTest {
+  @RegisterExtension static final TenantNodeFixture NODE = new TenantNodeFixture();
+
+  private static final String WHO = "GET /v1/session";
+  private static final String CREATE = "POST /v1/tokens";
+
+  @Test
+  void noTokenMakesAWiderOrLongerLivedOne() {
+    NODE.tenant("narrow.example");
+    ApiClient limited =
+        NODE.root().issue("{'name':'day','domains':['Narrow.Example'],'expires':'1d'}");
+
+    assertThat(limited.status(CREATE, "{'name':'x','domains':['narrow.example','example.com']}"))
+        .isEqualTo(403);
+    assertThat(limited.status(CREATE, "{'name':'x','expires':'2d'}")).isEqualTo(403);
+    assertThat(limited.status(CREATE, "{'name':'x','domains':[]}")).isEqualTo(400);
+    JsonNode child = limited.issue("{'name':'child'}").ok(WHO);
+    assertThat(child.path("operator").asBoolean()).isFalse();
+    assertThat(child.path("domains").toString()).isEqualTo("[\"narrow.example\"]");
+    assertThat(child.path("expires").asText())
+        .isEqualTo(limited.ok(WHO).path("expires").asText())
+        .endsWith("Z");
+    assertThat(limited.status(CREATE, "{'name':'child'}")).isEqualTo(409);
+  }
+
+  @Test
+  void revokingATokenEndsThoseThatItIssued() {
+    ApiClient parent = NODE.tenant("chain.example");
+    ApiClient child = parent.issue("{'name':'second'}");
+    ApiClient last = child.issue("{'name':'third'}").issue("{'name':'fourth'}");
+    assertThat(last.status(CREATE, "{'name':'fifth'}")).isEqualTo(422);
+
+    parent.ok("DELETE /v1/tokens/second");
+
+    assertThat(List.of(child.status(WHO), last.status(WHO))).containsOnly(401);
+    assertThat(parent.ok("GET /v1/tokens").findValuesAsText("state"))
+        .containsExactly("active", "inactive", "inactive");
+  }
+
+  @Test
+  void aTokenExpiresAndFreesItsName() {
+    ApiClient brief = NODE.root().issue("{'name':'brief','expires':'2s'}");
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> brief.status(WHO) == 401);
+
+    NODE.root().issue("{'name':'brief'}").ok(WHO);
+  }
+
+  @Test
+  void theIdOfATokenIsNotEnough() {
+    String id = NODE.root().ok(CREATE, "{'name':'guessed'}").at("/info/id").asText();
+
+    assertThat(NODE.anonymous().withToken("stf_" + id + "_" + "A".repeat(43)).status(WHO))
+        .isEqualTo(401);
+  }
+
+  @Test
+  void aTenantNeitherSeesNorRevokesAWiderToken() {
+    ApiClient tenant = NODE.tenant("resold.example");
+    NODE.root().ok(CREATE, "{'name':'reseller','domains':['resold.example','example.com']}");
+
+    assertThat(tenant.ok("GET /v1/tokens").findValuesAsText("name"))
+        .containsExactly("resold.example");
+    assertThat(tenant.status("DELETE /v1/tokens/reseller")).isEqualTo(404);
+    assertThat(NODE.root().ok("GET /v1/tokens?domain=resold.example").findValuesAsText("name"))
+        .contains("reseller");
+  }
+
+  @Test
+  void aDomainThatIsAddedAgainBelongsToNobodyOfBefore() {
+    ApiClient first = NODE.tenant("sold.example");
+    NODE.tenant("kept.example", "owner");
+    ApiClient both = NODE.root().issue("{'name':'both','domains':['sold.example','kept.example']}");
+    both.ok("PUT /v1/domains/sold.example/administrators/owner@kept.example");
+    ApiClient owner = NODE.logIn("owner@kept.example");
+    first.ok(CREATE, "{'name':'earlier-tenant'}");
+
+    NODE.root().ok("DELETE /v1/domains/sold.example");
+    ApiClient second = NODE.tenant("sold.example");
+
+    assertThat(List.of(first.status(WHO), owner.status(WHO))).containsOnly(401);
+    assertThat(both.ok(WHO).path("domains").toString()).isEqualTo("[\"kept.example\"]");
+    assertThat(second.ok("GET /v1/domains/sold.example/administrators")).isEmpty();
+    assertThat(second.ok("GET /v1/tokens").toString()).doesNotContain("earlier-tenant");
+    assertThat(second.ok("GET /v1/audit").toString())
+        .contains("addDomain")
+        .doesNotContain("earlier-tenant");
+    assertThat(NODE.root().ok("GET /v1/audit?domain=sold.example").toString())
+        .contains("earlier-tenant");
+  }
+
+  @Test
+  void aTokenForAnAliasDomainDoesNotReachItsTarget() {
+    NODE.tenant("target.example", "user");
+    NODE.root().ok("PUT /v1/domains/mirror.example/alias-of", "{'target':'target.example'}");
+    ApiClient mirror = NODE.root().issue("{'name':'mirror','domains':['mirror.example']}");
+    String account = "/v1/accounts/user@mirror.example";
+
+    assertThat(
+            List.of(
+                mirror.status("PUT " + account + "/password", "{'password':'mine'}"),
+                mirror.status("GET " + account + "/deleted"),
+                mirror.status("POST " + account + "/rename", "{'to':'mine@mirror.example'}")))
+        .containsOnly(404);
+  }
+
+  @Test
+  void aTenantImportsOnlyIntoTheirDomains() {
+    ApiClient tenant = NODE.tenant("import.example");
+    String csv = "a@import.example,secret\nalice@example.com,secret\nb@example.com,secret";
+
+    JsonNode result = tenant.ok("POST /v1/accounts/import", csv);
+
+    assertThat(result.path("added").asInt()).isOne();
+    assertThat(result.path("present").asInt()).isZero();
+    assertThat(result.findValuesAsText("error"))
+        .hasSize(2)
+        .containsOnly("you are not an administrator of example.com");
+    assertThat(tenant.status("POST /v1/accounts/import?make-domains=true", csv)).isEqualTo(403);
+    assertThat(tenant.ok("GET /v1/accounts").toString()).isEqualTo("[\"a@import.example\"]");
+  }
+
+  @Test
+  void aTenantRoutesMailToOtherServersButNotToOtherTenants() {
+    ApiClient tenant = NODE.tenant("routes.example");
+    String alias = "PUT /v1/aliases/info@routes.example";
+
+    tenant.ok(alias, "{'targets':['friend@remote.example']}");
+    assertThat(tenant.status(alias, "{'targets':['alice@EXAMPLE.com']}")).isEqualTo(403);
+    NODE.root().ok(alias, "{'targets':['alice@example.com']}");
+  }
+
+  @Test
+  void aTenantManagesTheirQueuedMailButCannotLiftAHold() throws Exception {
+    ApiClient tenant = NODE.tenant("queue.example", "sender");
+    NODE.enqueue("alice@example.com", "other@example.com");
+    String id = NODE.enqueue("sender@queue.example", "own@queue.example");
+
+    assertThat(tenant.ok("GET /v1/queue?limit=1").findValuesAsText("id")).containsExactly(id);
+    assertThat(tenant.ok("GET /v1/trace?message=own@queue.example").path("messages")).hasSize(1);
+    assertThat(tenant.status("POST /v1/queue/" + id + "/release")).isEqualTo(403);
+    assertThat(tenant.status("POST /v1/queue/cancel?domain=remote.example")).isEqualTo(403);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> tenant.ok("POST /v1/queue/" + id + "/cancel").path("changed").asInt() == 1);
+  }
+}
