@@ -2,21 +2,26 @@ import {bytes, count} from '../parts/amounts.js';
 import {html, repeat} from '../parts/html.js';
 import {change, state} from '../parts/state.js';
 import {ask, part} from './api.js';
-import {commandButton, word, words} from './command.js';
+import {commandButton, selected, word, words} from './command.js';
+import {rename, suspendOrResume, undeleteAccount, undeleteMail} from './lifecycle.js';
+import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
 
-const MOST = 200;
 const LINES = 100;
 
 export async function loadAccounts() {
-  const [accounts, aliases, forwards] = await Promise.all([ask('GET /v1/accounts'), ask('GET /v1/aliases'), ask('GET /v1/forwards')]);
-  change({accounts, aliases, forwards});
-  await Promise.all(Object.keys(state.quotas ?? {}).filter((each) => accounts.includes(each)).map(loadQuota));
+  const query = {domain: selected(), prefix: filter('accounts')};
+  await Promise.all(['accounts', 'aliases', 'forwards'].map((name) => loadList(name, withQuery(`/v1/${name}`, query))));
+  await Promise.all(Object.keys(state.opened ?? {}).filter((each) => list('accounts').items?.includes(each)).map(loadAccount));
 }
 
 /** What is only asked of an account that somebody looks at. */
-async function loadQuota(/** @type {string} */ address) {
-  const quota = await ask(`GET /v1/accounts/${part(address)}/quota`);
-  change({quotas: {...state.quotas, [address]: quota}});
+async function loadAccount(/** @type {string} */ address) {
+  const [quota, suspension, forwards] = await Promise.all([
+    ask(`GET /v1/accounts/${part(address)}/quota`),
+    ask(`GET /v1/accounts/${part(address)}/suspension`),
+    ask(`GET ${withQuery('/v1/forwards', {prefix: address, limit: '10'})}`),
+  ]);
+  change({opened: {...state.opened, [address]: {quota, suspension, forward: forwards.find((/** @type {any} */ each) => each.address === address)}}});
 }
 
 const password = {name: 'password', label: 'Password', type: 'password', hint: 'The command prompts for it.'};
@@ -71,8 +76,7 @@ const removeAlias = (/** @type {string} */ address) => ({
 });
 
 /** What can be done with an account. */
-function commands(/** @type {string} */ address, /** @type {any} */ quota) {
-  const forward = state.forwards?.find((/** @type {any} */ each) => each.address === address);
+function commands(/** @type {string} */ address, /** @type {any} */ {quota, suspension, forward}) {
   return [
     {
       title: `Change password for ${address}`,
@@ -105,10 +109,13 @@ function commands(/** @type {string} */ address, /** @type {any} */ quota) {
           ? ask(`PUT /v1/forwards/${part(address)}`, {targets: words(targets), keep: Boolean(keep)})
           : ask(`DELETE /v1/forwards/${part(address)}`),
     },
+    rename(address),
+    suspendOrResume('account', address, suspension),
+    undeleteMail(address),
     {
       title: `Remove ${address}`,
       button: 'Remove',
-      text: 'This permanently deletes all of the account’s mail on all nodes.',
+      text: 'This deletes the account with all its mail. It can be restored until the domain’s retention time has passed.',
       isDanger: true,
       fields: [{name: 'again', label: `Type ${address} to confirm`}],
       line: () => `staffetta account remove ${word(address)}`,
@@ -124,31 +131,36 @@ function commands(/** @type {string} */ address, /** @type {any} */ quota) {
 
 function opened(/** @type {Event} */ event, /** @type {string} */ address) {
   if (/** @type {HTMLDetailsElement} */ (event.target).open) {
-    return loadQuota(address);
+    return loadAccount(address);
   }
-  const {[address]: _, ...quotas} = state.quotas ?? {};
-  change({quotas});
+  const {[address]: _, ...others} = state.opened ?? {};
+  change({opened: others});
 }
 
+const accountView = (/** @type {string} */ address, /** @type {any} */ account) => html`
+  <p class="soft">${bytes(account.quota.used)} used of ${account.quota.limit ? bytes(account.quota.limit) : 'unlimited storage'}
+    ${account.suspension.suspended || account.suspension.domainSuspended ? html`<span class="pill bad">${account.suspension.suspended ? 'suspended' : 'domain suspended'}</span>` : ''}</p>
+  <div class="line">${commands(address, account).map((command) => commandButton(command))}</div>`;
+
+const routeView = (/** @type {any} */ {address, targets}, /** @type {unknown} */ button) =>
+  html`<p class="line"><span class="grow"><b>${address}</b> <span class="soft">to ${targets.join(', ')}</span></span>${button}</p>`;
+
 /** Who has mail here, and which addresses lead to them. */
-export function accountsView(/** @type {any} */ {accounts, aliases, forwards, quotas, sought = ''}) {
-  const found = (accounts ?? []).filter((/** @type {string} */ each) => each.includes(sought.toLowerCase()));
+export function accountsView() {
+  const [accounts, aliases, forwards] = ['accounts', 'aliases', 'forwards'].map((name) => list(name).items ?? []);
   return html`
-    <section class="head line"><h1 class="grow">${count(accounts?.length ?? 0, 'account')}</h1>${commandButton(bring)}${commandButton(add, 'first')}</section>
-    <input type="search" aria-label="Search accounts" placeholder="Search" .value=${sought} @input=${(/** @type {any} */ e) => change({sought: e.target.value})}>
-    <div class="card messages">${repeat(found.slice(0, MOST), (address) => address, (address) => {
-      const forward = forwards?.find((/** @type {any} */ each) => each.address === address);
-      const quota = quotas?.[address];
-      return html`<details @toggle=${(/** @type {Event} */ event) => opened(event, address)}>
-        <summary><span class="grow cut">${address}</span>${forward ? html`<span class="pill cut">to ${forward.targets.join(', ')}</span>` : ''}</summary>
-        <p class="soft">${quota ? `${bytes(quota.used)} used of ${quota.limit ? bytes(quota.limit) : 'unlimited storage'}` : '…'}</p>
-        <div class="line">${commands(address, quota).map((command) => commandButton(command))}</div>
-      </details>`;
-    })}</div>
-    ${found.length > MOST ? html`<p class="soft small">Showing the first ${MOST} accounts. Use search to find others.</p>` : ''}
+    <section class="head line"><h1 class="grow">Accounts${selected() ? ` of ${selected()}` : ''}</h1>
+      ${commandButton(undeleteAccount)}${commandButton(bring)}${commandButton(add, 'first')}</section>
+    <div class="line">${filterView('accounts', 'Search by the start of the address', true)}</div>
+    <div class="card messages">${repeat(accounts, (address) => address, (address) => html`<details @toggle=${(/** @type {Event} */ event) => opened(event, address)}>
+      <summary><span class="grow cut">${address}</span></summary>
+      ${state.opened?.[address] ? accountView(address, state.opened[address]) : html`<p class="soft">…</p>`}
+    </details>`)}</div>
+    ${pagerView('accounts', 'No accounts.')}
     <section class="head line"><h1 class="grow">Aliases</h1>${commandButton(alias)}</section>
-    ${aliases?.length
-      ? html`<div class="card">${aliases.map((/** @type {any} */ each) => html`<p class="line"><span class="grow"><b>${each.address}</b> <span class="soft">to ${each.targets.join(', ')}</span></span>
-          ${commandButton(removeAlias(each.address))}</p>`)}</div>`
-      : html`<p class="soft">No aliases.</p>`}`;
+    ${aliases.length ? html`<div class="card">${aliases.map((each) => routeView(each, commandButton(removeAlias(each.address))))}</div>` : ''}
+    ${pagerView('aliases', 'No aliases.')}
+    <section class="head"><h1>Forwarding</h1></section>
+    ${forwards.length ? html`<div class="card">${forwards.map((each) => routeView(each, ''))}</div>` : ''}
+    ${pagerView('forwards', 'No account forwards its mail.')}`;
 }

@@ -8,8 +8,14 @@ const PATIENCE = 10_000;
 /** What any node says to anybody. */
 const ALIVE = '/alive';
 
+/** Whether this is the console on the public listener, where accounts log in. */
+export const isHttps = location.protocol === 'https:' && location.pathname.startsWith('/admin');
+
 /** What the admin API refused, in its own words. */
 export class Refused extends Error {}
+
+/** The request itself was wrong or not allowed; the node is fine. */
+export class Rejected extends Refused {}
 
 /** The token lives as long as the tab. */
 export const keptToken = () => sessionStorage.getItem(KEPT) ?? '';
@@ -21,7 +27,11 @@ export function keepToken(/** @type {string} */ token) {
 
 export function forgetToken() {
   sessionStorage.removeItem(KEPT);
-  change({token: '', status: null});
+  if (state.caller) {
+    // Nothing that was loaded may be shown to whoever logs in next.
+    location.reload();
+  }
+  change({token: ''});
 }
 
 /** Looks which node answers, the page's own before any other: state.node is where another one is that is asked in its place. */
@@ -41,18 +51,23 @@ export async function seek() {
  * @param {unknown=} body
  * @returns {Promise<any>}
  */
-export async function ask(request, body) {
+export const ask = async (request, body) => (await exchange(request, body, PATIENCE)).body;
+
+/** As ask() for a GET, but with the cursor of the next page: percent-encoded, and empty on the last. */
+export const askPage = (/** @type {string} */ request, timeoutMillis = PATIENCE) => exchange(request, undefined, timeoutMillis);
+
+async function exchange(/** @type {string} */ request, /** @type {unknown} */ body, /** @type {number} */ timeoutMillis) {
   const isQuestion = request.startsWith('GET ');
   const {node} = state;
   try {
-    return await send(node, request, body);
+    return await send(node, request, body, timeoutMillis);
   } catch (failure) {
     if (!(failure instanceof Silent)) {
       throw failure;
     }
     const isAnyThere = await seek();
     if (isQuestion && isAnyThere && state.node !== node) {
-      return send(state.node, request, body);
+      return send(state.node, request, body, timeoutMillis);
     }
     throw isQuestion
       ? failure
@@ -63,14 +78,14 @@ export async function ask(request, body) {
 /** A node said nothing, or not all. */
 class Silent extends Refused {}
 
-async function send(/** @type {string} */ node, /** @type {string} */ request, /** @type {unknown} */ body) {
+async function send(/** @type {string} */ node, /** @type {string} */ request, /** @type {unknown} */ body, /** @type {number} */ timeoutMillis) {
   const [method, path] = request.split(' ');
   const name = node === '' ? 'this node' : `the node at ${new URL(node).host}`;
   const response = await fetch(node + path, {
     method,
-    headers: {Authorization: `Bearer ${state.token}`},
+    headers: state.token ? {Authorization: `Bearer ${state.token}`} : {'X-Staffetta-Console': '1'},
     // One that only asks waits for nobody: a node may hang, and then the page would show for ever what was.
-    signal: method === 'GET' ? AbortSignal.timeout(PATIENCE) : undefined,
+    signal: method === 'GET' ? AbortSignal.timeout(timeoutMillis) : undefined,
     body: body === undefined ? undefined : typeof body === 'string' ? body : JSON.stringify(body),
   }).catch(() => {
     throw new Silent(`${name} is not responding`);
@@ -82,9 +97,9 @@ async function send(/** @type {string} */ node, /** @type {string} */ request, /
     forgetToken();
   }
   if (!response.ok) {
-    throw new Refused(messageOf(text) ?? `the request failed with HTTP status ${response.status}`);
+    throw new (response.status < 500 ? Rejected : Refused)(messageOf(text) ?? `the request failed with HTTP status ${response.status}`);
   }
-  return response.headers.get('Content-Type')?.startsWith('application/json') ? JSON.parse(text) : text;
+  return {body: response.headers.get('Content-Type')?.startsWith('application/json') ? JSON.parse(text) : text, next: response.headers.get('Next-Cursor') ?? ''};
 }
 
 function messageOf(/** @type {string} */ text) {

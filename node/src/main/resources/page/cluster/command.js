@@ -1,7 +1,9 @@
 import {begin} from '../parts/dialog.js';
 import {html} from '../parts/html.js';
+import {state} from '../parts/state.js';
+import {decoded} from '../parts/text.js';
 
-/** @typedef {import('../parts/dialog.js').Question & {line: (values: any) => string}} Command */
+/** @typedef {import('../parts/dialog.js').Question & {line: (values: any) => string, isForOperators?: boolean}} Command */
 
 /** What the dialogs' own buttons say. */
 export const WORDS = {cancel: 'Cancel', copy: 'Copy', copied: 'Copied', show: 'Show password'};
@@ -15,6 +17,9 @@ export function word(/** @type {string} */ text) {
 /** Several in one field, apart by spaces or commas. */
 export const words = (/** @type {string} */ text) => text.split(/[\s,]+/).filter(Boolean);
 
-/** The button of a command, which is asked for and shown before it is run. */
-export const commandButton = (/** @type {Command} */ command, kind = '') => html`
-  <button class=${kind} title=${command.title} @click=${() => begin({...command, run: async (values) => (await command.run(values)) || 'Done'})}>${command.button}</button>`;
+/** The domain in a URL such as #/accounts/example.com; empty if there is none. */
+export const selected = () => decoded(location.hash.split('/')[2] ?? '');
+
+/** The button of a command, which is asked for and shown before it is run. A caller who may not run it gets none. */
+export const commandButton = (/** @type {Command} */ command, kind = '') => state.caller.readOnly || (command.isForOperators && !state.caller.operator) ? '' : html`
+  <button class=${kind} title=${command.title} @click=${() => begin({...command, run: (values) => command.run(values).then((said) => (typeof said === 'string' && said) || 'Done')})}>${command.button}</button>`;

@@ -4,43 +4,58 @@ import {mark} from '../parts/icons.js';
 import {noticeView} from '../parts/notice.js';
 import {change, show, state} from '../parts/state.js';
 import {accountsView, loadAccounts} from './accounts.js';
-import {ask, forgetToken, keepToken, keptToken, seek} from './api.js';
+import {Rejected, ask, isHttps, keptToken, seek} from './api.js';
+import {auditView, loadAudit} from './audit.js';
+import {loadBackup} from './backup.js';
 import {WORDS} from './command.js';
+import {checkSample, dnsProblems, isDnsVerified} from './dns.js';
 import {domainsView, loadDomains} from './domains.js';
 import {loadMetrics, metricsView} from './metrics.js';
 import {troubles} from './health.js';
+import {logOut, loginView, resume} from './login.js';
 import {nodesView} from './nodes.js';
 import {loadQueue, queueView} from './queue.js';
+import {loadTokens, tokensView} from './tokens.js';
 import {loadTrace, traceView} from './trace.js';
 
 /** What there is to see: its name, its view, what it loads again and again. */
 const ROOMS = {
-  nodes: {name: 'Nodes', view: nodesView, load: async () => {}},
+  nodes: {name: 'Nodes', view: nodesView, load: loadBackup},
   queue: {name: 'Queue', view: queueView, load: loadQueue},
   trace: {name: 'Trace', view: traceView, load: loadTrace},
   accounts: {name: 'Accounts', view: accountsView, load: loadAccounts},
   domains: {name: 'Domains', view: domainsView, load: loadDomains},
+  tokens: {name: 'Tokens', view: tokensView, load: loadTokens},
+  audit: {name: 'Audit log', view: auditView, load: loadAudit},
   metrics: {name: 'Metrics', view: metricsView, load: loadMetrics},
 };
 
 const PAUSE = 3000;
 
-const room = () => /** @type {keyof typeof ROOMS} */ (Object.hasOwn(ROOMS, location.hash.slice(2).split('/')[0]) ? location.hash.slice(2).split('/')[0] : 'nodes');
+/** The sections that the caller may use. */
+const rooms = () => /** @type {(keyof typeof ROOMS)[]} */ (Object.keys(ROOMS))
+  .filter((key) => (key === 'nodes' || key === 'metrics' ? state.caller.operator && !(isHttps && key === 'metrics') : true));
+
+const room = () => rooms().find((key) => key === location.hash.split('/')[1]) ?? (state.caller.operator ? 'nodes' : 'domains');
 
 let next = 0;
 
 /** Loads what is seen, and again after a while, as long as anybody looks. */
 async function follow() {
   clearTimeout(next);
-  if (!state.token || document.hidden) {
+  if (!state.caller || document.hidden) {
     return;
   }
   try {
     if (state.node) {
       await seek();
     }
-    const [status] = await Promise.all([ask('GET /v1/status'), ROOMS[room()].load()]);
-    change({status, silence: '', heardAt: new Date().toLocaleTimeString('en-GB')});
+    checkSample();
+    const [overview, problem] = await Promise.all([
+      state.caller.operator ? ask('GET /v1/status').then((status) => ({status})) : ask('GET /v1/session').then((caller) => ({caller})),
+      ROOMS[room()].load().then(() => '', (failure) => (failure instanceof Rejected ? failure.message : Promise.reject(failure))),
+    ]);
+    change({...overview, problem, silence: '', heardAt: new Date().toLocaleTimeString('en-GB')});
   } catch (refusal) {
     change({silence: /** @type {Error} */ (refusal).message});
   }
@@ -48,45 +63,37 @@ async function follow() {
   next = setTimeout(follow, PAUSE);
 }
 
-async function enter(/** @type {SubmitEvent} */ event) {
-  event.preventDefault();
-  const form = /** @type {HTMLFormElement} */ (event.target);
-  keepToken(String(new FormData(form).get('token')).trim());
-  await follow();
+/** "Healthy" includes the DNS records of every domain. */
+function healthView() {
+  const isBad = state.node || dnsProblems().length || (state.status && troubles(state.status).length);
+  if (state.silence || isBad) {
+    return html`<span class="pill bad">${state.silence ? 'unreachable' : 'needs attention'}</span>`;
+  }
+  return isDnsVerified() && state.heardAt ? html`<span class="pill good">healthy</span>` : html`<span class="pill">${state.status ? 'nodes up, ' : ''}DNS not verified</span>`;
 }
-
-const door = () => html`<main class="door">
-  <form @submit=${enter}>
-    <h1 class="mark">${mark} Staffetta</h1>
-    <label>Admin token<input name="token" type="password" autocomplete="current-password" required autofocus>
-      <small>Find it in the <code>admin-token</code> file in the cluster's data directory.</small></label>
-    ${state.silence ? html`<p class="wrong" role="alert">${state.silence}</p>` : ''}
-    <button class="first">Log in</button>
-  </form>
-</main>`;
 
 function house() {
   const here = room();
-  const wrong = state.status ? troubles(state.status) : [];
   return html`
     <header class="top">
-      <a class="mark" href="#/nodes">${mark} <span>Staffetta</span></a>
-      <nav aria-label="Sections">${Object.entries(ROOMS).map(
-        ([key, each]) => html`<a href="#/${key}" aria-current=${key === here ? 'page' : nothing}>${each.name}</a>`)}</nav>
-      <span class="pill ${state.silence || state.node || wrong.length ? 'bad' : 'good'}">${state.silence ? 'unreachable' : state.node || wrong.length ? 'needs attention' : 'healthy'}</span>
-      <button class="plain" @click=${forgetToken}>Log out</button>
+      <a class="mark" href="#/">${mark} <span>Staffetta</span></a>
+      <nav aria-label="Sections">${rooms().map(
+        (key) => html`<a href="#/${key}" aria-current=${key === here ? 'page' : nothing}>${ROOMS[key].name}</a>`)}</nav>
+      ${healthView()}
+      <button class="plain" title=${state.caller.name} @click=${logOut}>Log out</button>
     </header>
     <main class="room">
       ${state.silence ? html`<p class="card wrong" role="alert">${state.silence}; retrying every few seconds.
         ${state.status ? `Showing data as of ${state.heardAt}. ` : ''}Meanwhile, you can use the admin console of another node.</p>`
         : state.node ? html`<p class="card" role="status">The node at ${location.host} is not responding. Now using ${new URL(state.node).host} for data and commands.</p>` : ''}
-      ${state.status ? ROOMS[here].view(state) : html`<p class="soft">…</p>`}
+      ${state.problem ? html`<p class="card wrong" role="alert">${state.problem}</p>` : ''}
+      ${state.heardAt ? ROOMS[here].view(state) : html`<p class="soft">…</p>`}
     </main>`;
 }
 
 change({token: keptToken(), node: '', status: null, silence: '', question: null, notice: null});
-show((all) => html`<div class="stage">${all.token ? house() : door()}</div>${dialogView(WORDS)}${noticeView(all.notice)}`);
+show((all) => html`<div class="stage">${all.caller ? house() : all.isStarted ? loginView() : ''}</div>${dialogView(WORDS)}${noticeView(all.notice)}`);
 addEventListener('hashchange', follow);
 addEventListener('changed', follow);
 document.addEventListener('visibilitychange', follow);
-follow();
+resume().then(follow);

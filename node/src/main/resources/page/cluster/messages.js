@@ -19,6 +19,7 @@ function commands(/** @type {any} */ message) {
     title: `${button} a message for ${message.destination}`,
     button,
     text,
+    isForOperators: change === 'hold' || change === 'release',
     isDanger: change === 'bounce' || change === 'cancel',
     line: () => `staffetta queue ${change === 'bounce' ? 'cancel' : change} ${message.id}${change === 'bounce' ? ' --bounce' : ''}`,
     run: async () => ((await ask(`POST /v1/queue/${message.id}/${change}`)).busy ? 'Skipped: delivery is in progress' : 'Done'),

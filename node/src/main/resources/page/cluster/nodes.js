@@ -1,7 +1,9 @@
 import {bytes, count, duration} from '../parts/amounts.js';
 import {html} from '../parts/html.js';
 import {ask, part} from './api.js';
+import {backupView} from './backup.js';
 import {commandButton, word} from './command.js';
+import {dnsProblems, dnsSummaryView, isDnsVerified} from './dns.js';
 import {isMissing, troubles} from './health.js';
 
 const change = (/** @type {string} */ name, /** @type {string} */ verb, /** @type {string} */ title, /** @type {string} */ text) => ({
@@ -37,9 +39,11 @@ export function nodesView(/** @type {any} */ {status}) {
   const wrong = troubles(status);
   return html`
     <section class="head">
-      <h1>${wrong.length ? 'The cluster needs attention' : `${count(status.nodes.length, 'node')}, all healthy`}</h1>
+      <h1>${wrong.length || dnsProblems().length ? 'The cluster needs attention' : `${count(status.nodes.length, 'node')}${isDnsVerified() ? ', all healthy' : ' up'}`}</h1>
       ${wrong.length ? html`<ul class="troubles">${wrong.map((each) => html`<li>${each}</li>`)}</ul>` : ''}
+      ${dnsSummaryView()}
       <p class="soft">${queueSentence(status.queue)}</p>
+      ${backupView()}
     </section>
     <section class="cards">${status.nodes.map(nodeView)}</section>
     ${status.moves.length ? html`<section class="card"><h2>Operations in progress</h2>${status.moves.map(moveView)}</section>` : ''}

@@ -1,18 +1,14 @@
 import {count, duration} from '../parts/amounts.js';
 import {html} from '../parts/html.js';
 import {change} from '../parts/state.js';
-import {decoded} from '../parts/text.js';
 import {ask, part, untilDone} from './api.js';
-import {commandButton, word} from './command.js';
+import {commandButton, selected, word} from './command.js';
 import {messagesView} from './messages.js';
 
 const MOST = 100;
 
-/** The destination that is looked at; none: all. */
-const destination = () => decoded(location.hash.split('/')[2] ?? '');
-
 export async function loadQueue() {
-  const asked = destination();
+  const asked = selected();
   const page = await ask(`GET /v1/queue?limit=${MOST}${asked ? `&domain=${part(asked)}` : ''}`);
   change({queue: page});
 }
@@ -41,6 +37,7 @@ const ofDestination = (/** @type {string} */ name) =>
   ALL.map(([api, button, verb, option]) => ({
     title: `${button} for ${name}`,
     button,
+    isForOperators: true,
     isDanger: verb === 'cancel',
     line: () => `staffetta queue ${verb} --domain ${word(name)}${option}`,
     run: async () => said(await untilDone(`POST /v1/queue/${api}?domain=${part(name)}`)),
@@ -48,12 +45,12 @@ const ofDestination = (/** @type {string} */ name) =>
 
 /** Mail that waits for other servers. */
 export function queueView(/** @type {any} */ {status, queue}) {
-  const name = destination();
-  const top = status.queue?.top ?? [];
+  const name = selected();
+  const top = status?.queue?.top ?? [];
   return html`
     <section class="head line">
-      <h1 class="grow">${name || (status.queue?.messages ? `${count(status.queue.messages, 'message')} queued` : 'The queue is empty')}</h1>
-      ${name ? html`<a class="button" href="#/queue">All destinations</a>` : status.queue?.messages ? commandButton(flush) : ''}
+      <h1 class="grow">${name || (!status ? 'Outbound queue' : status.queue?.messages ? `${count(status.queue.messages, 'message')} queued` : 'The queue is empty')}</h1>
+      ${name ? html`<a class="button" href="#/queue">All destinations</a>` : status?.queue?.messages ? commandButton(flush) : ''}
     </section>
     ${name
       ? html`<div class="line">${ofDestination(name).map((command) => commandButton(command))}</div>`

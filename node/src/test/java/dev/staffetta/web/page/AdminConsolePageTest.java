@@ -2,30 +2,43 @@ package dev.staffetta.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.ApiClient;
+import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.openqa.selenium.WebElement;
 
-/** The cluster's page as an operator uses it. */
+/** The admin console as an operator and a domain's administrator use it. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class AdminConsolePageTest {
-  @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
+  @RegisterExtension
+  static final TenantNodeFixture NODE = new TenantNodeFixture("staffetta-console");
 
   private static Browser browser;
 
   @BeforeAll
   static void open() throws Exception {
-    browser = PAGES.browser();
-    browser.open(PAGES.node(1).node().adminUrl().toString());
+    browser = Browser.start();
+    browser.open(NODE.node().node().adminUrl().toString());
     browser.write("input[name=token]", "not the token");
     browser.click("button.first");
     browser.see("[role=alert]", "the admin token is missing or wrong");
-    browser.write("input[name=token]", PAGES.adminToken());
+    browser.write("input[name=token]", NODE.node().node().token());
     browser.click("button.first");
     browser.see("h2", "node1");
+  }
+
+  @AfterAll
+  static void close() {
+    browser.close();
   }
 
   private static void goTo(String room) {
@@ -43,8 +56,8 @@ class AdminConsolePageTest {
     browser.write("dialog input", "third.example");
     browser.see("dialog code", "staffetta domain add third.example");
     browser.click("dialog .first");
-    browser.see("summary", "third.example");
-    assertThat(TestNode.await(PAGES.node(1).directory().domains())).contains("third.example");
+    browser.see(".row", "third.example");
+    assertThat(TestNode.await(NODE.node().directory().domains())).contains("third.example");
   }
 
   @Test
@@ -112,16 +125,17 @@ class AdminConsolePageTest {
     } finally {
       browser.run("window.fetch = window.ask");
     }
-    browser.see(".top .pill", "healthy");
+    browser.seeNo(".troubles li", "node2");
+    browser.seeNo(".top .pill", "unreachable");
     assertThat(browser.all("[role=alert]")).isEmpty();
   }
 
   /** To a browser the same node is another one by another name: it stands in for the dead one. */
   @Test
   void aPageWhoseNodeDiesGoesOnWithTheNext() throws Exception {
-    String node = PAGES.node(1).node().adminUrl().toString();
+    String node = NODE.node().node().adminUrl().toString();
     browser.open(node.replace("127.0.0.1", "localhost"));
-    browser.write("input[name=token]", PAGES.adminToken());
+    browser.write("input[name=token]", NODE.node().node().token());
     browser.click("button.first");
     goTo("Domains");
     browser.run(
@@ -139,7 +153,7 @@ class AdminConsolePageTest {
       browser.run("window.isDead = () => true");
       browser.see("main [role=status]", "is not responding. Now using 127.0.0.1");
       browser.click("dialog .first");
-      browser.see("summary", "fourth.example");
+      browser.see(".row", "fourth.example");
       browser.run("window.isDead = () => false");
       browser.seeNo("main [role=status]", "is not responding");
     } finally {
@@ -148,8 +162,109 @@ class AdminConsolePageTest {
     }
   }
 
+  @Test
+  void longListsArePagedAndSearchedOnTheServer() {
+    NODE.tenant("long.example")
+        .ok(
+            "POST /v1/accounts/import",
+            IntStream.range(100, 160)
+                .mapToObj(i -> "u" + i + "@long.example,secret")
+                .collect(Collectors.joining("\n")));
+    browser.run("location.hash = '#/accounts/long.example'");
+
+    browser.see("summary", "u149@long.example");
+    assertThat(browser.all("summary")).hasSize(50);
+    browser.click(".pager button", "Next");
+    browser.see("summary", "u159@long.example");
+    browser.write("input[name=accounts]", "u12");
+    browser.see("summary", "u129@long.example");
+    browser.waitUntil("ten matches", () -> browser.all("summary").size() == 10);
+    browser.run(
+        "const field = document.querySelector('input[name=accounts]'); field.value = ''; field.dispatchEvent(new Event('input'))");
+  }
+
+  @Test
+  void missingDnsRecordsAreReportedUntilTheyArePublished() {
+    goTo("Nodes");
+    browser.see(".dns li", "MX example.com is missing");
+    browser.see("h1", "needs attention");
+    browser.see(".backup", "no complete backup");
+    browser.click(".dns a", "example.com");
+    browser.see(".records code", "_dmarc.example.com. IN TXT \"v=DMARC1");
+    browser.see(".check tr", "missing\tTXT\t_dmarc.example.com");
+
+    for (JsonNode set : NODE.root().ok("GET /v1/domains/example.com/records").path("records")) {
+      if (set.path("name").asText().equals("_dmarc.example.com")) {
+        NODE.dns().add("_dmarc.example.com", "TXT", set.at("/data/0").toString());
+      }
+    }
+    browser.click("button", "Check again");
+
+    browser.see(".check tr", "ok\tTXT\t_dmarc.example.com");
+    assertThat(Axe.complaints(browser)).isEmpty();
+  }
+
+  @Test
+  void anAdministratorLogsInAndSeesOnlyTheirDomain() throws Exception {
+    ApiClient tenant = NODE.tenant("tenant.example", "boss", "clerk");
+    tenant.ok("PUT /v1/domains/tenant.example/administrators/boss@tenant.example");
+    tenant.ok("POST /v1/accounts/clerk@tenant.example/app-passwords", "{'name':'<img src=x>'}");
+    browser.open(NODE.https().origin() + "/admin");
+    try {
+      browser.write("input[name=address]", "boss@tenant.example");
+      browser.write("input[name=password]", TestNode.PASSWORD);
+      browser.click("button.first");
+      browser.see(".row", "tenant.example");
+      assertThat(browser.all(".row")).hasSize(1);
+      assertThat(browser.all("nav a")).map(WebElement::getText).doesNotContain("Nodes", "Metrics");
+      browser.click(".row");
+      browser.see(".administrators", "boss@tenant.example");
+      browser.screenshots("console-domain");
+      assertThat(browser.all("main button"))
+          .map(WebElement::getText)
+          .doesNotContain("Remove domain", "Suspend", "Add alias domain");
+
+      goTo("Accounts");
+      run("clerk@tenant.example", "Suspend");
+      browser.see("details[open] .pill", "suspended");
+      browser.click("details[open] button", "Rename");
+      browser.write("dialog input", "former@tenant.example");
+      browser.click("dialog .first");
+      run("former@tenant.example", "Undelete");
+      browser.see(".notice", "0 messages restored");
+
+      goTo("Tokens");
+      browser.click("button", "Create token");
+      browser.write("dialog input", "script");
+      browser.click("dialog .first");
+      NODE.https().withToken(browser.see("dialog code", "stf_").getText()).ok("GET /v1/accounts");
+      browser.click("dialog .first");
+
+      goTo("Audit log");
+      browser.see("td", "createToken");
+      browser.see("td", "<img src=x>");
+      browser.screenshots("console-audit");
+      assertThat(browser.all("main img")).isEmpty();
+      goTo("Queue");
+      browser.see("h1", "Outbound queue");
+      assertThat(browser.all("[role=alert]")).isEmpty();
+      browser.click("button", "Log out");
+      browser.see("input[name=address]");
+    } finally {
+      browser.open(NODE.anonymous().origin());
+      browser.see("main h1");
+    }
+  }
+
+  /** Runs an account's command with the dialog's defaults. */
+  private static void run(String address, String button) {
+    browser.click("summary", address);
+    browser.click("details[open] button", button);
+    browser.click("dialog .first");
+  }
+
   private static long limit(String address) {
-    return TestNode.await(PAGES.node(1).directory().quota(new AccountId(address))).limit();
+    return TestNode.await(NODE.node().directory().quota(new AccountId(address))).limit();
   }
 
   @Test

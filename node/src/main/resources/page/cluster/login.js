@@ -1,0 +1,62 @@
+import {html} from '../parts/html.js';
+import {mark} from '../parts/icons.js';
+import {change, state} from '../parts/state.js';
+import {ask, forgetToken, isHttps, keepToken} from './api.js';
+
+/**
+ * Who is logged in.
+ * @typedef {{kind: string, name: string, operator: boolean, domains: string[], readOnly: boolean}} Caller
+ */
+
+/** @param {SubmitEvent} event */
+async function submit(event) {
+  event.preventDefault();
+  const {token, address, password, code} = Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target)));
+  try {
+    if (token) {
+      keepToken(String(token).trim());
+    } else if ((await ask('POST /v1/session', {address: String(address).trim(), password, code})).codeRequired) {
+      change({needsCode: true, loginError: ''});
+      return;
+    }
+    change({caller: await ask('GET /v1/session'), needsCode: false, loginError: ''});
+    dispatchEvent(new Event('changed'));
+  } catch (failure) {
+    change({loginError: /** @type {Error} */ (failure).message});
+  }
+}
+
+/** Continues with this tab's token or the session cookie, if either is valid. */
+export async function resume() {
+  change({caller: state.token || isHttps ? await ask('GET /v1/session').catch(() => null) : null, isStarted: true});
+}
+
+export async function logOut() {
+  if (!state.token) {
+    await ask('DELETE /v1/session');
+  }
+  forgetToken();
+}
+
+const accountFields = () => html`
+  <label>Address<input name="address" inputmode="email" autocomplete="username" autocapitalize="none" spellcheck="false" required autofocus></label>
+  <label>Password<input name="password" type="password" autocomplete="current-password" required></label>
+  ${state.needsCode ? html`<label>Code<input name="code" autocomplete="one-time-code" required>
+    <small>From your authenticator app, or a recovery code.</small></label>` : ''}`;
+
+const tokenField = () => html`<label>Admin token<input name="token" type="password" autocomplete="current-password" required autofocus>
+  <small>A token from <code>staffetta token create</code>${isHttps ? '' : html`, or the <code>admin-token</code> file in the cluster's data directory`}.</small></label>`;
+
+/** Accounts log in only over HTTPS; the admin port takes tokens. */
+export function loginView() {
+  const usesAccount = isHttps && !state.prefersToken;
+  return html`<main class="door">
+    <form @submit=${submit}>
+      <h1 class="mark">${mark} Staffetta</h1>
+      ${usesAccount ? accountFields() : tokenField()}
+      ${state.loginError ? html`<p class="wrong" role="alert">${state.loginError}</p>` : ''}
+      <button class="first">Log in</button>
+      ${isHttps ? html`<button type="button" class="link" @click=${() => change({prefersToken: usesAccount, loginError: ''})}>${usesAccount ? 'Use a token' : 'Use an account'}</button>` : ''}
+    </form>
+  </main>`;
+}

@@ -1,0 +1,86 @@
+import {html} from '../parts/html.js';
+import {change, state} from '../parts/state.js';
+import {askPage, part} from './api.js';
+
+const PAGE_SIZE = 50;
+
+/**
+ * One list that the server pages. Only the page on screen is held.
+ * @typedef {object} List
+ * @property {string} path the request that it shows; empty before the first load
+ * @property {string[]} cursors of the pages up to this one, percent-encoded; the first is empty
+ * @property {any[] | null} items null until loaded
+ * @property {string} next the cursor of the following page; empty on the last
+ */
+
+/** @returns {List} */
+export const list = (/** @type {string} */ name) => state.lists?.[name] ?? {path: '', cursors: [''], items: null, next: ''};
+
+const update = (/** @type {string} */ name, /** @type {Partial<List>} */ changes) => change({lists: {...state.lists, [name]: {...list(name), ...changes}}});
+
+/** A path with those query parameters that have a value. */
+export function withQuery(/** @type {string} */ path, /** @type {Record<string, string>} */ parameters) {
+  const query = Object.entries(parameters).filter(([, value]) => value).map(([name, value]) => `${name}=${part(value)}`);
+  return query.length ? `${path}?${query.join('&')}` : path;
+}
+
+/**
+ * Loads the current page of a list. Another path, such as a new search, starts at the first page.
+ * @param {string} name
+ * @param {string} path
+ * @param {string=} field the field with the items, if the response is an object with `next`
+ */
+export async function loadList(name, path, field) {
+  if (list(name).path !== path) {
+    update(name, {path, cursors: [''], items: null, next: ''});
+  }
+  const cursor = list(name).cursors.at(-1);
+  const {body, next} = await askPage(`GET ${path}${path.includes('?') ? '&' : '?'}limit=${PAGE_SIZE}${cursor ? `&after=${cursor}` : ''}`);
+  if (list(name).path === path && list(name).cursors.at(-1) === cursor) {
+    update(name, field ? {items: body[field], next: part(body.next ?? '')} : {items: body, next});
+  }
+}
+
+function turn(/** @type {string} */ name, /** @type {string[]} */ cursors) {
+  update(name, {cursors, next: ''});
+  dispatchEvent(new Event('changed'));
+}
+
+/** The buttons that turn the pages of a list, or a note if it is empty. */
+export function pagerView(/** @type {string} */ name, /** @type {string} */ ifEmpty) {
+  const {cursors, items, next} = list(name);
+  if (cursors.length === 1 && !next) {
+    return items?.length ? '' : html`<p class="soft">${items ? ifEmpty : '…'}</p>`;
+  }
+  return html`<div class="line pager">
+    <button ?disabled=${cursors.length === 1} @click=${() => turn(name, cursors.slice(0, -1))}>Previous</button>
+    <span class="soft">Page ${cursors.length}</span>
+    <button ?disabled=${!next} @click=${() => turn(name, [...cursors, next])}>Next</button>
+  </div>`;
+}
+
+/** What is typed in the filter field of a name. */
+export const filter = (/** @type {string} */ name) => /** @type {string} */ (state.filters?.[name] ?? '').trim();
+
+/**
+ * A field that reloads the page's lists.
+ * @param {string} name
+ * @param {string} label
+ * @param {boolean=} isLive whether it applies while typing; otherwise on Enter or on leaving it
+ */
+export function filterView(name, label, isLive = false) {
+  const apply = (/** @type {any} */ event) => {
+    change({filters: {...state.filters, [name]: event.target.value}});
+    dispatchEvent(new Event('changed'));
+  };
+  return html`<input class="grow" type="search" name=${name} aria-label=${label} placeholder=${label} spellcheck="false"
+    .value=${state.filters?.[name] ?? ''} @input=${isLive ? apply : null} @change=${isLive ? null : apply}>`;
+}
+
+/** A table in a card; nothing if it has no rows. */
+export const tableView = (/** @type {string[]} */ headings, /** @type {unknown[][]} */ rows) =>
+  rows.length
+    ? html`<section class="card"><div class="scrolls"><table>
+        <thead><tr>${headings.map((each) => html`<th>${each}</th>`)}</tr></thead>
+        <tbody>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody></table></div></section>`
+    : '';
