@@ -26,9 +26,12 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
 import java.time.Clock;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -66,6 +69,7 @@ public final class ShardedDirectory implements Directory {
   private final PasswordVerifier passwords;
   private final SessionRevoker revocations;
   private final BulkAccountCreator newAccounts;
+  private final BulkDomainCreator newDomains;
   private final RecipientResolver recipients;
   private final Quotas quotas;
   private final ChangeListener memories;
@@ -114,6 +118,7 @@ public final class ShardedDirectory implements Directory {
     this.passwords = passwords;
     this.revocations = revocations;
     this.newAccounts = newAccounts;
+    this.newDomains = new BulkDomainCreator(system, newAccounts);
     this.recipients = recipients;
     this.quotas = quotas;
     this.memories = memories;
@@ -236,6 +241,32 @@ public final class ShardedDirectory implements Directory {
                                   + " 'staffetta account import --help' lists the schemes"));
             })
         .thenCompose(hash -> addAccount(account, listed -> newAccounts.create(listed, hash)));
+  }
+
+  @Override
+  public CompletionStage<Set<AccountId>> importDomain(String domain, List<NewAccount> accounts) {
+    Map<AccountId, PasswordHash> hashes = new LinkedHashMap<>();
+    for (NewAccount one : accounts) {
+      AccountAddressValidator.account(one.account().address())
+          .filter(valid -> valid.domain().equals(domain))
+          .ifPresent(valid -> importedHash(one).ifPresent(hash -> hashes.putIfAbsent(valid, hash)));
+    }
+    return migration
+        .complete()
+        .thenCombine(keysMigration.isComplete(), Boolean::logicalAnd)
+        .thenCompose(
+            isMigrated ->
+                isMigrated && !hashes.isEmpty()
+                    ? newDomains.create(domain, hashes)
+                    : CompletableFuture.completedStage(Set.of()));
+  }
+
+  private static Optional<PasswordHash> importedHash(NewAccount account) {
+    return account.isHashed()
+        ? PasswordHash.parse(account.secret())
+        : Optional.of(account.secret())
+            .filter(ShardedDirectory::isValidPassword)
+            .map(PasswordHash::weak);
   }
 
   private CompletionStage<Void> addAccount(
@@ -532,8 +563,12 @@ public final class ShardedDirectory implements Directory {
     return shards.ask(shards.entity(Account.TYPE, account.key()), command);
   }
 
+  private static boolean isValidPassword(String password) {
+    return !password.isEmpty() && password.length() <= MAX_PASSWORD_LENGTH;
+  }
+
   private static String requirePassword(String password) {
-    if (password.isEmpty() || password.length() > MAX_PASSWORD_LENGTH) {
+    if (!isValidPassword(password)) {
       throw new Refusal(
           Refusal.Code.CANNOT, "a password has 1 to " + MAX_PASSWORD_LENGTH + " characters");
     }

@@ -36,6 +36,7 @@ import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.limits.QuotaWarningSender;
 import dev.staffetta.mailbox.MailboxCommand;
+import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.mailbox.ShardedMailboxImports;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mails.BroadcastingAccountNoteStore;
@@ -171,7 +172,12 @@ final class MailSystemWiring implements AutoCloseable {
             settings.delivery().spool(),
             blocking,
             () -> store.diskState() == DiskState.ROOMY);
-    this.texts = ReplicaTextIndex.start(store, contents, spoolDirectory.resolveSibling("search"));
+    this.texts =
+        ReplicaTextIndex.start(
+            store,
+            new ReplicaMailboxReader(system, store),
+            contents,
+            spoolDirectory.resolveSibling("search"));
     this.contents = new IndexedContentStore(contents, texts);
     this.mailboxes =
         new ShardedMailboxes(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,8 +37,8 @@ public final class AccountImporter {
   private final boolean makesDomains;
   private final Consumer<String> domainCheck;
 
-  /** The accounts of the domains where an address was taken, asked for once. */
-  private final Map<String, CompletionStage<Set<AccountId>>> present = new ConcurrentHashMap<>();
+  /** Accounts that were added together with their domains, until their lines are counted. */
+  private final Set<AccountId> addedWithDomain = ConcurrentHashMap.newKeySet();
 
   /**
    * The import of a request's lines.
@@ -124,19 +124,43 @@ public final class AccountImporter {
     }
   }
 
-  /** Makes the domains that are missing; why one cannot be made, its accounts will say. */
+  /**
+   * Makes the domains that are missing, with their accounts if they can; why one cannot be made,
+   * its accounts will say.
+   */
   private CompletionStage<Void> domains(List<Entry> entries) {
-    Set<String> names = new TreeSet<>();
+    Map<String, List<Directory.NewAccount>> byDomain = new TreeMap<>();
     for (Entry entry : entries) {
-      if (makesDomains && entry instanceof Entry.Account account) {
-        names.add(account.account().domain());
+      if (makesDomains && entry instanceof Entry.Account line) {
+        byDomain
+            .computeIfAbsent(line.account().domain(), name -> new ArrayList<>())
+            .add(
+                line.password() instanceof ImportedPassword.Hashed hashed
+                    ? new Directory.NewAccount(line.account(), hashed.hash(), true)
+                    : new Directory.NewAccount(
+                        line.account(), ((ImportedPassword.Plain) line.password()).text(), false));
       }
     }
     return CompletableFuture.allOf(
-        names.stream()
-            .map(name -> directory.addDomain(name).handle((done, failure) -> null))
-            .map(CompletionStage::toCompletableFuture)
+        byDomain.entrySet().stream()
+            .map(
+                domain ->
+                    addDomain(domain.getKey(), domain.getValue())
+                        .handle((done, failure) -> null)
+                        .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletionStage<Void> addDomain(String name, List<Directory.NewAccount> accounts) {
+    return directory
+        .importDomain(name, accounts)
+        .thenCompose(
+            added -> {
+              addedWithDomain.addAll(added);
+              return added.isEmpty()
+                  ? directory.addDomain(name)
+                  : CompletableFuture.completedStage(null);
+            });
   }
 
   /** What became of a line. */
@@ -166,6 +190,9 @@ public final class AccountImporter {
       return CompletableFuture.completedFuture(new Outcome.Failed(unreadable.failure()));
     }
     Entry.Account line = (Entry.Account) entry;
+    if (addedWithDomain.remove(line.account())) {
+      return CompletableFuture.completedFuture(new Outcome.Added());
+    }
     return added(line.account(), line.password())
         .<CompletionStage<Outcome>>handle(
             (done, failure) ->
@@ -182,10 +209,15 @@ public final class AccountImporter {
     String why = refusal.getMessage() + (isForHash ? ImportedPassword.BUT_PLAIN : "");
     Outcome failed = new Outcome.Failed(new Failure(line.line(), line.account().address(), why));
     return refusal.code() == Refusal.Code.ALREADYEXISTS
-        ? present
-            .computeIfAbsent(
-                line.account().domain(), name -> directory.accounts(name).thenApply(Set::copyOf))
-            .thenApply(all -> all.contains(line.account()) ? new Outcome.Present() : failed)
+        ? directory
+            .findAccount(line.account().mailAddress())
+            .thenApply(
+                found ->
+                    found
+                            .filter(there -> there.address().equals(line.account().address()))
+                            .isPresent()
+                        ? new Outcome.Present()
+                        : failed)
         : CompletableFuture.completedFuture(failed);
   }
 

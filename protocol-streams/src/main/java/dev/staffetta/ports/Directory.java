@@ -7,6 +7,7 @@ import dev.staffetta.model.Refusal;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -48,6 +49,30 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
   default CompletionStage<Void> importAccount(AccountId account, String passwordHash) {
     return CompletableFuture.failedStage(
         new Refusal(Refusal.Code.CANNOT, "password hashes cannot be imported"));
+  }
+
+  /**
+   * A fast path for imports: adds a domain that has never existed together with its accounts.
+   *
+   * @return the accounts that were added. The others, and if there are none the domain too, are
+   *     left to the calls above, which say what is wrong
+   */
+  default CompletionStage<Set<AccountId>> importDomain(String domain, List<NewAccount> accounts) {
+    return CompletableFuture.completedStage(Set.of());
+  }
+
+  /**
+   * An account to import.
+   *
+   * @param secret as for {@link #importAccount} if {@code isHashed}, else as for {@link
+   *     #addAccountWithFastHash}
+   */
+  record NewAccount(AccountId account, String secret, boolean isHashed) {
+    /** Without the secret. */
+    @Override
+    public String toString() {
+      return "NewAccount[" + account + "]";
+    }
   }
 
   CompletionStage<List<AccountId>> accounts(String domain);

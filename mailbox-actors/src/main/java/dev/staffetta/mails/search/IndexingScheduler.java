@@ -1,5 +1,6 @@
 package dev.staffetta.mails.search;
 
+import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
@@ -10,6 +11,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,6 +40,7 @@ final class IndexingScheduler implements AutoCloseable {
   private static final int MAX_SKIPPED_ROUNDS = 32;
 
   private final Store store;
+  private final ReplicaMailboxReader mailboxes;
   private final IndexBlockStore files;
   private final MessageIndexer maker;
   private final Map<Integer, PartitionIndexUpdater> surveys = new HashMap<>();
@@ -79,7 +82,9 @@ final class IndexingScheduler implements AutoCloseable {
             return rounds;
           });
 
-  IndexingScheduler(Store store, IndexBlockStore files, MessageIndexer maker) {
+  IndexingScheduler(
+      Store store, ReplicaMailboxReader mailboxes, IndexBlockStore files, MessageIndexer maker) {
+    this.mailboxes = mailboxes;
     this.store = store;
     this.files = files;
     this.maker = maker;
@@ -136,7 +141,11 @@ final class IndexingScheduler implements AutoCloseable {
       return;
     }
     long applied = store.status().get(partition).appliedIndex();
-    Set<AccountId> accounts = accounts(store.reader(partition));
+    Set<AccountId> accounts =
+        Optional.ofNullable(seen.get(partition))
+            .filter(before -> before.appliedIndex() == applied)
+            .map(LastScan::accounts)
+            .orElseGet(() -> accounts(store.reader(partition)));
     files.keepOnly(partition, accounts);
     if (files.pollFilesLost(partition)) {
       // What was in them is among all mails only, and a bad disk will lose it again.
@@ -148,17 +157,15 @@ final class IndexingScheduler implements AutoCloseable {
     if (now.equals(seen.get(partition)) || !hasRoom() || isLeftOut(partition)) {
       return;
     }
-    boolean isAll =
-        surveys
-            .computeIfAbsent(
-                partition,
-                unmet ->
-                    new PartitionIndexUpdater(store.reader(partition), files, maker, this::hasRoom))
-            .update(accounts, Instant.now());
+    surveys
+        .computeIfAbsent(
+            partition,
+            unmet ->
+                new PartitionIndexUpdater(
+                    store.reader(partition), mailboxes::contents, files, maker, this::hasRoom))
+        .update(accounts, Instant.now());
     setbacks.remove(partition);
-    if (isAll) {
-      seen.put(partition, now);
-    }
+    seen.put(partition, now);
   }
 
   private boolean isLeftOut(int partition) {

@@ -23,12 +23,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 
 /**
  * Brings a partition's search index up to date with the messages in this node's replica. It scans
- * the references to contents: usually only the latest, and occasionally all, which also detects
- * deleted messages. Used by one thread, which may block.
+ * the latest references to contents, and reads an account's own mailboxes at its first search and
+ * every few hours, which also detects deleted messages. Used by one thread, which may block.
  */
 final class PartitionIndexUpdater {
   /** So many mails wait for a block; until then they are read when somebody searches. */
@@ -43,14 +43,6 @@ final class PartitionIndexUpdater {
   private static final int MAX_SMALL_BLOCKS = 8;
 
   private static final Duration FULL_SCAN_INTERVAL = Duration.ofHours(6);
-
-  /** A look at all that takes no longer is nothing. */
-  private static final Duration CHEAP_SCAN_DURATION = Duration.ofSeconds(1);
-
-  /**
-   * After a longer one the next rests so many times as long, whoever searches for the first time.
-   */
-  private static final int SCAN_PAUSE_FACTOR = 9;
 
   /** A message may come into a mailbox so long after its content was given an id. */
   private static final Duration OVERLAP = Duration.ofHours(2);
@@ -72,84 +64,64 @@ final class PartitionIndexUpdater {
   private final IndexBlockStore files;
   private final MessageIndexer maker;
   private final BooleanSupplier hasRoom;
-  private final LongSupplier nanoTime;
+  private final Function<AccountId, List<ContentId>> contentsOf;
 
   /** Mails that are in no block, by their accounts. */
   private final Map<AccountId, TreeSet<ContentId>> waiting = new HashMap<>();
 
-  private Set<AccountId> known = Set.of();
-  private Instant lastWhole = Instant.EPOCH;
+  /** When all messages of each account were last compared with its blocks. */
+  private Map<AccountId, Instant> compared = Map.of();
+
   private Instant last = Instant.EPOCH;
 
-  /** How long the last look at all took. */
-  private Duration wholeTook = Duration.ZERO;
-
   /**
+   * @param contentsOf the contents of an account's messages, ascending, each once
    * @param hasRoom whether there is room on the disk for another block
    */
   PartitionIndexUpdater(
-      ReplicaReader replica, IndexBlockStore files, MessageIndexer maker, BooleanSupplier hasRoom) {
-    this(replica, files, maker, hasRoom, System::nanoTime);
-  }
-
-  PartitionIndexUpdater(
       ReplicaReader replica,
+      Function<AccountId, List<ContentId>> contentsOf,
       IndexBlockStore files,
       MessageIndexer maker,
-      BooleanSupplier hasRoom,
-      LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+      BooleanSupplier hasRoom) {
     this.replica = replica;
+    this.contentsOf = contentsOf;
     this.files = files;
     this.maker = maker;
     this.hasRoom = hasRoom;
   }
 
-  /**
-   * Writes down what is not, of these accounts.
-   *
-   * @return false: some are new, and have to wait for the next look at all
-   */
-  boolean update(Set<AccountId> accounts, Instant now) throws InterruptedException {
-    boolean hasNew = !known.containsAll(accounts);
+  /** Indexes the messages of these accounts that are in no block. */
+  void update(Set<AccountId> accounts, Instant now) throws InterruptedException {
+    Map<AccountId, Instant> recent = new HashMap<>(compared);
+    recent.keySet().retainAll(accounts);
     // A clock that was put back says nothing of what has come since.
-    boolean isWhole =
-        lastWhole.plus(FULL_SCAN_INTERVAL).isBefore(now)
-            || now.isBefore(last)
-            || (hasNew && isRested(now));
-    Set<AccountId> wanted = new HashSet<>(accounts);
-    if (!isWhole) {
-      wanted.retainAll(known);
-    }
-    waiting.keySet().retainAll(wanted);
-    // Until it has come to its end it was none.
-    known = Set.of();
-    long start = nanoTime.getAsLong();
+    recent
+        .values()
+        .removeIf(time -> time.plus(FULL_SCAN_INTERVAL).isBefore(now) || now.isBefore(last));
+    waiting.keySet().retainAll(accounts);
+    // A pass that fails counts for no account.
+    compared = Map.of();
     try {
-      Pass pass = new Pass(wanted);
-      if (!wanted.isEmpty()) {
-        pass.scanAll(isWhole ? new ContentId(0, 0) : ContentId.firstOf(last.minus(OVERLAP)));
+      if (!recent.isEmpty()) {
+        Pass pass = new Pass(recent.keySet());
+        pass.scanAll(ContentId.firstOf(last.minus(OVERLAP)));
+        for (AccountId account : recent.keySet()) {
+          pass.finish(account, false, now);
+        }
       }
-      for (AccountId account : wanted) {
-        pass.finish(account, isWhole, now);
+      for (AccountId account : accounts) {
+        if (recent.putIfAbsent(account, now) == null) {
+          new Pass(Set.of(account)).compare(account, now);
+        }
       }
     } catch (DamagedBlockException e) {
       // It was whole when it was opened. The next look opens all anew, and takes it away.
       files.invalidateCache();
       throw e;
     }
-    known = Set.copyOf(wanted);
+    compared = recent;
     last = now;
-    if (isWhole) {
-      lastWhole = now;
-      wholeTook = Duration.ofNanos(nanoTime.getAsLong() - start);
-    }
-    return known.containsAll(accounts);
-  }
-
-  private boolean isRested(Instant now) {
-    return wholeTook.compareTo(CHEAP_SCAN_DURATION) < 0
-        || !now.isBefore(lastWhole.plus(wholeTook.multipliedBy(1 + SCAN_PAUSE_FACTOR)));
   }
 
   /**
@@ -177,6 +149,18 @@ final class PartitionIndexUpdater {
 
     Pass(Set<AccountId> wanted) {
       wanted.forEach(account -> accounts.put(account.key(), account));
+    }
+
+    /** Meets all messages of one account. Rests as long as it reads: there may be many accounts. */
+    void compare(AccountId account, Instant now) throws InterruptedException {
+      long start = System.nanoTime();
+      List<ContentId> contents = contentsOf.apply(account);
+      TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
+      for (ContentId content : contents) {
+        meet(account, content);
+      }
+      finish(account, true, now);
+      writeMost();
     }
 
     void scanAll(ContentId first) throws InterruptedException {
@@ -282,6 +266,7 @@ final class PartitionIndexUpdater {
 
   /** Writes down what waits of those who have most of it, until it is no more than may wait. */
   private void writeMost() throws InterruptedException {
+    waiting.values().removeIf(Set::isEmpty);
     while (waiting.values().stream().mapToInt(Set::size).sum() > MAX_WAITING) {
       write(
           Collections.max(

@@ -3,6 +3,7 @@ package dev.staffetta.mails.search;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.ContentStore;
@@ -63,9 +64,11 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
    *
    * @param directory of its own; may be emptied at any time
    */
-  public static ReplicaTextIndex start(Store store, ContentStore contents, Path directory) {
+  public static ReplicaTextIndex start(
+      Store store, ReplicaMailboxReader mailboxes, ContentStore contents, Path directory) {
     IndexBlockStore files = new IndexBlockStore(directory, store::partitionOf);
-    IndexingScheduler rounds = new IndexingScheduler(store, files, new MessageIndexer(contents));
+    IndexingScheduler rounds =
+        new IndexingScheduler(store, mailboxes, files, new MessageIndexer(contents));
     rounds.start();
     return new ReplicaTextIndex(store, files, rounds);
   }

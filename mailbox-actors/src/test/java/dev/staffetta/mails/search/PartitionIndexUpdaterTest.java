@@ -19,14 +19,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,8 +39,12 @@ class PartitionIndexUpdaterTest {
   private final MemoryMailSystem mail = new MemoryMailSystem();
   private final TreeSet<byte[]> references = new TreeSet<>(Arrays::compareUnsigned);
 
-  /** Mails that had been read when the references were looked at the last time. */
+  /** Mails that had been read when the last account was looked at. */
   private int readBefore;
+
+  private int referencesRead;
+  private final List<AccountId> accountsRead = new ArrayList<>();
+  private final Map<AccountId, TreeSet<ContentId>> contents = new HashMap<>();
 
   private final ReplicaReader replica =
       new ReplicaReader() {
@@ -49,7 +55,7 @@ class PartitionIndexUpdaterTest {
 
         @Override
         public KeyValueScan scan(KeyRange range) {
-          readBefore = mail.faults().calls(PortCall.SUMMARIES);
+
           Iterator<byte[]> keys = references.subSet(range.from(), range.to()).iterator();
           return new KeyValueScan() {
             @Override
@@ -59,6 +65,7 @@ class PartitionIndexUpdaterTest {
 
             @Override
             public Pair next() {
+              referencesRead++;
               return new Pair(keys.next(), new byte[0]);
             }
 
@@ -68,7 +75,14 @@ class PartitionIndexUpdaterTest {
         }
       };
 
+  private List<ContentId> contentsOf(AccountId account) {
+    readBefore = mail.faults().calls(PortCall.SUMMARIES);
+    accountsRead.add(account);
+    return List.copyOf(contents.get(account));
+  }
+
   private void refer(AccountId account, ContentId content) {
+    contents.computeIfAbsent(account, first -> new TreeSet<>()).add(content);
     references.add(StoreKeys.reference(content, "Mailbox|" + MailboxId.inboxOf(account), 1));
   }
 
@@ -89,11 +103,11 @@ class PartitionIndexUpdaterTest {
     MessageIndexer maker = new MessageIndexer(mail.contents());
     assertThatThrownBy(
             () ->
-                new PartitionIndexUpdater(replica, files, maker, () -> false)
+                new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> false)
                     .update(Set.of(alice), Instant.now()))
         .hasMessageContaining("disk");
     assertThat(files.of(alice)).isEmpty();
-    new PartitionIndexUpdater(replica, files, maker, () -> true)
+    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
         .update(Set.of(alice), Instant.now());
     assertThat(files.of(alice)).hasSize(1);
   }
@@ -111,7 +125,8 @@ class PartitionIndexUpdaterTest {
     referToAll(alice);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
     PartitionIndexUpdater survey =
-        new PartitionIndexUpdater(replica, files, new MessageIndexer(mail.contents()), () -> true);
+        new PartitionIndexUpdater(
+            replica, this::contentsOf, files, new MessageIndexer(mail.contents()), () -> true);
     survey.update(Set.of(alice), Instant.now());
     List<StoredBlock> made = files.of(alice);
     assertThat(made).hasSizeGreaterThan(8);
@@ -127,29 +142,24 @@ class PartitionIndexUpdaterTest {
   }
 
   @Test
-  void whoSearchesForTheFirstTimeDoesNotHaveAHugePartitionLookedThroughAgainAndAgain()
-      throws Exception {
+  void aFirstSearchReadsItsOwnAccountAndNoOldReferenceOfThePartition() throws Exception {
     AccountId alice = mail.addAccount("alice@example.com", "secret");
     AccountId bob = mail.addAccount("bob@example.com", "secret");
     fill(alice);
     fill(bob);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
-    // Each look takes a minute.
-    AtomicLong time = new AtomicLong();
     PartitionIndexUpdater survey =
         new PartitionIndexUpdater(
-            replica,
-            files,
-            new MessageIndexer(mail.contents()),
-            () -> true,
-            () -> time.getAndAdd(Duration.ofMinutes(1).toNanos()));
-    Instant start = Instant.now();
-    assertThat(survey.update(Set.of(alice), start)).isTrue();
-    assertThat(survey.update(Set.of(alice, bob), start.plusSeconds(300))).isFalse();
-    assertThat(files.of(bob)).isEmpty();
-    assertThat(survey.update(Set.of(alice, bob), start.plusSeconds(600))).isTrue();
-    assertThat(files.of(bob)).hasSize(1);
+            replica, this::contentsOf, files, new MessageIndexer(mail.contents()), () -> true);
+    Instant nextWeek = Instant.now().plus(Duration.ofDays(7));
+
+    survey.update(Set.of(alice), nextWeek);
+    survey.update(Set.of(alice, bob), nextWeek.plusSeconds(1));
+
     assertThat(files.of(alice)).hasSize(1);
+    assertThat(files.of(bob)).hasSize(1);
+    assertThat(accountsRead).containsExactly(alice, bob);
+    assertThat(referencesRead).isZero();
   }
 
   @Test
@@ -158,11 +168,12 @@ class PartitionIndexUpdaterTest {
     fill(alice);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
     MessageIndexer maker = new MessageIndexer(mail.contents());
-    new PartitionIndexUpdater(replica, files, maker, () -> true)
+    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
         .update(Set.of(alice), Instant.now());
     Path file = files.of(alice).get(0).file();
     Files.write(file, new byte[100]);
-    PartitionIndexUpdater survey = new PartitionIndexUpdater(replica, files, maker, () -> true);
+    PartitionIndexUpdater survey =
+        new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true);
     // It was right when it was read last, and is found out now.
     assertThatThrownBy(() -> survey.update(Set.of(alice), Instant.now()))
         .isInstanceOf(DamagedBlockException.class);
@@ -178,15 +189,15 @@ class PartitionIndexUpdaterTest {
     fill(alice);
     IndexBlockStore files = new IndexBlockStore(directory, address -> 3);
     MessageIndexer maker = new MessageIndexer(mail.contents());
-    new PartitionIndexUpdater(replica, files, maker, () -> true)
+    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
         .update(Set.of(alice), Instant.now());
-    references.pollFirst();
-    new PartitionIndexUpdater(replica, files, maker, () -> true)
+    contents.get(alice).pollFirst();
+    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
         .update(Set.of(alice), Instant.now());
     assertThat(files.of(alice).get(0).block().size()).isEqualTo(130);
     Files.setLastModifiedTime(
         files.of(alice).get(0).file(), FileTime.from(Instant.now().plus(Duration.ofDays(4000))));
-    new PartitionIndexUpdater(replica, files, maker, () -> true)
+    new PartitionIndexUpdater(replica, this::contentsOf, files, maker, () -> true)
         .update(Set.of(alice), Instant.now());
     assertThat(files.of(alice).get(0).block().size()).isEqualTo(129);
   }
@@ -203,6 +214,7 @@ class PartitionIndexUpdaterTest {
     }
     new PartitionIndexUpdater(
             replica,
+            this::contentsOf,
             new IndexBlockStore(directory, a -> 3),
             new MessageIndexer(mail.contents()),
             () -> true)
