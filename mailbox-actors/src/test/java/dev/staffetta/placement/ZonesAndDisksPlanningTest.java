@@ -196,7 +196,7 @@ class ZonesAndDisksPlanningTest {
 
   private static String join(PlacementSimulation world, int index, int units) {
     String node = world.join(zone(ZONES.get(index % 3), 3));
-    world.capacities.put(node, (1 + units) * 4_000 * GIGABYTE);
+    world.capacities.put(node, (1 + units) * 4_000L * GIGABYTE);
     return node;
   }
 
