@@ -143,7 +143,7 @@ public record ClusterView(
         < partition.members().size();
   }
 
-  private String failureDomain(String node) {
+  String failureDomain(String node) {
     return nodes.containsKey(node) ? nodes.get(node).profile().failureDomain(node) : node;
   }
 

@@ -1,6 +1,5 @@
 package dev.staffetta.placement;
 
-import dev.staffetta.placement.ClusterView.NodeView;
 import dev.staffetta.placement.ClusterView.PartitionView;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,12 +9,12 @@ final class NodeLoads {
   /** Smaller partitions count as this size, so that a new cluster is balanced by their number. */
   static final long MIN_WEIGHT_BYTES = 128L << 20;
 
-  private final ClusterView view;
+  private final Map<String, Long> capacities = new HashMap<>();
   private final Map<String, Long> weights = new HashMap<>();
 
   /** Counts the members of each partition. */
   NodeLoads(ClusterView view) {
-    this.view = view;
+    view.nodes().forEach((name, node) -> capacities.put(name, Math.max(1, node.capacityBytes())));
     view.partitions().forEach(p -> p.members().forEach(node -> add(p, node)));
   }
 
@@ -42,8 +41,7 @@ final class NodeLoads {
   }
 
   private long capacity(String node) {
-    NodeView known = view.nodes().get(node);
-    return known == null ? 1 : Math.max(1, known.capacityBytes());
+    return capacities.getOrDefault(node, 1L);
   }
 
   private static long weight(PartitionView partition) {

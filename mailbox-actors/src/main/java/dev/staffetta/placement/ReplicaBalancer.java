@@ -5,9 +5,11 @@ import dev.staffetta.placement.ClusterView.PartitionView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Chooses replicas to move, first out of zones that have too many of a partition, then from fuller
@@ -34,6 +36,9 @@ final class ReplicaBalancer {
 
   /** Partitions that may still be moved in this plan, by their members. */
   private final Map<String, List<PartitionView>> movable = new HashMap<>();
+
+  /** Nodes for which this plan has found no further move. */
+  private final Set<String> exhausted = new HashSet<>();
 
   private final List<Move> chosen = new ArrayList<>();
 
@@ -77,7 +82,14 @@ final class ReplicaBalancer {
             .ifPresent(move -> choose(move, limiter));
       }
     }
-    for (Optional<Move> move = nextByLoad(limiter); move.isPresent(); move = nextByLoad(limiter)) {
+    List<String> emptiestFirst = new ArrayList<>(nodes);
+    // Looking further ahead would only find moves that have to wait.
+    for (int i = 0; i < nodes.size(); i++) {
+      emptiestFirst.sort(Comparator.comparingDouble(loads::of));
+      Optional<Move> move = nextByLoad(emptiestFirst, limiter);
+      if (move.isEmpty()) {
+        break;
+      }
       choose(move.get(), limiter);
     }
     return List.copyOf(chosen);
@@ -121,28 +133,46 @@ final class ReplicaBalancer {
   }
 
   /** From the fullest node that can give a replica to the emptiest that can take it. */
-  private Optional<Move> nextByLoad(CopyLimiter limiter) {
-    List<String> emptiestFirst = nodes.stream().sorted(Comparator.comparing(loads::of)).toList();
+  private Optional<Move> nextByLoad(List<String> emptiestFirst, CopyLimiter limiter) {
     for (int i = emptiestFirst.size() - 1; i > 0; i--) {
       String from = emptiestFirst.get(i);
-      for (String to : emptiestFirst) {
-        if (loads.of(from) <= TOLERANCE * loads.of(to)) {
-          break;
+      if (!exhausted.contains(from)) {
+        Optional<Move> move = nextFrom(from, emptiestFirst, limiter);
+        if (move.isPresent()) {
+          return move;
         }
-        Optional<Move> best =
-            movable.getOrDefault(from, List.of()).stream()
-                .map(partition -> new Move(partition, from, to))
-                .filter(this::isWorthwhile)
-                .min(
-                    Comparator.<Move, Boolean>comparing(move -> !limiter.canSend(move.partition()))
-                        .thenComparing(ReplicaBalancer::isFromLeader)
-                        .thenComparingDouble(this::peakLoadAfter));
-        if (best.isPresent()) {
-          return best;
-        }
+        exhausted.add(from);
       }
     }
     return Optional.empty();
+  }
+
+  private Optional<Move> nextFrom(String from, List<String> emptiestFirst, CopyLimiter limiter) {
+    Map<String, List<PartitionView>> allowedByZone = new HashMap<>();
+    for (String to : emptiestFirst) {
+      if (loads.of(from) <= TOLERANCE * loads.of(to)) {
+        break;
+      }
+      Optional<Move> best =
+          allowedByZone.computeIfAbsent(view.failureDomain(to), zone -> allowed(from, to)).stream()
+              .map(partition -> new Move(partition, from, to))
+              .filter(this::isWorthwhile)
+              .min(
+                  Comparator.<Move, Boolean>comparing(move -> !limiter.canSend(move.partition()))
+                      .thenComparing(ReplicaBalancer::isFromLeader)
+                      .thenComparingDouble(this::peakLoadAfter));
+      if (best.isPresent()) {
+        return best;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The replicas of a node that may move into the zone of another. */
+  private List<PartitionView> allowed(String from, String to) {
+    return movable.getOrDefault(from, List.of()).stream()
+        .filter(partition -> zoneGain(new Move(partition, from, to)) >= 0)
+        .toList();
   }
 
   private boolean isWorthwhile(Move move) {

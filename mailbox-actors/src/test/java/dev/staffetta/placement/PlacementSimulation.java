@@ -54,6 +54,9 @@ final class PlacementSimulation {
   long bytes;
   long copiedBytes;
 
+  /** Leaders move one at a time, which takes a round each. */
+  boolean balancesLeaders = true;
+
   PlacementSimulation(Random random, int partitions) {
     this.random = random;
     this.partitions = partitions;
@@ -129,7 +132,7 @@ final class PlacementSimulation {
           new PartitionView(
               p, Optional.ofNullable(leaders.get(p)), members.get(p), moved(p), lags, size(p)));
     }
-    return new ClusterView(nodes, views, Set.copyOf(running), true);
+    return new ClusterView(nodes, views, Set.copyOf(running), balancesLeaders);
   }
 
   long capacity(String node) {

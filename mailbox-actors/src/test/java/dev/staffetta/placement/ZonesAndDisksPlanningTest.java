@@ -175,6 +175,7 @@ class ZonesAndDisksPlanningTest {
   /** Three zones, disks of 8 to 16 TB, and ten partitions of unequal size for each node. */
   private static PlacementSimulation large(int nodes, long seed) {
     PlacementSimulation world = new PlacementSimulation(new Random(seed), 10 * nodes);
+    world.balancesLeaders = nodes <= 30;
     IntStream.range(0, world.partitions)
         .forEach(p -> world.sizes.put(p, (50 + world.random.nextInt(100)) * GIGABYTE));
     IntStream.range(0, nodes).forEach(i -> join(world, i, 1 + i / 3 % 3));
