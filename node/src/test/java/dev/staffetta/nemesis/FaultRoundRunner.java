@@ -8,6 +8,7 @@ import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.fault.StoreAudit;
 import dev.staffetta.nemesis.history.Violation;
 import dev.staffetta.nemesis.load.ClientLoad;
+import dev.staffetta.nemesis.load.IdentityLoad;
 import dev.staffetta.nemesis.load.RoundContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,6 +35,8 @@ final class FaultRoundRunner implements AutoCloseable {
           "staffetta.mailboxes.undelete.retention = 0",
           "staffetta.store.contents.grace = 45s",
           "staffetta.store.contents.sweep-interval = 2s");
+
+  private static final String RENAMED = "renamed@example.com";
 
   private final StoreAudit audit;
   private final ScenarioContext stage;
@@ -75,6 +78,18 @@ final class FaultRoundRunner implements AutoCloseable {
       this.kinds.removeAll(List.of(FaultKind.CUT, FaultKind.AWAY, FaultKind.FLIP, FaultKind.LOSE));
     }
     this.stage = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
+    try {
+      cluster.administer(
+          ScenarioContext.HEALS_WITHIN,
+          out,
+          "domains: [" + IdentityLoad.OTHER_DOMAIN + "]",
+          "apply",
+          "-");
+      stage.reserve(RENAMED);
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      stage.close();
+      throw e;
+    }
     this.audit = new StoreAudit(cluster, stage.recorder());
   }
 
@@ -92,7 +107,11 @@ final class FaultRoundRunner implements AutoCloseable {
     Nemesis nemesis = new Nemesis(cluster, stage.recorder(), stage.disturbances(), audit);
     RoundContext scene = stage.scene();
     double wellAfterSeconds;
+    IdentityLoad identity =
+        new IdentityLoad(
+            RENAMED, cluster.addresses(), cluster.process(1).adminToken(), scene, dice.nextLong());
     try (ClientLoad load = new ClientLoad(scene, cluster.addresses(), 2, dice)) {
+      load.changeIdentity(identity, cluster.addresses(), dice);
       for (List<FaultKind> choice : faults) {
         FaultPlan plan =
             FaultPlan.random(
@@ -115,9 +134,11 @@ final class FaultRoundRunner implements AutoCloseable {
     out.accept(
         String.format(
             Locale.ROOT,
-            "round %d: %d acknowledged, all nodes ready %.1f s after the last fault, %s",
+            "round %d: %d acknowledged, %d renames, %d suspensions, all nodes ready %.1f s after the last fault, %s",
             round,
             stage.recorder().acknowledged() - before,
+            identity.renames(),
+            identity.suspensions(),
             wellAfterSeconds,
             violations.isEmpty() ? "all promises hold" : violations.size() + " VIOLATIONS"));
     return violations;

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -32,6 +33,10 @@ final class ScenarioContext implements AutoCloseable {
 
   private final ProcessCluster cluster;
   private final List<String> accounts;
+
+  /** Read at the end of a round, but left alone by its ordinary clients. */
+  private final List<String> reserved = new ArrayList<>();
+
   private final Consumer<String> out;
   private final HistoryRecorder recorder = new HistoryRecorder();
   private final FaultTimeline disturbances = new FaultTimeline();
@@ -78,8 +83,18 @@ final class ScenarioContext implements AutoCloseable {
       throw new IOException(unwell + " not ready " + HEALS_WITHIN + " after the start");
     }
     administer("", "domain", "add", "example.com");
-    importAccounts();
-    for (String account : accounts) {
+    create(accounts);
+  }
+
+  /** Creates an account for a client of its own, which must leave it usable at its address. */
+  void reserve(String account) throws IOException, InterruptedException {
+    create(List.of(account));
+    reserved.add(account);
+  }
+
+  private void create(List<String> addresses) throws IOException, InterruptedException {
+    importAccounts(addresses);
+    for (String account : addresses) {
       try (ImapClient imap =
           new ImapClient(cluster.process(1).ports().imap(), RoundContext.REPLY_DEADLINE)) {
         imap.login(account, PASSWORD);
@@ -92,10 +107,10 @@ final class ScenarioContext implements AutoCloseable {
   }
 
   /** All at once; those that were not made while leads were evened out, again. */
-  private void importAccounts() throws IOException, InterruptedException {
+  private void importAccounts(List<String> addresses) throws IOException, InterruptedException {
     Path file = cluster.directory().resolve("accounts.csv");
     long deadline = System.nanoTime() + HEALS_WITHIN.toNanos();
-    List<String> missing = accounts;
+    List<String> missing = addresses;
     while (!missing.isEmpty()) {
       Files.write(file, missing.stream().map(account -> account + "," + PASSWORD).toList());
       try {
@@ -113,7 +128,7 @@ final class ScenarioContext implements AutoCloseable {
               .lines()
               .map(String::strip)
               .toList();
-      missing = accounts.stream().filter(account -> !there.contains(account)).toList();
+      missing = addresses.stream().filter(account -> !there.contains(account)).toList();
     }
   }
 
@@ -150,7 +165,10 @@ final class ScenarioContext implements AutoCloseable {
    */
   List<Violation> settle() throws InterruptedException {
     long deadline = System.nanoTime() + SETTLES_WITHIN.toNanos();
-    FinalReader reader = new FinalReader(scene(), cluster.addresses());
+    FinalReader reader =
+        new FinalReader(
+            scene().withAccounts(Stream.concat(accounts.stream(), reserved.stream()).toList()),
+            cluster.addresses());
     reader.read(HEALS_WITHIN, true);
     List<Violation> violations = HistoryChecker.check(recorder.history());
     while (!violations.isEmpty()

@@ -17,6 +17,9 @@ import java.util.concurrent.TimeoutException;
 public final class ClientLoad implements AutoCloseable {
   private static final Duration MAX_END = RoundContext.REPLY_DEADLINE.plusSeconds(30);
 
+  /** These clients probe; the others make the load. */
+  private static final int IDENTITY_SLOWDOWN = 4;
+
   private final RoundContext scene;
   private final int each;
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -77,6 +80,18 @@ public final class ClientLoad implements AutoCloseable {
             new ImapLoad("imap-" + name, nodes, scene, dice.nextLong()));
     roaming.addAll(clients);
     clients.forEach(client -> changing.add(threads.submit(client)));
+  }
+
+  /** Starts a client that renames and suspends an account, and one on each node that mails it. */
+  public void changeIdentity(IdentityLoad client, List<NodeAddress> nodes, Random dice) {
+    changing.add(threads.submit(client));
+    RoundContext toOne = scene.withAccounts(List.of(client.account()));
+    for (NodeAddress node : nodes) {
+      changing.add(
+          threads.submit(
+              new SmtpLoad("smtp-identity-" + node.name(), List.of(node), toOne, dice.nextLong())
+                  .slowed(IDENTITY_SLOWDOWN)));
+    }
   }
 
   /** The longest that one of those that roam had to try again, so far. */

@@ -31,6 +31,11 @@ public record RoundContext(
    */
   public static final Duration REPLY_DEADLINE = Duration.ofSeconds(60);
 
+  /** The same round, for other accounts. */
+  public RoundContext withAccounts(List<String> others) {
+    return new RoundContext(others, password, recorder, disturbances, over, quiet);
+  }
+
   boolean goesOn() {
     return over.getCount() > 0;
   }

@@ -13,8 +13,17 @@ import java.util.Set;
 final class SmtpLoad extends LoadClient {
   private static final int MESSAGES_PER_SESSION = 20;
 
+  /** Set before the client starts. */
+  private int maxPauseMillis = 200;
+
   SmtpLoad(String name, List<NodeAddress> nodes, RoundContext scene, long seed) {
     super(name, nodes, scene, seed);
+  }
+
+  /** This client, pausing so many times as long between messages. */
+  SmtpLoad slowed(int factor) {
+    maxPauseMillis *= factor;
+    return this;
   }
 
   @Override
@@ -22,7 +31,7 @@ final class SmtpLoad extends LoadClient {
     try (SmtpClient smtp = new SmtpClient(node.ports().smtp(), RoundContext.REPLY_DEADLINE)) {
       for (int i = 0; i < MESSAGES_PER_SESSION && scene.goesOn(); i++) {
         deliver(smtp);
-        scene.pause(dice.nextInt(200));
+        scene.pause(dice.nextInt(maxPauseMillis));
       }
     }
   }
