@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -34,6 +35,8 @@ final class YamlReader {
 
   private static final List<String> NAME_KEYS = List.of("name", "address");
 
+  private static final Pattern ESCAPE = Pattern.compile("\\\\.");
+
   private final Problems problems;
   private int items;
 
@@ -55,8 +58,7 @@ final class YamlReader {
     options.setCodePointLimit(Integer.MAX_VALUE);
     options.setMaxAliasesForCollections(MAX_ANCHOR_USES);
     options.setMergeOnCompose(true);
-    // JSON may be indented with tabs, which YAML 1.1 does not allow; its strings contain none.
-    String source = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
+    String source = text.stripLeading().startsWith("{") ? jsonAsYaml(text) : text;
     try {
       return Optional.ofNullable(new Yaml(options).compose(new StringReader(source)))
           .filter(root -> !isNull(root))
@@ -150,6 +152,13 @@ final class YamlReader {
 
   static int line(Node node) {
     return node.getStartMark().getLine() + 1;
+  }
+
+  /** JSON allows two things that YAML 1.1 does not: tabs between tokens, and an escaped slash. */
+  private static String jsonAsYaml(String json) {
+    return ESCAPE
+        .matcher(json.replace('\t', ' '))
+        .replaceAll(escape -> escape.group().endsWith("/") ? "/" : "$0");
   }
 
   private Optional<At<String>> text(Node node) {
