@@ -3,6 +3,7 @@ package dev.staffetta.system;
 import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.Authenticator;
+import dev.staffetta.account.auth.SessionRechecker;
 import dev.staffetta.account.auth.SessionRevoker;
 import dev.staffetta.account.auth.ShardedAccounts;
 import dev.staffetta.account.auth.ShardedAppPasswords;
@@ -50,6 +51,7 @@ final class AuthenticationServices implements AutoCloseable {
       MeterRegistry registry) {
     this.passwords = new PasswordVerifier(settings.passwords());
     this.revocations = new SessionRevoker(system);
+    SessionRechecker.start(system, revocations, locator);
     CredentialStore logins = new CredentialStore(system, shards);
     Authenticator entrance =
         new Authenticator(

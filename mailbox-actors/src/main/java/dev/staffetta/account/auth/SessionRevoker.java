@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -48,11 +49,11 @@ public final class SessionRevoker {
   /** One that came; no two are equal, though the same object may end both. */
   private static final class WatchedSession {
     private final Set<String> means;
-    private final String domain;
+    private final AccountId account;
     private final Runnable end;
 
-    WatchedSession(Set<String> means, String domain, Runnable end) {
-      this.domain = domain;
+    WatchedSession(Set<String> means, AccountId account, Runnable end) {
+      this.account = account;
       this.means = means;
       this.end = end;
     }
@@ -110,7 +111,7 @@ public final class SessionRevoker {
    * @return to be run when the session has ended; empty: it was revoked
    */
   Optional<Runnable> watch(AccountId account, Set<String> means, long since, Runnable end) {
-    WatchedSession session = new WatchedSession(means, account.domain(), end);
+    WatchedSession session = new WatchedSession(means, account, end);
     sessions.compute(
         account,
         (key, before) -> {
@@ -138,6 +139,21 @@ public final class SessionRevoker {
     return Optional.of(left);
   }
 
+  /** The accounts of this node's sessions, by the addresses with which they logged in. */
+  List<AccountId> loggedIn() {
+    return sessions.values().stream()
+        .flatMap(
+            all ->
+                all.stream()
+                    .map(session -> session.account)
+                    .collect(
+                        Collectors.toMap(
+                            AccountId::address, account -> account, (one, same) -> one))
+                    .values()
+                    .stream())
+        .toList();
+  }
+
   /** Ends those of this node. */
   void end(SessionRevocation revoked) {
     long now = System.nanoTime();
@@ -160,7 +176,7 @@ public final class SessionRevoker {
     revokedDomainNanos.put(revoked.domain(), now);
     sessions.values().stream()
         .flatMap(Set::stream)
-        .filter(session -> session.domain.equals(revoked.domain()))
+        .filter(session -> session.account.domain().equals(revoked.domain()))
         .toList()
         .forEach(session -> session.end.run());
   }

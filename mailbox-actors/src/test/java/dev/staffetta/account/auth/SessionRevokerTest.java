@@ -3,14 +3,19 @@ package dev.staffetta.account.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +57,42 @@ class SessionRevokerTest {
       assertThat(admitted.isEmpty() || ended.get() > 0).as("attempt %d", i).isTrue();
       admitted.ifPresent(Runnable::run);
     }
+  }
+
+  @Test
+  void aRecheckEndsTheSessionsOfAccountsThatWereSuspendedOrRenamedUnheard() {
+    AccountId suspended = new AccountId("suspended@example.com");
+    AccountId renamed = new AccountId("renamed@example.com");
+    Set<AccountId> ended = ConcurrentHashMap.newKeySet();
+    Stream.of(ALICE, suspended, renamed)
+        .forEach(
+            account ->
+                revocations.watch(
+                    account,
+                    CredentialTags.password(),
+                    System.nanoTime(),
+                    () -> ended.add(account)));
+    AccountLocator locator =
+        new AccountLocator() {
+          @Override
+          public CompletionStage<Optional<LocatedAccount>> byAddress(MailAddress address) {
+            AccountId owner = new AccountId(address.toString());
+            return CompletableFuture.completedStage(
+                Optional.of(
+                    new LocatedAccount(
+                        owner.equals(renamed) ? owner.withFreshKey() : owner,
+                        owner.equals(suspended))));
+          }
+
+          @Override
+          public CompletionStage<Optional<LocatedAccount>> byKey(AccountId account) {
+            throw new AssertionError("a session is checked by the address that it logged in with");
+          }
+        };
+
+    new SessionRechecker(kit.system(), revocations, locator).recheck().toCompletableFuture().join();
+
+    assertThat(ended).containsExactlyInAnyOrder(suspended, renamed);
   }
 
   @Test

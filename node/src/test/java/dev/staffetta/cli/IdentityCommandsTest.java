@@ -1,0 +1,223 @@
+package dev.staffetta.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.client.SmtpClient;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.node.NodeStartException;
+import dev.staffetta.node.TestNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Apply, rename, suspend and alias domains as an operator and mail clients see them. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class IdentityCommandsTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** Of the password "secret". */
+  private static final String HASH = "{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
+
+  private static final String FILE =
+      """
+      domains:
+        one.example:
+          settings: {max-accounts: 5}
+          alias-domains: [uno.example]
+          accounts:
+            alice: {password: first, quota: 1GiB}
+            bob: {password-hash: "%s", forward: [Bob@far.example], keep-copy: true}
+            carol: {initial-password: start, suspended: defer}
+          aliases:
+            all: [info, bob@uno.example]
+            info: alice
+      """
+          .formatted(HASH);
+
+  private final StringWriter out = new StringWriter();
+  private Path data;
+  private TestNode node;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws NodeStartException {
+    data = directory;
+    node = TestNode.start(directory.resolve("node"));
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void aFileIsAppliedOnceAndRemovesOnlyWhenTold() throws IOException {
+    assertThat(apply(FILE, "--dry-run"))
+        .contains("add account alice@one.example", "would be made")
+        .doesNotContain("first");
+    assertThat(run(0, "domain", "list")).doesNotContain("one.example");
+    assertThat(isChanged(FILE)).isTrue();
+    imap("bob@one.example", "secret").close();
+    assertThat(isChanged(FILE)).as("although the login has rehashed the password").isFalse();
+    assertThat(run(0, "account", "suspend", "--show", "carol@one.example")).contains("deferred");
+    assertThat(run(0, "domain", "alias", "list", "one.example"))
+        .contains("uno.example -> one.example");
+
+    for (String name : List.of("alice", "bob", "carol")) {
+      TestNode.await(node.directory().setPassword(new AccountId(name + "@one.example"), "changed"));
+    }
+    assertThat(apply(FILE).lines())
+        .containsExactly(
+            "change account alice@one.example: password",
+            "change account bob@one.example: password",
+            "2 changes made");
+    imap("bob@one.example", "secret").close();
+
+    String shorter = FILE.replace("[uno.example]", "[]").replaceAll(" *(carol|all):.*\n", "");
+    assertThat(apply(shorter)).isEqualToIgnoringNewLines("no changes");
+    assertThat(apply(shorter, "--prune").lines())
+        .containsExactly(
+            "remove account carol@one.example",
+            "remove alias all@one.example",
+            "remove domain uno.example",
+            "3 changes made");
+    assertThat(apply(shorter, "--prune")).isEqualToIgnoringNewLines("no changes");
+  }
+
+  @Test
+  void anInvalidFileChangesNothing() throws IOException {
+    Path file =
+        Files.writeString(
+            data.resolve("invalid.yaml"),
+            """
+        domains:
+          valid.example:
+            accounts:
+              new: {quota: 1G}
+              odd: {password: "{NOPE}x"}
+            aliases:
+              a: [missing]
+              b: [c]
+              c: [b]
+          x.example: {alias-of: y.example}
+          y.example: {alias-of: x.example}
+        """);
+
+    assertThat(run(1, "apply", file.toString()))
+        .containsSubsequence(
+            file + ":4: new@valid.example does not exist yet",
+            ":5: the password hash",
+            ":7: there is no account or alias missing@",
+            ":8: b@valid.example leads into a loop",
+            ":10: y.example is an alias domain itself",
+            "nothing was changed");
+    assertThat(run(0, "domain", "list")).doesNotContain("valid.example");
+  }
+
+  @Test
+  void aRenamedAccountKeepsItsUidsAndSendsAsItsAliasDomain() throws IOException {
+    apply("domains: {two.example: {accounts: {dora: {password: secret}}}, three.example: {}}");
+    run(0, "domain", "alias", "add", "tre.example", "three.example");
+    run(0, "domain", "dkim", "tre.example", "--algorithm", "ed25519");
+    String appended;
+    try (ImapClient imap = imap("dora@two.example", "secret")) {
+      appended =
+          imap.append("INBOX", "", "Subject: kept\r\n\r\n".getBytes(UTF_8))
+              .code("APPENDUID (\\d+) 1");
+      run(0, "account", "rename", "dora@two.example", "dee@three.example");
+      assertThat(imap.readResponse()).startsWith("* BYE");
+    }
+    assertThat(run(0, "account", "rename", "dora@two.example", "dee@three.example"))
+        .contains("already");
+    assertThat(run(1, "account", "quota", "dora@two.example")).contains("there is no account");
+    assertThat(run(0, "account", "list", "three.example"))
+        .isEqualToIgnoringNewLines("dee@three.example");
+
+    try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {
+      smtp.login("dee@three.example", "secret");
+      smtp.send(
+          "dee@tre.example",
+          List.of("dora@two.example"),
+          "From: dee@tre.example\r\n\r\nHello\r\n".getBytes(UTF_8));
+    }
+    try (ImapClient imap = imap("dee@three.example", "secret")) {
+      assertThat(String.join("\n", imap.ok("SELECT INBOX").untagged()))
+          .contains("UIDVALIDITY " + appended, "2 EXISTS");
+      assertThat(String.join("\n", imap.ok("UID FETCH 1:2 BODY[HEADER]").untagged()))
+          .contains("Subject: kept", "d=tre.example");
+    }
+  }
+
+  @Test
+  void aSuspendedDomainEndsSessionsAndDefersMail() throws IOException {
+    apply("domains: {four.example: {accounts: {eve: {password: secret}}}}");
+    try (ImapClient imap = imap("eve@four.example", "secret")) {
+      assertThat(run(0, "domain", "suspend", "four.example", "--inbound", "defer"))
+          .contains("deferred");
+      assertThat(imap.readResponse()).startsWith("* BYE");
+    }
+    assertThatThrownBy(() -> imap("eve@four.example", "secret"))
+        .hasMessageContaining("[CONTACTADMIN]");
+    try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
+      assertThatThrownBy(() -> smtp.begin("a@far.example", List.of("eve@four.example")))
+          .hasMessageContaining("450 4.2.1");
+    }
+    assertThat(run(0, "domain", "resume", "four.example")).contains("active");
+    imap("eve@four.example", "secret").close();
+  }
+
+  private ImapClient imap(String user, String password) throws IOException {
+    ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT);
+    try {
+      imap.login(user, password);
+      return imap;
+    } catch (IOException refused) {
+      imap.close();
+      throw refused;
+    }
+  }
+
+  private boolean isChanged(String file) throws IOException {
+    return AdminJson.read(apply(file, "--json"), JsonNode.class).required("changed").booleanValue();
+  }
+
+  private String apply(String text, String... options) throws IOException {
+    Path file = Files.writeString(data.resolve("mail.yaml"), text);
+    return run(
+        0,
+        Stream.concat(Stream.of("apply", file.toString()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private String run(int exitCode, String... words) {
+    out.getBuffer().setLength(0);
+    CommandLine command = Staffetta.commandLine();
+    command.setOut(new PrintWriter(out, true));
+    command.setErr(new PrintWriter(out, true));
+    int result =
+        command.execute(
+            Stream.concat(
+                    Stream.of(words),
+                    Stream.of(
+                        "--url", node.node().adminUrl().toString(), "--token", node.node().token()))
+                .toArray(String[]::new));
+    assertThat(result).as(out.toString()).isEqualTo(exitCode);
+    return out.toString();
+  }
+}
