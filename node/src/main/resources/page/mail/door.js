@@ -14,6 +14,9 @@ import {t} from './texts.js';
 async function logIn(who) {
   const response = await reach('/login', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(who)});
   if (response.status === 401 || response.status === 403) {
+    if ((await response.text()).includes('suspended')) {
+      throw new Error(t('suspended'));
+    }
     return {outcome: 'wrong'};
   }
   if (!response.ok) {

@@ -282,6 +282,7 @@ export default {
   where: 'Field',
   write: 'Compose',
   wrongCode: 'This code is incorrect or has already been used.',
+  suspended: 'This account is suspended. Contact your administrator.',
   wrongLogin: 'Incorrect email address or password.',
   wrongPassword: 'Incorrect password.',
   wrongPasswordOrCode: 'The password or code is incorrect, or the code has already been used.',

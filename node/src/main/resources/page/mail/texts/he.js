@@ -282,6 +282,7 @@ export default {
   where: 'היכן',
   write: 'כתיבה',
   wrongCode: 'הקוד שגוי, או שכבר נעשה בו שימוש.',
+  suspended: 'החשבון הזה מושעה. יש לפנות למנהל המערכת.',
   wrongLogin: 'הכתובת או הסיסמה שגויות.',
   wrongPassword: 'זו אינה הסיסמה שלך.',
   wrongPasswordOrCode: 'הסיסמה או הקוד שגויים, או שכבר נעשה שימוש בקוד.',

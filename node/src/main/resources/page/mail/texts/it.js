@@ -282,6 +282,7 @@ export default {
   where: 'Dove',
   write: 'Scrivi',
   wrongCode: 'Questo codice è sbagliato, o già usato.',
+  suspended: 'Questo account è sospeso. Contatta l’amministratore.',
   wrongLogin: 'Indirizzo o password sbagliati.',
   wrongPassword: 'Questa non è la tua password.',
   wrongPasswordOrCode: 'La password o il codice sono sbagliati, o il codice è già stato usato.',
