@@ -68,6 +68,10 @@ final class QueueItemCodec {
     mail.relayDomain().ifPresent(to::setRelayDomain);
     options.envelopeId().ifPresent(to::setEnvelopeId);
     options.submitter().ifPresent(submitter -> to.setSubmitter(submitter.key()));
+    options
+        .submitter()
+        .filter(submitter -> !submitter.address().equals(submitter.key()))
+        .ifPresent(submitter -> to.setSubmitterAddress(submitter.address()));
     item.recipients().forEach(r -> to.addRecipients(recipient(r, options.recipients())));
     item.attempts()
         .forEach(
@@ -139,7 +143,10 @@ final class QueueItemCodec {
                     : Optional.of(RETURNED.get(from.getReturned() - 1)),
                 from.hasEnvelopeId() ? Optional.of(from.getEnvelopeId()) : Optional.empty(),
                 from.hasSubmitter()
-                    ? Optional.of(AccountId.ofKey(from.getSubmitter()))
+                    ? Optional.of(
+                        from.getSubmitterAddress().isEmpty()
+                            ? AccountId.ofKey(from.getSubmitter())
+                            : new AccountId(from.getSubmitterAddress(), from.getSubmitter()))
                     : Optional.empty(),
                 asked),
             from.getIsTlsOptional(),
