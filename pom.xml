@@ -48,6 +48,8 @@
     <logback.version>1.5.18</logback.version>
     <lit-html.version>3.3.3</lit-html.version>
     <dompurify.version>3.3.1</dompurify.version>
+    <tink.version>1.18.0</tink.version>
+    <aws-sdk.version>2.35.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.2</micrometer.version>
 
@@ -139,6 +141,20 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>io.nayuki</groupId><artifactId>qrcodegen</artifactId><version>${qrcodegen.version}</version></dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version>
+        <!-- Guava brings a newer one. -->
+        <exclusions><exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <!-- With the JDK's HTTP client instead of Netty's and Apache's. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
 
       <!-- What the pages run in browsers; the types that they ask for are for those who build with Node. -->

@@ -337,3 +337,21 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 3h
         exp_samples: []
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_backup_last_success_timestamp_seconds{instance="n1",job="staffetta"}'
+        values: 60x240
+      - series: 'staffetta_backup_interval_seconds{instance="n1",job="staffetta"}'
+        values: 3600x240
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: StaffettaBackupTooOld
+        exp_alerts: []
+      - eval_time: 4h
+        alertname: StaffettaBackupTooOld
+        exp_alerts:
+          - exp_labels: { severity: warning, job: staffetta }
+            exp_annotations:
+              summary: The last complete backup is too old
+              description: Check the nodes' logs and 'staffetta backup list'.

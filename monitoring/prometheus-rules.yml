@@ -173,6 +173,19 @@ groups:
           summary: A certificate expires within two weeks
           description: The use label says whether it is presented to mail clients or to other nodes.
 
+      - alert: StaffettaBackupTooOld
+        expr: >
+          time() - max by (job) (staffetta_backup_last_success_timestamp_seconds)
+            > 2 * max by (job) (staffetta_backup_interval_seconds > 0)
+          or (time() - max by (job) (staffetta_backup_last_success_timestamp_seconds > 0) > 8 * 86400
+            unless on (job) staffetta_backup_interval_seconds > 0)
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The last complete backup is too old
+          description: Check the nodes' logs and 'staffetta backup list'.
+
       - alert: StaffettaDomainDnsProblems
         expr: max by (domain) (staffetta_domain_dns_problems) > 0
         labels:

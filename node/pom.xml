@@ -18,6 +18,9 @@
     <dependency><groupId>io.nayuki</groupId><artifactId>qrcodegen</artifactId></dependency>
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId></dependency>
     <dependency><groupId>org.mvnpm</groupId><artifactId>dompurify</artifactId></dependency>
+    <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -29,6 +29,7 @@ public record Settings(
     RelaySettings relay,
     DomainsSettings domains,
     AcmeSettings acme,
+    BackupSettings backup,
     AdminSettings admin) {
 
   /** The key above all of Staffetta's settings. */
@@ -61,6 +62,7 @@ public record Settings(
         RelaySettings.from(staffetta.getConfig("relay")),
         DomainsSettings.from(staffetta.getConfig("domains")),
         AcmeSettings.from(staffetta.getConfig("tls.acme")),
+        BackupSettings.from(staffetta),
         AdminSettings.from(staffetta.getConfig("admin")));
   }
 

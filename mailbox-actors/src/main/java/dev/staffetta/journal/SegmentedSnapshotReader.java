@@ -48,8 +48,7 @@ final class SegmentedSnapshotReader {
     return segments;
   }
 
-  private static Payload segment(
-      ReplicaReader reader, String persistenceId, SegmentAddress address) {
+  static Payload segment(ReplicaReader reader, String persistenceId, SegmentAddress address) {
     byte[] stored =
         reader
             .get(StoreKeys.segment(persistenceId, address.getGeneration(), address.getNumber()))

@@ -22,6 +22,7 @@ import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.leader.LastContactTracker;
 import dev.staffetta.store.replica.Partition;
 import dev.staffetta.store.replica.ReplicaManager;
+import dev.staffetta.store.volume.ReplicaView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -450,6 +451,11 @@ public final class Store implements AutoCloseable {
   /** Reads that block the caller; for threads that may be blocked. */
   public ReplicaReader reader(int partition) {
     return partitions.get(partition);
+  }
+
+  /** This node's replica as it is now, for several scans. It cannot close until the view does. */
+  public ReplicaView view(int partition) {
+    return partitions.get(partition).view();
   }
 
   /** Runs {@code reading} where it may block. */

@@ -7,6 +7,7 @@ import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.RelayTlsSettings;
+import dev.staffetta.domain.DkimKeyRestorer;
 import dev.staffetta.incoming.learning.SpamTrainingMailboxes;
 import dev.staffetta.incoming.learning.SpamVerdictExplainer;
 import dev.staffetta.incoming.reports.DmarcReportService;
@@ -276,6 +277,10 @@ public final class MailSystem implements AutoCloseable {
   /** The deliveries and refusals of all nodes. */
   public MailTrace trace() {
     return parts.trace;
+  }
+
+  public DkimKeyRestorer dkimKeyRestorer() {
+    return parts.dkimKeyRestorer;
   }
 
   public Spool spool() {

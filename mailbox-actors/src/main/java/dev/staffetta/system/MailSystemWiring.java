@@ -15,6 +15,7 @@ import dev.staffetta.delivery.DeliveryFanOut;
 import dev.staffetta.delivery.NodeSpool;
 import dev.staffetta.domain.AccountAddresses;
 import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.DkimKeyRestorer;
 import dev.staffetta.domain.DomainRemovals;
 import dev.staffetta.domain.RecipientResolver;
 import dev.staffetta.domain.ShardedDirectory;
@@ -127,6 +128,7 @@ final class MailSystemWiring implements AutoCloseable {
   final ShardedDirectory directory;
   final StoredDeclaredPasswords declaredPasswords;
   final DomainSettingsStore domainSettings;
+  final DkimKeyRestorer dkimKeyRestorer;
   final LimitServices limits;
   final NodeTrace deliveryLog;
   final MailTrace trace;
@@ -201,6 +203,7 @@ final class MailSystemWiring implements AutoCloseable {
             system, StoredAccountNoteStore.start(system, store, clock));
     RecipientResolver recipients = new RecipientResolver(system, store, shards);
     AccountAddresses addresses = new AccountAddresses(recipients, notes);
+    this.dkimKeyRestorer = new DkimKeyRestorer(shards);
     this.domainSettings =
         new ShardedDomainSettings(
             shards,

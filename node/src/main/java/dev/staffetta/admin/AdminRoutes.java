@@ -32,6 +32,7 @@ final class AdminRoutes {
     AdminServices services = operations.services();
     List<Endpoint> all = new ArrayList<>();
     all.addAll(new HealthRoutes(operations, metrics).endpoints());
+    all.addAll(new BackupRoutes(services).endpoints());
     all.addAll(new NodeRoutes(operations).endpoints());
     all.addAll(new DomainRoutes(directory, operations::domainAdvice).endpoints());
     all.addAll(new AccountRoutes(directory, services).endpoints());

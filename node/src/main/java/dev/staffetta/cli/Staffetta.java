@@ -39,6 +39,8 @@ import picocli.CommandLine.Spec;
       AdministratorCommand.class,
       AuditCommand.class,
       TlsCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
       RecoverCommand.class,
       PrepareCommand.class,
       CompletionCommand.class

@@ -124,6 +124,8 @@ final class NodeIncarnation {
                   metrics.registry(), setup.settings().admin().metrics().destinations()));
       makeFirstDomain(stopAsked);
       AdminAccessFactory.bind(operations.services(), system, setup.settings(), backend);
+      BackupServices.start(
+          setup.settings(), system, backend, operations.services(), metrics.registry(), steps);
       mailDirectory.bind(backend.mail().directory());
       queues.bind(backend.mail().queues());
       operations.onMailSystemStarted(backend.mail());

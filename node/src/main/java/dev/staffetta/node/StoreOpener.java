@@ -1,5 +1,6 @@
 package dev.staffetta.node;
 
+import dev.staffetta.backup.restore.ClusterRestorer;
 import dev.staffetta.cluster.ClusterJoiner;
 import dev.staffetta.config.Settings;
 import dev.staffetta.model.Refusal;
@@ -50,6 +51,11 @@ final class StoreOpener {
 
   /** Makes a new one. */
   Store create(ClusterJoiner.BootstrapRole place) throws NodeStartException {
+    Path unfinished = directory.resolveSibling(ClusterRestorer.UNFINISHED);
+    if (Files.exists(unfinished)) {
+      throw new NodeStartException(
+          "a restore was interrupted; run 'staffetta restore' again, or delete " + unfinished);
+    }
     return place instanceof ClusterJoiner.BootstrapRole.Joiner newcomer
         ? open(builder().cluster(newcomer.cluster()).bootstrap(false))
         : open(builder().bootstrap(true));

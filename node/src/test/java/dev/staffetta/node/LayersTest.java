@@ -66,6 +66,7 @@ class LayersTest {
     "dev.staffetta.metrics..",
     "dev.staffetta.zone..",
     "dev.staffetta.acme..",
+    "dev.staffetta.backup..",
     "dev.staffetta.setup..",
     "dev.staffetta.cli..",
     "dev.staffetta.cluster.."

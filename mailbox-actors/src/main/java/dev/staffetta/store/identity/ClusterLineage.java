@@ -34,7 +34,7 @@ public record ClusterLineage(String name, String recovery) {
   }
 
   /** The history that begins now; later than this one, whatever the clock says. */
-  ClusterLineage recovered(Instant now) {
+  public ClusterLineage recovered(Instant now) {
     Instant time =
         since().map(last -> last.plusSeconds(1)).filter(next -> next.isAfter(now)).orElse(now);
     int distinction = ThreadLocalRandom.current().nextInt();

@@ -44,7 +44,10 @@ import java.time.Instant;
  * 82  name 0  account 0                                 the account has a note of this name
  * 90  domain 0                                          recipients that it has sent to (dev.staffetta.limits)
  * 91  seconds since 1970 (8)  domain                    its DKIM key rotation is due (dev.staffetta.domain.rotation)
+ * b0                                                    the state of backups (dev.staffetta.backup)
  * </pre>
+ *
+ * <p>A restore must know the partition of every kind of key: see {@code RecordKind}.
  */
 @SuppressWarnings(
     "ByteBufferBackingArray") // every buffer is allocated here, exactly as long as its key

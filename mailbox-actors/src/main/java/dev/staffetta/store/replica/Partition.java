@@ -30,6 +30,7 @@ import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
 import dev.staffetta.store.volume.ChunkSource;
 import dev.staffetta.store.volume.ReplicaStore;
+import dev.staffetta.store.volume.ReplicaView;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -312,6 +313,11 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   @Override
   public KeyValueScan scan(KeyRange range) {
     return store().scan(range);
+  }
+
+  /** The replica's data as it is now; must be closed. */
+  public ReplicaView view() {
+    return store().view();
   }
 
   private ReplicaStore store() {

@@ -134,4 +134,8 @@ public final class AdminClient {
   public String reloadTls() throws CommandFailedException {
     return AdminJson.read(node.call("POST", "/v1/tls-reload"), JsonNode.class).path("tls").asText();
   }
+
+  AdminConnection connection() {
+    return node;
+  }
 }

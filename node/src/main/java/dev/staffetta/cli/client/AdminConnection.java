@@ -120,7 +120,12 @@ final class AdminConnection {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(node.resolve(path)).header("Authorization", "Bearer " + token);
+    return HttpRequest.newBuilder(node.resolve(path)).header("Authorization", authorization());
+  }
+
+  /** The value of the Authorization header. */
+  String authorization() {
+    return "Bearer " + token;
   }
 
   /** For bodies of any length, in either direction. The caller closes the response's. */
@@ -159,7 +164,7 @@ final class AdminConnection {
     }
   }
 
-  private CommandFailedException refused(String body, int status) {
+  CommandFailedException refused(String body, int status) {
     try {
       String message = AdminJson.read(body, JsonNode.class).path("message").asText();
       if (!message.isEmpty()) {

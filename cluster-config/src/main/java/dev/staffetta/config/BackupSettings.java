@@ -1,0 +1,116 @@
+package dev.staffetta.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The backup schedule: the section {@code backup}.
+ *
+ * @param destination a directory or {@code s3://BUCKET/PREFIX}; empty: there is no schedule
+ * @param startTime in UTC; runs are whole intervals apart from it
+ * @param settingsFiles the files that the settings were read from, and the absolute paths that they
+ *     name outside this section
+ */
+public record BackupSettings(
+    Optional<String> destination,
+    Optional<Path> keyFile,
+    Optional<Path> passphraseFile,
+    Duration interval,
+    LocalTime startTime,
+    Keep keep,
+    S3 s3,
+    List<Path> settingsFiles) {
+  public BackupSettings {
+    if (interval.compareTo(Duration.ofSeconds(1)) < 0) {
+      throw new IllegalArgumentException("interval must be at least 1s, not " + interval);
+    }
+    if (destination.isPresent() && keyFile.isPresent() == passphraseFile.isPresent()) {
+      throw new IllegalArgumentException(
+          "a backup destination needs either backup.key-file or backup.passphrase-file");
+    }
+    settingsFiles = List.copyOf(settingsFiles);
+  }
+
+  /** Section {@code keep}: how many backups a prune leaves. */
+  public record Keep(int last, int daily, int weekly, int monthly) {
+    public Keep {
+      if (last < 0 || daily < 0 || weekly < 0 || monthly < 0) {
+        throw new IllegalArgumentException("must not be negative");
+      }
+    }
+  }
+
+  /** Section {@code s3}. */
+  public record S3(
+      Optional<String> endpoint,
+      Optional<String> region,
+      boolean usesVirtualHosts,
+      Optional<Path> credentialsFile) {}
+
+  /** Reads the section from what is under {@code staffetta}. */
+  static BackupSettings from(Config staffetta) {
+    Config section = staffetta.getConfig("backup");
+    Config keep = section.getConfig("keep");
+    Config s3 = section.getConfig("s3");
+    return new BackupSettings(
+        text(section, "destination"),
+        text(section, "key-file").map(Path::of),
+        text(section, "passphrase-file").map(Path::of),
+        section.getDuration("interval"),
+        time(section.getString("start-time")),
+        new Keep(
+            keep.getInt("last"),
+            keep.getInt("daily"),
+            keep.getInt("weekly"),
+            keep.getInt("monthly")),
+        new S3(
+            text(s3, "endpoint"),
+            text(s3, "region"),
+            s3.getBoolean("virtual-hosts"),
+            text(s3, "credentials-file").map(Path::of)),
+        files(staffetta));
+  }
+
+  private static Optional<String> text(Config section, String key) {
+    return Optional.of(section.getString(key)).filter(text -> !text.isEmpty());
+  }
+
+  private static LocalTime time(String text) {
+    if (!text.matches("([01][0-9]|2[0-3]):[0-5][0-9]")) {
+      throw new IllegalArgumentException(
+          "start-time must be a time such as \"02:00\", not '" + text + "'");
+    }
+    return LocalTime.parse(text);
+  }
+
+  private static List<Path> files(Config staffetta) {
+    Set<String> paths = new TreeSet<>();
+    for (Map.Entry<String, ConfigValue> setting : staffetta.entrySet()) {
+      Optional.ofNullable(setting.getValue().origin().filename())
+          .filter(file -> !file.endsWith("/reference.conf"))
+          .ifPresent(paths::add);
+      if (!setting.getKey().startsWith("backup.")) {
+        addPaths(setting.getValue().unwrapped(), paths);
+      }
+    }
+    return paths.stream().map(path -> Path.of(path).toAbsolutePath().normalize()).toList();
+  }
+
+  private static void addPaths(Object value, Set<String> paths) {
+    if (value instanceof String text && text.matches("/[\\x20-\\x7e]+")) {
+      paths.add(text);
+    } else if (value instanceof List<?> list) {
+      list.forEach(item -> addPaths(item, paths));
+    } else if (value instanceof Map<?, ?> map) {
+      map.values().forEach(item -> addPaths(item, paths));
+    }
+  }
+}

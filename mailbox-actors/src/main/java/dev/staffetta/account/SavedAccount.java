@@ -1,0 +1,49 @@
+package dev.staffetta.account;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.staffetta.journal.DetachedStateReader;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** An account as a backup has it. */
+public record SavedAccount(String passwordHash, FolderTree folders) {
+  /** Empty if it did not exist, or had been removed. */
+  public static Optional<SavedAccount> read(ReplicaReader records, AccountId id) {
+    return Optional.of(
+            new DetachedStateReader(records, new AccountSerializer())
+                .read(
+                    Account.persistenceId(id),
+                    AccountState.class,
+                    AccountState.absent(id),
+                    (state, event) -> ((AccountChange) event).applyTo(state)))
+        .filter(state -> state.stage() == AccountState.Stage.ACTIVE)
+        .map(state -> new SavedAccount(state.passwordHash(), state.tree()));
+  }
+
+  /** Visits all accounts that have ever existed in a partition, in the order of their keys. */
+  public static void forEachKey(ReplicaReader records, Consumer<AccountId> action) {
+    byte[] prefix = StoreKeys.highest("Account|");
+    int start = prefix.length - 1;
+    try (KeyValueScan scan = records.scan(KeyRange.beginningWith(Arrays.copyOf(prefix, start)))) {
+      scan.forEachRemaining(
+          pair ->
+              action.accept(
+                  AccountId.ofKey(
+                      new String(pair.key(), start, pair.key().length - prefix.length, UTF_8))));
+    }
+  }
+
+  /** Without the password hash. */
+  @Override
+  public String toString() {
+    return "SavedAccount" + folders.folders().keySet();
+  }
+}

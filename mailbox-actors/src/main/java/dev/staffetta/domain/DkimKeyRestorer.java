@@ -1,0 +1,60 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Gives a domain the DKIM keys that it had in a backup, so that its DNS records stay valid. */
+public final class DkimKeyRestorer {
+  private final DomainRequests domains;
+
+  public DkimKeyRestorer(EntitySharding shards) {
+    this.domains = new DomainRequests(shards);
+  }
+
+  /**
+   * Adds {@link SavedDomain#dkimKeys}, unless the domain has keys by now that are not among them.
+   */
+  public CompletionStage<Void> restore(String domain, List<String> saved) {
+    List<DomainDkimKey> keys = saved.stream().map(DkimKeyRestorer::decode).toList();
+    return domains
+        .<DomainDkimKeys>ask(domain, DomainCommand.ListDkimKeys::new)
+        .thenCompose(
+            current -> {
+              List<DomainDkimKey> existing =
+                  current.keys().stream().map(key -> key.withActive(false)).toList();
+              CompletionStage<Void> added = CompletableFuture.completedStage(null);
+              for (DomainDkimKey key : keys) {
+                if (keys.containsAll(existing) && !existing.contains(key)) {
+                  added = added.thenCompose(done -> add(domain, key));
+                }
+              }
+              return added;
+            });
+  }
+
+  static String encode(DomainDkimKey key) {
+    return String.join(
+        "\n", key.selector(), key.algorithm().name(), key.privateKey(), key.record());
+  }
+
+  private static DomainDkimKey decode(String text) {
+    String[] fields = text.split("\n", -1);
+    if (fields.length != 4) {
+      throw new IllegalArgumentException("not a saved DKIM key");
+    }
+    return new DomainDkimKey(
+        fields[0], DkimAlgorithm.valueOf(fields[1]), false, fields[2], fields[3]);
+  }
+
+  /** The first key of an algorithm signs. */
+  private CompletionStage<Void> add(String domain, DomainDkimKey key) {
+    ContentId operation = ContentId.random();
+    return domains
+        .<Boolean>ask(domain, replyTo -> new DomainCommand.AddDkimKey(operation, key, replyTo))
+        .thenAccept(added -> {});
+  }
+}

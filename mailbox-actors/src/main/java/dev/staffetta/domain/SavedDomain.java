@@ -1,0 +1,80 @@
+package dev.staffetta.domain;
+
+import dev.staffetta.journal.DetachedStateReader;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
+import dev.staffetta.ports.Aliases;
+import dev.staffetta.store.keys.ReplicaReader;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** A domain as a backup has it. */
+public final class SavedDomain {
+  private final DomainState state;
+
+  private SavedDomain(DomainState state) {
+    this.state = state;
+  }
+
+  /** Empty if it did not exist. */
+  public static Optional<SavedDomain> read(ReplicaReader records, String name) {
+    return Optional.of(
+            new DetachedStateReader(records, new DomainSerializer())
+                .read(
+                    DomainStateReader.persistenceId(name),
+                    DomainState.class,
+                    DomainState.absent(name),
+                    (state, event) -> ((DomainChange) event).applyTo(state)))
+        .filter(DomainState::exists)
+        .map(SavedDomain::new);
+  }
+
+  public String name() {
+    return state.name();
+  }
+
+  /** With their keys, oldest first. */
+  public List<AccountId> accounts() {
+    return state.accounts().oldestFirst().stream()
+        .map(localPart -> state.accounts().id(localPart, name()))
+        .toList();
+  }
+
+  public Optional<AccountId> account(String localPart) {
+    return Optional.of(localPart)
+        .filter(state.accounts()::has)
+        .map(found -> state.accounts().id(found, name()));
+  }
+
+  public Optional<Suspension> suspension(AccountId account) {
+    return state.accounts().suspension(account.localPart());
+  }
+
+  public Optional<Aliases.Forward> forward(AccountId account) {
+    return state
+        .accounts()
+        .forward(account.localPart())
+        .map(to -> new Aliases.Forward(account, to.targets(), to.keepsCopy()));
+  }
+
+  public List<Aliases.Alias> aliases() {
+    return state.aliases().entrySet().stream()
+        .map(alias -> new Aliases.Alias(new MailAddress(alias.getKey(), name()), alias.getValue()))
+        .toList();
+  }
+
+  public DomainSettings settings() {
+    return state.settings();
+  }
+
+  /** The private keys for {@link DkimKeyRestorer}, those that sign first. */
+  public List<String> dkimKeys() {
+    return state.dkimKeys().values().stream()
+        .sorted(Comparator.comparing(key -> !key.isActive()))
+        .map(DkimKeyRestorer::encode)
+        .toList();
+  }
+}

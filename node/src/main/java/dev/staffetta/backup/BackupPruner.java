@@ -1,0 +1,210 @@
+package dev.staffetta.backup;
+
+import com.google.protobuf.ByteString;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.DamagedBackupException;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.PackWriter;
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.format.RepositoryLock;
+import dev.staffetta.backup.format.TableWriter;
+import dev.staffetta.backup.proto.BlobLocation;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.PageRef;
+import dev.staffetta.backup.proto.PartitionIndex;
+import dev.staffetta.backup.proto.SavedContent;
+import dev.staffetta.backup.proto.TableRow;
+import dev.staffetta.backup.storage.BackupException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Removes backups and frees their space. Packs that no remaining backup uses are deleted, and those
+ * with too much unused space are rewritten.
+ *
+ * <p>Nothing is deleted while a manifest refers to it: new packs are written first, then manifests
+ * are replaced one by one, and old packs go last. A killed run leaves every backup whole.
+ */
+public final class BackupPruner {
+  /** The share of a pack that may be unused before it is rewritten, unless told otherwise. */
+  public static final int DEFAULT_MAX_UNUSED_PERCENT = 10;
+
+  private final Repository repository;
+  private final Progress progress;
+
+  /**
+   * What was done, as {@code --json} prints it.
+   *
+   * @param freedBytes in a dry run, an estimate
+   */
+  public record Result(
+      List<String> removed, List<String> kept, long freedBytes, long remainingBytes) {}
+
+  public BackupPruner(Repository repository, Progress progress) {
+    this.repository = repository;
+    this.progress = progress;
+  }
+
+  public Result prune(RetentionPolicy policy, int maxUnusedPercent, boolean isDryRun) {
+    try (RepositoryLock lock = RepositoryLock.exclusive(repository.storage())) {
+      List<BackupId> all = repository.backups();
+      Map<BackupId, Manifest> kept = new TreeMap<>();
+      policy.select(all).forEach(id -> kept.put(id, repository.manifest(id)));
+      List<BackupId> removed = all.stream().filter(id -> !kept.containsKey(id)).toList();
+      progress.begin("finding unused data", 0);
+      Map<Long, Long> sizes = repository.packSizes();
+      Map<Long, Long> used = usedBytes(kept);
+      Set<Long> sparse =
+          sizes.keySet().stream()
+              .filter(used::containsKey)
+              .filter(
+                  pack ->
+                      (sizes.get(pack) - used.get(pack)) * 100 > sizes.get(pack) * maxUnusedPercent)
+              .collect(Collectors.toSet());
+      long moving = sparse.stream().mapToLong(used::get).sum();
+      long remaining =
+          moving
+              + sizes.keySet().stream()
+                  .filter(pack -> used.containsKey(pack) && !sparse.contains(pack))
+                  .mapToLong(sizes::get)
+                  .sum();
+      if (!isDryRun) {
+        lock.requireHeld();
+        removed.forEach(repository::deleteManifest);
+        repository.deleteCheckpoints();
+        repository.storage().deleteAbandonedUploads();
+        // These first, so that a full destination has room for the rewriting.
+        deleteUnused(sizes.keySet(), used, lock);
+        if (!sparse.isEmpty()) {
+          progress.begin("rewriting packs", moving);
+          rewrite(kept, sparse, lock);
+          deleteUnused(repository.packSizes().keySet(), usedBytes(kept), lock);
+        }
+        remaining = total(repository.packSizes());
+      }
+      return new Result(
+          removed.stream().map(BackupId::text).toList(),
+          kept.keySet().stream().map(BackupId::text).toList(),
+          Math.max(0, total(sizes) - remaining),
+          remaining);
+    } catch (DamagedBackupException e) {
+      throw new BackupException(
+          e.getMessage()
+              + ", so it is unknown which data is still needed; delete the backups that 'staffetta backup verify' names",
+          e);
+    }
+  }
+
+  private static long total(Map<Long, Long> sizes) {
+    return sizes.values().stream().mapToLong(size -> size).sum();
+  }
+
+  private Map<Long, Long> usedBytes(Map<BackupId, Manifest> backups) {
+    Map<Long, Long> used = new ConcurrentHashMap<>();
+    Consumer<BlobLocation> count = blob -> used.merge(blob.getPack(), blob.getLength(), Long::sum);
+    PartitionWorkers.run(
+        PartitionHistory.partitions(backups),
+        partition -> {
+          try (PackReader reader = new PackReader(repository)) {
+            PartitionHistory history = history(backups, partition, reader);
+            history.pages().keySet().forEach(page -> count.accept(page.getLocation()));
+            history.forEachContent((row, users) -> count.accept(Protos.content(row).getLocation()));
+          }
+        });
+    return used;
+  }
+
+  private void deleteUnused(Set<Long> packs, Map<Long, Long> used, RepositoryLock lock) {
+    for (long pack : packs) {
+      if (!used.containsKey(pack)) {
+        lock.requireHeld();
+        repository.deletePack(pack);
+      }
+    }
+  }
+
+  /** Makes the backups independent of some packs, and updates {@code backups}. */
+  private void rewrite(Map<BackupId, Manifest> backups, Set<Long> packs, RepositoryLock lock) {
+    List<Map<BackupId, PageRef>> roots =
+        PartitionWorkers.map(
+            PartitionHistory.partitions(backups), partition -> rewrite(backups, partition, packs));
+    backups.replaceAll(
+        (id, before) -> {
+          Manifest.Builder after = before.toBuilder();
+          for (int partition = 0; partition < before.getPartitionsCount(); partition++) {
+            after.setPartitions(partition, roots.get(partition).get(id));
+          }
+          lock.requireHeld();
+          repository.writeManifest(id, after.build());
+          return after.build();
+        });
+  }
+
+  private Map<BackupId, PageRef> rewrite(
+      Map<BackupId, Manifest> backups, int partition, Set<Long> packs) {
+    try (PackReader reader = new PackReader(repository);
+        PackWriter writer = new PackWriter(repository)) {
+      UnaryOperator<BlobLocation> move =
+          blob -> packs.contains(blob.getPack()) ? move(blob, reader, writer) : blob;
+      PartitionHistory history = history(backups, partition, reader);
+      history.pages().keySet().stream()
+          .filter(page -> !packs.contains(page.getLocation().getPack()))
+          .forEach(writer::reuse);
+      Map<BackupId, TableWriter> tables = new HashMap<>();
+      history.indexes().keySet().forEach(id -> tables.put(id, new TableWriter(writer)));
+      history.forEachContent(
+          (row, users) -> {
+            SavedContent.Builder content = Protos.content(row).toBuilder();
+            if (content.hasLocation()) {
+              content.setLocation(move.apply(content.getLocation()));
+            }
+            TableRow moved = Protos.row(row.getKey(), content.build().toByteString());
+            users.forEach(id -> tables.get(id).add(moved));
+          });
+      Map<BlobLocation, BlobLocation> movedPages = new HashMap<>();
+      UnaryOperator<PageRef> movePage =
+          page ->
+              page.toBuilder()
+                  .setLocation(movedPages.computeIfAbsent(page.getLocation(), move))
+                  .build();
+      Map<BackupId, PageRef> roots = new HashMap<>();
+      history
+          .indexes()
+          .forEach(
+              (id, before) -> {
+                PartitionIndex.Builder after =
+                    PartitionIndex.newBuilder().addAllContents(tables.get(id).flush());
+                before.getRecordsList().stream().map(movePage).forEach(after::addRecords);
+                before.getMailboxesList().stream().map(movePage).forEach(after::addMailboxes);
+                roots.put(id, writer.writePage(after.build(), ByteString.EMPTY));
+              });
+      writer.commit();
+      return roots;
+    }
+  }
+
+  private BlobLocation move(BlobLocation blob, PackReader reader, PackWriter writer) {
+    writer.commitIfFull();
+    progress.advance(blob.getLength());
+    return reader.copy(blob, writer);
+  }
+
+  private static PartitionHistory history(
+      Map<BackupId, Manifest> backups, int partition, PackReader reader) {
+    return new PartitionHistory(
+        backups,
+        partition,
+        reader,
+        (users, damage) -> {
+          throw damage;
+        });
+  }
+}

@@ -1,0 +1,42 @@
+package dev.staffetta.backup;
+
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.proto.Manifest;
+import java.util.List;
+
+/**
+ * One backup, as {@code --json} prints it.
+ *
+ * @param time when it began, in ISO 8601
+ * @param messages stored copies; a message in several folders of an account counts once
+ * @param writtenBytes what it added to the destination
+ * @param skipped records that were damaged in the cluster
+ * @param problems the first of those
+ */
+public record BackupSummary(
+    String id,
+    String time,
+    double seconds,
+    String cluster,
+    int partitions,
+    boolean scheduled,
+    long messages,
+    long messageBytes,
+    long writtenBytes,
+    long skipped,
+    List<String> problems) {
+  public static BackupSummary of(BackupId id, Manifest manifest) {
+    return new BackupSummary(
+        id.text(),
+        id.time().toString(),
+        (manifest.getFinishedMillis() - manifest.getStartedMillis()) / 1000.0,
+        manifest.getCluster().getName(),
+        manifest.getPartitionsCount(),
+        manifest.getScheduledMillis() > 0,
+        manifest.getMessages(),
+        manifest.getMessageBytes(),
+        manifest.getWrittenBytes(),
+        manifest.getSkipped(),
+        List.copyOf(manifest.getProblemsList()));
+  }
+}

@@ -1,0 +1,105 @@
+package dev.staffetta.backup;
+
+import com.google.protobuf.ByteString;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.DamagedBackupException;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.BlobLocation;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.SavedContent;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Reads, decrypts and decompresses everything that some backups consist of, each blob once. */
+public final class BackupVerifier {
+  private final Repository repository;
+  private final Progress progress;
+  private final Problems problems = new Problems();
+  private final Set<BackupId> damaged = new ConcurrentSkipListSet<>();
+  private final LongAdder messages = new LongAdder();
+  private final LongAdder bytes = new LongAdder();
+
+  /**
+   * What was found, as {@code --json} prints it.
+   *
+   * @param damagedBackups those that cannot be restored in full
+   * @param incompleteBackups those that skipped records which were damaged in the cluster
+   */
+  public record Result(
+      int backups,
+      long messages,
+      long readBytes,
+      List<String> damagedBackups,
+      List<String> incompleteBackups,
+      List<String> problems) {}
+
+  /** For one run. */
+  public BackupVerifier(Repository repository, Progress progress) {
+    this.repository = repository;
+    this.progress = progress;
+  }
+
+  public Result verify(List<BackupId> ids) {
+    Map<BackupId, Manifest> backups = new TreeMap<>();
+    ids.forEach(id -> check(List.of(id), () -> backups.put(id, repository.manifest(id))));
+    progress.begin(
+        "verifying", repository.packSizes().values().stream().mapToLong(size -> size).sum());
+    PartitionWorkers.run(
+        PartitionHistory.partitions(backups), partition -> verify(backups, partition));
+    return new Result(
+        ids.size(),
+        messages.sum(),
+        bytes.sum(),
+        damaged.stream().map(BackupId::text).toList(),
+        backups.keySet().stream()
+            .filter(id -> backups.get(id).getSkipped() > 0)
+            .map(BackupId::text)
+            .toList(),
+        problems.descriptions());
+  }
+
+  private void verify(Map<BackupId, Manifest> backups, int partition) {
+    try (PackReader reader = new PackReader(repository)) {
+      PartitionHistory history = new PartitionHistory(backups, partition, reader, this::report);
+      history.forEachContent(
+          (row, users) -> {
+            SavedContent content = Protos.content(row);
+            if (content.hasLocation()) {
+              messages.increment();
+              check(users, () -> read(reader, content.getLocation(), row.getKey()));
+            }
+          });
+      history
+          .pages()
+          .forEach(
+              (page, users) ->
+                  check(users, () -> read(reader, page.getLocation(), page.getSha256())));
+    }
+  }
+
+  private void read(PackReader reader, BlobLocation blob, ByteString label) {
+    progress.advance(blob.getLength());
+    reader.frames(blob, label).forEachRemaining(checked -> {});
+    bytes.add(blob.getLength());
+  }
+
+  private void check(Collection<BackupId> users, Runnable reading) {
+    try {
+      reading.run();
+    } catch (DamagedBackupException e) {
+      report(users, e);
+    }
+  }
+
+  private void report(Collection<BackupId> users, DamagedBackupException damage) {
+    damaged.addAll(users);
+    problems.add(damage.getMessage());
+  }
+}

@@ -1,0 +1,101 @@
+package dev.staffetta.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.staffetta.account.SavedAccount;
+import dev.staffetta.backup.format.MailboxTable;
+import dev.staffetta.backup.proto.TableRow;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.mailbox.SavedMailbox;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Derives the {@link MailboxTable} of a partition from its records, one mailbox at a time. */
+final class MailboxLister {
+  /** The note whose first line is the address of a renamed account. */
+  private static final String ADDRESS_NOTE = "identity";
+
+  private final ReplicaReader records;
+  private final Consumer<String> onProblem;
+
+  MailboxLister(ReplicaReader records, Consumer<String> onProblem) {
+    this.records = records;
+    this.onProblem = onProblem;
+  }
+
+  /** In key order. */
+  void forEachRow(Consumer<TableRow> rows) {
+    SavedAccount.forEachKey(
+        records,
+        id ->
+            skipIfDamaged(
+                "account " + id,
+                () ->
+                    SavedAccount.read(records, id).ifPresent(account -> list(id, account, rows))));
+  }
+
+  private void list(AccountId id, SavedAccount account, Consumer<TableRow> rows) {
+    FolderTree tree = account.folders();
+    Map<String, Long> numbers = new TreeMap<>();
+    tree.folders()
+        .forEach(
+            (name, folder) ->
+                folder.mailbox().ifPresent(mailbox -> numbers.put(name, mailbox.number())));
+    String address =
+        records
+            .get(StoreKeys.note(id.key(), ADDRESS_NOTE))
+            .flatMap(note -> new String(note, UTF_8).lines().findFirst())
+            .orElse(id.address());
+    rows.accept(
+        MailboxTable.row(
+            MailboxTable.key(id),
+            new MailboxTable.AccountRow(
+                address, account.passwordHash(), numbers, List.copyOf(tree.subscriptions()))));
+    numbers.keySet().stream()
+        .sorted(Comparator.comparing(numbers::get))
+        .forEach(
+            name ->
+                skipIfDamaged(
+                    "folder " + name + " of " + address,
+                    () -> list(name, tree.folders().get(name), rows)));
+  }
+
+  private void list(String name, FolderTree.Folder folder, Consumer<TableRow> rows) {
+    MailboxId id = folder.mailbox().orElseThrow();
+    SavedMailbox mailbox = SavedMailbox.read(records, id);
+    MessageTable messages = mailbox.messages();
+    byte[] key = MailboxTable.key(id);
+    String use = folder.use().map(SpecialUse::name).orElse("");
+    rows.accept(
+        MailboxTable.row(
+            key,
+            new MailboxTable.FolderRow(
+                name,
+                use,
+                mailbox.uidValidity(),
+                mailbox.uidNext(),
+                messages.size(),
+                messages.totalSize())));
+    messages.stream().forEach(message -> rows.accept(MailboxTable.row(key, message)));
+  }
+
+  private void skipIfDamaged(String what, Runnable listing) {
+    try {
+      listing.run();
+    } catch (BackupException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      onProblem.accept("the records of " + what + " cannot be read: " + e.getMessage());
+    }
+  }
+}

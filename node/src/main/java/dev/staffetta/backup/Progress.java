@@ -1,0 +1,42 @@
+package dev.staffetta.backup;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+
+/** How far a long operation is. Workers write it and another thread reads it. */
+public final class Progress {
+  private volatile Phase phase = new Phase("starting", 0, System.nanoTime(), new LongAdder());
+
+  private record Phase(String name, long totalBytes, long startNanos, LongAdder done) {}
+
+  /**
+   * The state at one moment.
+   *
+   * @param totalBytes 0: not known
+   * @param secondsLeft empty until there is something to estimate from
+   */
+  public record Report(String phase, long doneBytes, long totalBytes, Optional<Long> secondsLeft) {}
+
+  /** Starts a phase, such as "copying mail". */
+  public void begin(String name, long totalBytes) {
+    phase = new Phase(name, totalBytes, System.nanoTime(), new LongAdder());
+  }
+
+  public void advance(long bytes) {
+    phase.done().add(bytes);
+  }
+
+  public Report report() {
+    Phase now = phase;
+    long total = now.totalBytes();
+    long done = total == 0 ? now.done().sum() : Math.min(total, now.done().sum());
+    double seconds = (System.nanoTime() - now.startNanos()) / 1e9;
+    return new Report(
+        now.name(),
+        done,
+        total,
+        total == 0 || done == 0
+            ? Optional.empty()
+            : Optional.of(Math.round(seconds * (total - done) / done)));
+  }
+}

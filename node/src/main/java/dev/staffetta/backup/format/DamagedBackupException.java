@@ -1,0 +1,13 @@
+package dev.staffetta.backup.format;
+
+import dev.staffetta.backup.storage.BackupException;
+
+/** A part of a backup is missing, truncated or fails its checksum. Other parts may be intact. */
+public final class DamagedBackupException extends BackupException {
+  private static final long serialVersionUID = 1L;
+
+  /** For example "packs/1f/1f03…" and "is missing". */
+  public DamagedBackupException(String object, String problem) {
+    super("the backup is damaged: " + object + " " + problem);
+  }
+}

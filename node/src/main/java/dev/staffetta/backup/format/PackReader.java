@@ -1,0 +1,163 @@
+package dev.staffetta.backup.format;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdDecompressCtx;
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.backup.proto.BlobLocation;
+import dev.staffetta.backup.proto.PageRef;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Optional;
+
+/**
+ * Reads and checks blobs, and throws {@link DamagedBackupException} for a bad one. It reads ahead
+ * where access is sequential. For one thread.
+ */
+public final class PackReader implements AutoCloseable {
+  private static final int MAX_READ_AHEAD_BYTES = 4 << 20;
+  private static final int WINDOWS = 4;
+
+  private final Repository repository;
+  private final ZstdDecompressCtx decompressor = new ZstdDecompressCtx();
+
+  /** Most recently used first. */
+  private final Deque<Window> windows = new ArrayDeque<>();
+
+  public PackReader(Repository repository) {
+    this.repository = repository;
+  }
+
+  /** Reads a page or an index. */
+  public <T> T readPage(PageRef page, Parser<T> parser) {
+    return Protos.parse(
+        parser,
+        ByteString.copyFrom(Lists.newArrayList(frames(page.getLocation(), page.getSha256()))));
+  }
+
+  /** Whether a page can be read. */
+  public boolean isIntact(PageRef page) {
+    try {
+      frames(page.getLocation(), page.getSha256()).forEachRemaining(checked -> {});
+      return true;
+    } catch (DamagedBackupException e) {
+      return false;
+    }
+  }
+
+  /** The frames of a blob, each read when it is asked for. A content's first is its summary. */
+  public Iterator<ByteString> frames(BlobLocation blob, ByteString label) {
+    long end = blob.getOffset() + blob.getLength();
+    return new AbstractIterator<>() {
+      private long offset = blob.getOffset();
+      private int number;
+
+      @Override
+      protected ByteString computeNext() {
+        if (offset == end) {
+          return endOfData();
+        }
+        int length = Ints.fromByteArray(read(blob, offset, Integer.BYTES));
+        offset += Integer.BYTES;
+        if (length <= 0 || length > end - offset) {
+          throw failsChecksum(blob);
+        }
+        byte[] frame = read(blob, offset, length);
+        offset += length;
+        return decode(
+            repository
+                .key()
+                .decrypt(frame, Frames.label(label, number++))
+                .orElseThrow(() -> failsChecksum(blob)));
+      }
+    };
+  }
+
+  /** Copies a blob as it is, without checking it. */
+  public BlobLocation copy(BlobLocation blob, PackWriter target) {
+    target.beginBlob();
+    for (long done = 0; done < blob.getLength(); done += Frames.DATA_BYTES) {
+      target.writeRaw(
+          read(
+              blob,
+              blob.getOffset() + done,
+              (int) Math.min(Frames.DATA_BYTES, blob.getLength() - done)));
+    }
+    return target.endBlob();
+  }
+
+  @Override
+  public void close() {
+    decompressor.close();
+  }
+
+  private ByteString decode(byte[] frame) {
+    if (frame[0] == Frames.RAW) {
+      return UnsafeByteOperations.unsafeWrap(frame, 1, frame.length - 1);
+    }
+    byte[] data = new byte[Math.toIntExact(Zstd.getFrameContentSize(frame, 1, frame.length - 1))];
+    int length = decompressor.decompressByteArray(data, 0, data.length, frame, 1, frame.length - 1);
+    return UnsafeByteOperations.unsafeWrap(data, 0, length);
+  }
+
+  private byte[] read(BlobLocation blob, long offset, int length) {
+    Window window =
+        windows.stream()
+            .filter(one -> one.covers(blob.getPack(), offset, length))
+            .findFirst()
+            .orElseGet(() -> fetch(blob, offset, length));
+    windows.remove(window);
+    windows.addFirst(window);
+    if (windows.size() > WINDOWS) {
+      windows.removeLast();
+    }
+    if (!window.covers(blob.getPack(), offset, length)) {
+      throw new DamagedBackupException(Repository.packName(blob.getPack()), "is truncated");
+    }
+    int start = (int) (offset - window.offset);
+    return Arrays.copyOfRange(window.bytes, start, start + length);
+  }
+
+  private Window fetch(BlobLocation blob, long offset, int length) {
+    Optional<Window> previous =
+        windows.stream().filter(one -> one.covers(blob.getPack(), offset, 0)).findFirst();
+    previous.ifPresent(windows::remove);
+    long restOfBlob = blob.getOffset() + blob.getLength() - offset;
+    long ahead = Math.max(restOfBlob, previous.map(one -> 2L * one.bytes.length).orElse(0L));
+    String name = Repository.packName(blob.getPack());
+    return new Window(
+        blob.getPack(),
+        offset,
+        repository
+            .storage()
+            .read(name, offset, (int) Math.max(length, Math.min(ahead, MAX_READ_AHEAD_BYTES)))
+            .orElseThrow(() -> new DamagedBackupException(name, "is missing")));
+  }
+
+  private static DamagedBackupException failsChecksum(BlobLocation blob) {
+    return new DamagedBackupException(Repository.packName(blob.getPack()), "fails its checksum");
+  }
+
+  /** A range of a pack that has been read. */
+  private static final class Window {
+    private final long pack;
+    private final long offset;
+    private final byte[] bytes;
+
+    Window(long pack, long offset, byte[] bytes) {
+      this.pack = pack;
+      this.offset = offset;
+      this.bytes = bytes;
+    }
+
+    boolean covers(long wantedPack, long from, int length) {
+      return pack == wantedPack && from >= offset && from + length <= offset + bytes.length;
+    }
+  }
+}

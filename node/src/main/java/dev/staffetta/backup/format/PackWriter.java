@@ -1,0 +1,161 @@
+package dev.staffetta.backup.format;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.backup.proto.BlobLocation;
+import dev.staffetta.backup.proto.PageRef;
+import dev.staffetta.backup.storage.ObjectStorage;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Appends blobs to new packs. A blob is durable after the next {@link #commit}. For one thread. */
+public final class PackWriter implements AutoCloseable {
+  /** An interrupted backup loses at most this much work in each partition that it was copying. */
+  private static final int TARGET_BYTES = 32 << 20;
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Repository repository;
+  private final ZstdCompressCtx compressor = new ZstdCompressCtx().setLevel(1);
+  private final byte[] compressed = new byte[1 + (int) Zstd.compressBound(Frames.DATA_BYTES)];
+  private final ByteBuffer buffer = ByteBuffer.allocate(1 << 20);
+  private final Map<ByteString, PageRef> knownPages = new HashMap<>();
+  private Optional<ObjectStorage.Upload> upload = Optional.empty();
+  private long pack = RANDOM.nextLong();
+  private long size;
+  private long blobStart;
+  private int frameNumber;
+  private long writtenBytes;
+
+  public PackWriter(Repository repository) {
+    this.repository = repository;
+  }
+
+  /** Has {@link #writePage} refer to this page instead of writing an equal one. */
+  public void reuse(PageRef page) {
+    knownPages.put(page.getSha256(), page);
+  }
+
+  /** Writes a page or index, unless an equal one is known. */
+  public PageRef writePage(MessageLite page, ByteString lastKey) {
+    byte[] bytes = page.toByteArray();
+    ByteString hash = ByteString.copyFrom(Hashing.sha256().hashBytes(bytes).asBytes());
+    if (!knownPages.containsKey(hash)) {
+      beginBlob();
+      for (int at = 0; at == 0 || at < bytes.length; at += Frames.DATA_BYTES) {
+        writeFrame(
+            hash,
+            UnsafeByteOperations.unsafeWrap(
+                bytes, at, Math.min(Frames.DATA_BYTES, bytes.length - at)));
+      }
+      reuse(
+          PageRef.newBuilder().setLocation(endBlob()).setSha256(hash).setLastKey(lastKey).build());
+    }
+    return knownPages.get(hash);
+  }
+
+  /** Starts a blob. One that was begun and not ended is left as unused space. */
+  public void beginBlob() {
+    blobStart = size;
+    frameNumber = 0;
+  }
+
+  /** Adds a frame to the blob with this label: a content id or a page's hash. */
+  public void writeFrame(ByteString label, ByteString data) {
+    byte[] frame = repository.key().encrypt(encode(data), Frames.label(label, frameNumber++));
+    writeRaw(Ints.toByteArray(frame.length));
+    writeRaw(frame);
+  }
+
+  /** Adds bytes that are frames already. */
+  public void writeRaw(byte[] bytes) {
+    for (int at = 0; at < bytes.length; ) {
+      int count = Math.min(buffer.remaining(), bytes.length - at);
+      buffer.put(bytes, at, count);
+      at += count;
+      if (!buffer.hasRemaining()) {
+        flush();
+      }
+    }
+    size += bytes.length;
+    writtenBytes += bytes.length;
+  }
+
+  public BlobLocation endBlob() {
+    return BlobLocation.newBuilder()
+        .setPack(pack)
+        .setOffset(blobStart)
+        .setLength(size - blobStart)
+        .build();
+  }
+
+  /** Whether it is time to commit. */
+  public boolean isFull() {
+    return size >= TARGET_BYTES;
+  }
+
+  /** Ends the current pack; to be called between blobs. */
+  public void commit() {
+    if (size > 0) {
+      flush();
+      upload.orElseThrow().commit();
+      discardUpload();
+      pack = RANDOM.nextLong();
+      size = 0;
+    }
+  }
+
+  /** To be called between blobs. */
+  public void commitIfFull() {
+    if (isFull()) {
+      commit();
+    }
+  }
+
+  /** In all packs of this writer. */
+  public long writtenBytes() {
+    return writtenBytes;
+  }
+
+  /** Discards what is not committed. */
+  @Override
+  public void close() {
+    compressor.close();
+    discardUpload();
+  }
+
+  private byte[] encode(ByteString data) {
+    byte[] raw = new byte[1 + data.size()];
+    raw[0] = Frames.RAW;
+    data.copyTo(raw, 1);
+    if (data.size() > Frames.DATA_BYTES) {
+      return raw;
+    }
+    compressed[0] = Frames.ZSTD;
+    int length =
+        compressor.compressByteArray(compressed, 1, compressed.length - 1, raw, 1, data.size());
+    return length < data.size() - data.size() / 32 ? Arrays.copyOf(compressed, 1 + length) : raw;
+  }
+
+  private void flush() {
+    if (upload.isEmpty()) {
+      upload = Optional.of(repository.storage().create(Repository.packName(pack)));
+    }
+    upload.get().write(buffer.flip());
+    buffer.clear();
+  }
+
+  private void discardUpload() {
+    upload.ifPresent(ObjectStorage.Upload::close);
+    upload = Optional.empty();
+  }
+}

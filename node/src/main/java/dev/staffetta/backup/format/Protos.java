@@ -1,0 +1,62 @@
+package dev.staffetta.backup.format;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.staffetta.backup.proto.SavedContent;
+import dev.staffetta.backup.proto.TableRow;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.model.ContentId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+/** Converts the protobuf messages of backups, whose integrity has been checked already. */
+public final class Protos {
+  private Protos() {}
+
+  /** The result shares the given bytes. */
+  public static <T> T parse(Parser<T> parser, ByteString bytes) {
+    try {
+      CodedInputStream input = bytes.newCodedInput();
+      input.enableAliasing(true);
+      return parser.parseFrom(input);
+    } catch (InvalidProtocolBufferException e) {
+      throw new BackupException("cannot parse backup data: " + e.getMessage(), e);
+    }
+  }
+
+  /** A message with its length before it, as {@code parseDelimitedFrom} reads it. */
+  public static ByteString delimited(MessageLite message) {
+    ByteString.Output bytes = ByteString.newOutput(message.getSerializedSize() + 5);
+    try {
+      message.writeDelimitedTo(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteString();
+  }
+
+  /** The value of a row of the table of contents. */
+  public static SavedContent content(TableRow row) {
+    return parse(SavedContent.parser(), row.getValue());
+  }
+
+  /** The key of a row of the table of contents. */
+  public static ContentId contentId(ByteString key) {
+    ByteBuffer id = key.asReadOnlyByteBuffer();
+    return new ContentId(id.getLong(), id.getLong());
+  }
+
+  /** The inverse of {@link #contentId}. */
+  public static ByteString key(ContentId id) {
+    return ByteString.copyFrom(
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(id.high()).putLong(id.low()).flip());
+  }
+
+  public static TableRow row(ByteString key, ByteString value) {
+    return TableRow.newBuilder().setKey(key).setValue(value).build();
+  }
+}

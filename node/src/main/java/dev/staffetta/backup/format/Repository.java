@@ -1,0 +1,169 @@
+package dev.staffetta.backup.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.PartitionIndex;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The backups in one destination, unlocked: their manifests, the packs that they share, and the
+ * checkpoints of an unfinished run. Thread-safe.
+ */
+public final class Repository {
+  private static final String BACKUPS = "backups";
+  private static final String PACKS = "packs";
+  private static final String CHECKPOINTS = "checkpoints";
+  private static final Pattern PACK_NAME = Pattern.compile("packs/[0-9a-f]{2}/([0-9a-f]{16})");
+  private static final int MAX_OBJECT_BYTES = 256 << 20;
+
+  private final ObjectStorage storage;
+  private final RepositoryKey key;
+
+  private Repository(ObjectStorage storage, RepositoryKey key) {
+    this.storage = storage;
+    this.key = key;
+  }
+
+  /** Whether a destination has been prepared for backups. */
+  public static boolean exists(ObjectStorage storage) {
+    return storage.read(RepositoryKey.FILE, 0, 1).isPresent();
+  }
+
+  /** Opens an existing one. The caller still owns the storage. */
+  public static Repository open(ObjectStorage storage, BackupSecret secret) {
+    requireExists(storage);
+    byte[] file = storage.read(RepositoryKey.FILE, 0, 1 << 16).orElse(new byte[0]);
+    return new Repository(storage, RepositoryKey.unlock(file, secret, storage.toString()));
+  }
+
+  /** Fails unless {@link #exists}. */
+  public static void requireExists(ObjectStorage storage) {
+    if (!exists(storage)) {
+      requireNoBackups(storage);
+      throw new BackupException("there are no backups in " + storage);
+    }
+  }
+
+  /** Prepares the destination if it is new, and opens it. */
+  public static Repository openOrCreate(ObjectStorage storage, BackupSecret secret) {
+    if (!exists(storage)) {
+      requireNoBackups(storage);
+      byte[] file = RepositoryKey.generate(secret);
+      // Two first runs must not each write a key.
+      try (RepositoryLock lock = RepositoryLock.exclusive(storage)) {
+        if (!exists(storage)) {
+          lock.requireHeld();
+          storage.put(RepositoryKey.FILE, file);
+        }
+      }
+    }
+    return open(storage, secret);
+  }
+
+  private static void requireNoBackups(ObjectStorage storage) {
+    if (!backups(storage).isEmpty()) {
+      throw new DamagedBackupException(RepositoryKey.FILE, "is missing from " + storage);
+    }
+  }
+
+  public ObjectStorage storage() {
+    return storage;
+  }
+
+  /** The finished backups, oldest first. */
+  public List<BackupId> backups() {
+    return backups(storage);
+  }
+
+  private static List<BackupId> backups(ObjectStorage storage) {
+    return storage.list(BACKUPS).stream()
+        .filter(object -> object.name().startsWith(BACKUPS + "/"))
+        .flatMap(object -> BackupId.parse(object.name().substring(BACKUPS.length() + 1)).stream())
+        .sorted()
+        .toList();
+  }
+
+  public Manifest manifest(BackupId id) {
+    String name = BACKUPS + "/" + id;
+    return read(name, Manifest.parser())
+        .orElseThrow(() -> new DamagedBackupException(name, "is missing"));
+  }
+
+  /** Publishes a backup. All packs that it refers to must be committed. */
+  public void writeManifest(BackupId id, Manifest manifest) {
+    write(BACKUPS + "/" + id, manifest);
+  }
+
+  public void deleteManifest(BackupId id) {
+    storage.delete(BACKUPS + "/" + id);
+  }
+
+  /** What an unfinished run has saved of a partition. */
+  public Optional<PartitionIndex> checkpoint(int partition) {
+    return read(CHECKPOINTS + "/" + partition, PartitionIndex.parser());
+  }
+
+  public void writeCheckpoint(int partition, PartitionIndex saved) {
+    write(CHECKPOINTS + "/" + partition, saved);
+  }
+
+  public void deleteCheckpoints() {
+    storage.list(CHECKPOINTS).stream()
+        .map(ObjectStorage.Listed::name)
+        .filter(name -> name.matches(CHECKPOINTS + "/\\d+"))
+        .forEach(storage::delete);
+  }
+
+  /** The size in bytes of each pack. */
+  public Map<Long, Long> packSizes() {
+    Map<Long, Long> sizes = new HashMap<>();
+    for (ObjectStorage.Listed object : storage.list(PACKS)) {
+      Matcher name = PACK_NAME.matcher(object.name());
+      if (name.matches()) {
+        sizes.put(HexFormat.fromHexDigitsToLong(name.group(1)), object.sizeInBytes());
+      }
+    }
+    return sizes;
+  }
+
+  public void deletePack(long pack) {
+    storage.delete(packName(pack));
+  }
+
+  static String packName(long pack) {
+    String digits = HexFormat.of().toHexDigits(pack);
+    return PACKS + "/" + digits.substring(0, 2) + "/" + digits;
+  }
+
+  RepositoryKey key() {
+    return key;
+  }
+
+  private void write(String name, MessageLite value) {
+    storage.put(name, key.encrypt(value.toByteArray(), name.getBytes(UTF_8)));
+  }
+
+  private <T> Optional<T> read(String name, Parser<T> parser) {
+    return storage
+        .read(name, 0, MAX_OBJECT_BYTES)
+        .map(
+            bytes ->
+                key.decrypt(bytes, name.getBytes(UTF_8))
+                    .orElseThrow(
+                        () ->
+                            new DamagedBackupException(name, "is truncated or fails its checksum")))
+        .map(bytes -> Protos.parse(parser, UnsafeByteOperations.unsafeWrap(bytes)));
+  }
+}

@@ -1,0 +1,188 @@
+package dev.staffetta.backup.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a prune, which is exclusive, apart from everything else in a destination.
+ *
+ * <p>A process writes its lock object and then lists the others, so of two that conflict at least
+ * one gives way. A lock is renewed in the background. It is void once it has not been renewed for
+ * five minutes by the storage's clock, or at once if its process is known to be dead. A holder that
+ * was paused for nearly that long finds out in {@link #requireHeld}.
+ */
+public final class RepositoryLock implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RepositoryLock.class);
+  private static final String FOLDER = "locks";
+  private static final String EXCLUSIVE = FOLDER + "/exclusive-";
+  private static final String SHARED = FOLDER + "/shared-";
+  private static final Duration EXPIRY = Duration.ofMinutes(5);
+  private static final Duration TRUSTED_FOR = Duration.ofMinutes(3);
+  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
+
+  /** Identifies the processes whose ids this one can look up. */
+  private static final String PROCESS_SPACE = processSpace();
+
+  private final ObjectStorage storage;
+  private final String name;
+  private final ScheduledExecutorService renewer =
+      Executors.newSingleThreadScheduledExecutor(
+          new ThreadFactoryBuilder().setDaemon(true).setNameFormat("backup-lock").build());
+  private volatile Instant renewed = Instant.now();
+
+  /** Guarded by this. */
+  private boolean isClosed;
+
+  private RepositoryLock(ObjectStorage storage, String kind) {
+    this.storage = storage;
+    this.name = kind + UUID.randomUUID();
+  }
+
+  /** For adding backups. */
+  public static RepositoryLock shared(ObjectStorage storage) {
+    RepositoryLock lock = new RepositoryLock(storage, SHARED);
+    lock.write();
+    return lock.confirm();
+  }
+
+  /** For reading; a destination that cannot be written to is read without a lock. */
+  public static Optional<RepositoryLock> forReading(ObjectStorage storage) {
+    RepositoryLock lock = new RepositoryLock(storage, SHARED);
+    try {
+      lock.write();
+    } catch (BackupException e) {
+      return Optional.empty();
+    }
+    return Optional.of(lock.confirm());
+  }
+
+  /** For deleting. */
+  public static RepositoryLock exclusive(ObjectStorage storage) {
+    RepositoryLock lock = new RepositoryLock(storage, EXCLUSIVE);
+    lock.write();
+    return lock.confirm();
+  }
+
+  /** To be called before each step that is safe only under the lock. */
+  public void requireHeld() {
+    if (hasLapsed()) {
+      throw new BackupException(
+          "the lock on " + storage + " could not be renewed in time; run the command again");
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    renewer.shutdownNow();
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      storage.delete(name);
+    } catch (BackupException e) {
+      LOG.warn("The lock {} stays until it expires: {}", name, e.getMessage());
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private RepositoryLock confirm() {
+    try {
+      List<ObjectStorage.Listed> locks = storage.list(FOLDER);
+      Instant now =
+          locks.stream()
+              .filter(lock -> lock.name().equals(name))
+              .map(ObjectStorage.Listed::modified)
+              .findAny()
+              .orElseThrow(
+                  () ->
+                      new BackupException(
+                          storage + " does not list an object that was just written"));
+      locks.stream().filter(this::conflictsWith).forEach(other -> removeIfVoid(other, now));
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+    long seconds = RENEWAL_INTERVAL.toSeconds();
+    var unused = renewer.scheduleWithFixedDelay(this::renew, seconds, seconds, TimeUnit.SECONDS);
+    return this;
+  }
+
+  private boolean conflictsWith(ObjectStorage.Listed other) {
+    return !other.name().equals(name)
+        && (other.name().startsWith(EXCLUSIVE)
+            || (other.name().startsWith(SHARED) && name.startsWith(EXCLUSIVE)));
+  }
+
+  private void removeIfVoid(ObjectStorage.Listed other, Instant now) {
+    if (other.modified().plus(EXPIRY).isAfter(now) && mayBeAlive(other.name())) {
+      throw new BackupException(
+          "%s is in use by %s; try again when it has finished, or five minutes after it was killed"
+              .formatted(
+                  storage,
+                  other.name().startsWith(EXCLUSIVE)
+                      ? "a prune or a first backup"
+                      : "a backup, verification or restore"));
+    }
+    storage.delete(other.name());
+  }
+
+  private boolean mayBeAlive(String lock) {
+    Optional<String> holder = storage.read(lock, 0, 1024).map(bytes -> new String(bytes, UTF_8));
+    Matcher local =
+        Pattern.compile(Pattern.quote(PROCESS_SPACE) + " (\\d{1,18})").matcher(holder.orElse(""));
+    return local.matches()
+        ? ProcessHandle.of(Long.parseLong(local.group(1))).isPresent()
+        : holder.isPresent();
+  }
+
+  private synchronized void renew() {
+    try {
+      if (!isClosed && !hasLapsed()) {
+        Instant begun = Instant.now();
+        write();
+        renewed = hasLapsed() ? renewed : begun;
+      }
+    } catch (BackupException e) {
+      LOG.warn("Cannot renew the lock {}: {}", name, e.getMessage());
+    }
+  }
+
+  private boolean hasLapsed() {
+    return renewed.plus(TRUSTED_FOR).isBefore(Instant.now());
+  }
+
+  private void write() {
+    storage.put(name, (PROCESS_SPACE + " " + ProcessHandle.current().pid()).getBytes(UTF_8));
+  }
+
+  /** On Linux: this boot, PID namespace and user, since /proc may hide other users' processes. */
+  private static String processSpace() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip()
+          + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"))
+          + System.getProperty("user.name");
+    } catch (IOException e) {
+      return UUID.randomUUID().toString();
+    }
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Online backup: creating, pruning and verifying backups. The same code runs in the CLI and, for
+ * the schedule, in a node. All of it blocks.
+ *
+ * <p>{@link dev.staffetta.backup.BackupCreator} reads a cluster through {@code backup.source} and
+ * writes {@code backup.format} to {@code backup.storage}. {@code backup.restore} goes the other
+ * way, and {@code backup.schedule} runs backups unattended. See docs/backup-format.md.
+ */
+package dev.staffetta.backup;

@@ -1,0 +1,133 @@
+package dev.staffetta.backup.restore;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import dev.staffetta.backup.PartitionWorkers;
+import dev.staffetta.backup.Problems;
+import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.config.Settings;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.StoreBuilder;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.identity.ClusterLineage;
+import dev.staffetta.store.link.TransportSecurity;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+
+/**
+ * Restores a whole backup as the first node of a new cluster, which other nodes then join.
+ *
+ * <p>The store is built aside and moved into place at the end, so a restore that fails or is killed
+ * leaves no store. The new cluster has a new name, so that no old node mistakes it for its own, and
+ * a new epoch, so that no UID or JMAP state is given out twice (decision 0088).
+ */
+public final class ClusterRestorer {
+  /** In the node's directory while a restore is unfinished. */
+  public static final String UNFINISHED = "store.restoring";
+
+  private final Repository repository;
+  private final Manifest manifest;
+  private final boolean skipsDamaged;
+  private final Progress progress;
+
+  /** What the workers share. */
+  record Job(
+      Manifest manifest, Store store, boolean skipsDamaged, Progress progress, Problems problems) {}
+
+  /** With {@code skipsDamaged}, a damaged message is replaced by a notice and is no failure. */
+  public ClusterRestorer(
+      Repository repository, Manifest manifest, boolean skipsDamaged, Progress progress) {
+    this.repository = repository;
+    this.manifest = manifest;
+    this.skipsDamaged = skipsDamaged;
+    this.progress = progress;
+  }
+
+  /**
+   * Restores into the directory of a node that has no store. The caller holds its lock.
+   *
+   * @return the messages that were replaced by a notice
+   */
+  public Problems restore(Settings settings, Optional<? extends TransportSecurity> security) {
+    Path building = settings.node().directory().resolve(UNFINISHED);
+    Problems problems = new Problems();
+    try {
+      delete(building);
+      try {
+        fill(building, settings, security, problems);
+        Files.move(building, building.resolveSibling("store"), StandardCopyOption.ATOMIC_MOVE);
+        try (FileChannel directory = FileChannel.open(settings.node().directory())) {
+          directory.force(true);
+        }
+      } finally {
+        delete(building);
+      }
+    } catch (IOException e) {
+      throw BackupException.cannot("write to " + building, e);
+    } catch (StoreException e) {
+      throw new BackupException("cannot create the store: " + e.getMessage(), e);
+    }
+    return problems;
+  }
+
+  private void fill(
+      Path directory,
+      Settings settings,
+      Optional<? extends TransportSecurity> security,
+      Problems problems) {
+    ExecutorService readers = Executors.newFixedThreadPool(2);
+    StoreBuilder builder =
+        Store.at(directory, settings.store(), readers)
+            .node(settings.node().name())
+            .cluster(newCluster(settings));
+    security.ifPresent(builder::transport);
+    progress.begin("creating the store", 0);
+    try (Store store = builder.open()) {
+      progress.begin("restoring", manifest.getMessageBytes());
+      Job job = new Job(manifest, store, skipsDamaged, progress, problems);
+      PartitionWorkers.run(
+          manifest.getPartitionsCount(),
+          partition -> {
+            try (PackReader packs = new PackReader(repository)) {
+              new PartitionRestorer(job, partition, packs).restore();
+            }
+          });
+    } finally {
+      readers.shutdownNow();
+    }
+  }
+
+  /** Its epoch is later than the old cluster's and than every backup, whatever this clock says. */
+  private String newCluster(Settings settings) {
+    Instant now =
+        Stream.concat(Stream.of(Instant.now()), repository.backups().stream().map(BackupId::time))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+    String configured = ClusterLineage.of(settings.store().cluster()).name();
+    String name = configured.isEmpty() ? UUID.randomUUID().toString() : configured;
+    return new ClusterLineage(name, ClusterLineage.of(manifest.getCluster().getName()).recovery())
+        .recovered(now)
+        .toString();
+  }
+
+  private static void delete(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+  }
+}

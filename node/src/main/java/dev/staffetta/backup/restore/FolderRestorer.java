@@ -1,0 +1,162 @@
+package dev.staffetta.backup.restore;
+
+import static dev.staffetta.backup.source.Blocking.await;
+
+import com.google.common.io.ByteStreams;
+import dev.staffetta.backup.proto.FolderPosition;
+import dev.staffetta.backup.proto.FolderStep;
+import dev.staffetta.backup.proto.RestoreReply;
+import dev.staffetta.backup.proto.RestoredMessage;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MessageOriginal;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.MailboxImports;
+import dev.staffetta.ports.Spool;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.system.MailSystem;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Adds a backup's messages to a folder of a running cluster, as an import. They get new UIDs, in a
+ * folder that has had no others. Each is recorded with the folder's mark and its old UID, so a
+ * repeated restore continues where the last one stopped. Blocks.
+ */
+final class FolderRestorer {
+  private static final int READ_BYTES = 64 << 10;
+
+  private final MailSystem mail;
+  private final Materializer materializer;
+
+  FolderRestorer(MailSystem mail, Materializer materializer) {
+    this.mail = mail;
+    this.materializer = materializer;
+  }
+
+  RestoreReply begin(FolderStep step) {
+    AccountId account = account(step.getAddress());
+    FolderTree tree = await(mail.folders().tree(account));
+    boolean isInPlace =
+        tree.mailbox(step.getBeside()).isEmpty()
+            && tree.mailbox(step.getName())
+                .map(
+                    id ->
+                        step.getIsEmpty()
+                            || await(mail.mailboxes().view(id)).uidNext() == 1
+                            || lastUid(id, step.getMark()) > 0)
+                .orElse(true);
+    String name = isInPlace ? step.getName() : step.getBeside();
+    MailboxId mailbox =
+        tree.mailbox(name).orElseGet(() -> create(account, tree, name, step, isInPlace));
+    RestoreReply.Builder reply = RestoreReply.newBuilder().setName(name);
+    if (step.getIsEmpty()) {
+      return reply.build();
+    }
+    // The position first: a write that comes after it makes the next batch fail.
+    int writes =
+        await(mail.imports().begin(mailbox, new MailboxImports.SourceFolder(0, 0, 0))).position();
+    return reply
+        .setLastUid(lastUid(mailbox, step.getMark()))
+        .setPosition(
+            FolderPosition.newBuilder()
+                .setAddress(account.address())
+                .setMailbox(mailbox.number())
+                .setMark(step.getMark())
+                .setWrites(writes))
+        .build();
+  }
+
+  FolderPosition append(InputStream batch) throws IOException {
+    FolderPosition position =
+        Optional.ofNullable(FolderPosition.parseDelimitedFrom(batch))
+            .orElseThrow(EOFException::new);
+    MailboxId mailbox = new MailboxId(account(position.getAddress()), position.getMailbox());
+    List<MailboxImports.Incoming> messages = new ArrayList<>();
+    try {
+      for (RestoredMessage next = RestoredMessage.parseDelimitedFrom(batch);
+          next != null;
+          next = RestoredMessage.parseDelimitedFrom(batch)) {
+        if (messages.size() == RestoreTarget.MAX_BATCH_MESSAGES) {
+          throw new IllegalArgumentException("a batch may have " + messages.size() + " messages");
+        }
+        MessageOriginal original =
+            new MessageOriginal(
+                0,
+                next.getUid(),
+                position.getMark(),
+                Instant.ofEpochSecond(next.getReceivedSeconds()),
+                Set.copyOf(next.getFlagsList()),
+                Optional.empty());
+        messages.add(new MailboxImports.Incoming(original, spool(batch, next.getSize())));
+      }
+      MailboxImports.Status from =
+          new MailboxImports.Status(0, 0, false, position.getWrites(), false);
+      return position.toBuilder()
+          .setWrites(await(mail.imports().append(mailbox, from, Source.from(messages))).position())
+          .build();
+    } catch (Refusal e) {
+      throw e.code() == Refusal.Code.INUSE
+          ? new Refusal(Refusal.Code.UNAVAILABLE, e.getMessage())
+          : e;
+    } finally {
+      messages.forEach(incoming -> incoming.message().release());
+    }
+  }
+
+  private MailboxId create(
+      AccountId account, FolderTree tree, String name, FolderStep step, boolean isInPlace) {
+    Optional<SpecialUse> use =
+        Arrays.stream(SpecialUse.values())
+            .filter(one -> isInPlace && one.name().equals(step.getUse()))
+            .filter(
+                one ->
+                    tree.folders().values().stream()
+                        .noneMatch(folder -> folder.use().equals(Optional.of(one))))
+            .findAny();
+    if (step.getIsSubscribed() || !isInPlace) {
+      await(mail.folders().subscribe(account, name));
+    }
+    return await(mail.folders().create(account, name, use));
+  }
+
+  private long lastUid(MailboxId mailbox, long mark) {
+    return await(
+        mail.imports()
+            .records(mailbox)
+            .map(MailboxImports.ImportRecord::original)
+            .filter(original -> original.fingerprint() == mark)
+            .runFold(0L, (last, original) -> Math.max(last, original.uid()), materializer));
+  }
+
+  private SpooledMessage spool(InputStream batch, long size) throws IOException {
+    Spool.Writer writer = mail.spool().open();
+    try {
+      for (long left = size; left > 0; left -= READ_BYTES) {
+        byte[] bytes = new byte[(int) Math.min(READ_BYTES, left)];
+        ByteStreams.readFully(batch, bytes);
+        await(writer.append(ByteString.fromArrayUnsafe(bytes)));
+      }
+      return await(writer.finish());
+    } catch (IOException | RuntimeException e) {
+      writer.discard();
+      throw e;
+    }
+  }
+
+  private AccountId account(String address) {
+    return await(mail.directory().requireAccount(new AccountId(address).mailAddress()));
+  }
+}

@@ -1,0 +1,102 @@
+package dev.staffetta.backup.restore;
+
+import com.google.protobuf.ByteString;
+import dev.staffetta.backup.format.MailboxTable;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.proto.FolderPosition;
+import dev.staffetta.backup.proto.FolderStep;
+import dev.staffetta.backup.proto.RestoreReply;
+import dev.staffetta.backup.proto.RestoreStep;
+import dev.staffetta.backup.proto.RestoredMessage;
+import dev.staffetta.backup.proto.SavedContent;
+import dev.staffetta.backup.source.Blocking;
+import dev.staffetta.backup.storage.ScratchFile;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.store.keys.KeyValueScan;
+import java.util.HexFormat;
+
+/** Sends the messages of a backup's folder to a running cluster, in batches. For one thread. */
+final class FolderSender {
+  private static final int BATCH_BYTES = 8 << 20;
+
+  private final PartialRestorer.Job job;
+  private final PackReader packs;
+  private final SavedCluster.Tables tables;
+  private final MailboxId mailbox;
+  private long sent;
+
+  FolderSender(
+      PartialRestorer.Job job, PackReader packs, SavedCluster.Tables tables, MailboxId mailbox) {
+    this.job = job;
+    this.packs = packs;
+    this.tables = tables;
+    this.mailbox = mailbox;
+  }
+
+  /** Sends what the folder lacks, and returns its name in the cluster. */
+  String send(FolderStep step) {
+    return Blocking.retry(
+        () -> {
+          RestoreReply folder =
+              job.target().apply(RestoreStep.newBuilder().setFolder(step).build());
+          try (KeyValueScan rows =
+              tables.mailboxes().scan(MailboxTable.messagesAfter(mailbox, folder.getLastUid()))) {
+            FolderPosition position = folder.getPosition();
+            while (rows.hasNext()) {
+              position = sendBatch(position, rows);
+            }
+          }
+          return folder.getName();
+        });
+  }
+
+  /** How many messages were added. */
+  long sent() {
+    return sent;
+  }
+
+  private FolderPosition sendBatch(FolderPosition position, KeyValueScan rows) {
+    try (ScratchFile batch = new ScratchFile(job.scratchDirectory())) {
+      write(batch, Protos.delimited(position));
+      int count = 0;
+      long bytes = 0;
+      for (;
+          rows.hasNext() && count < RestoreTarget.MAX_BATCH_MESSAGES && bytes < BATCH_BYTES;
+          count++) {
+        bytes += add(batch, MailboxTable.parse(rows.next().value(), MailboxTable.MessageRow.class));
+      }
+      FolderPosition next = job.target().append(batch::read);
+      sent += count;
+      job.progress().advance(bytes);
+      return next;
+    }
+  }
+
+  private long add(ScratchFile batch, MailboxTable.MessageRow message) {
+    byte[] id = HexFormat.of().parseHex(message.content());
+    SavedContent content =
+        tables
+            .contents()
+            .get(id)
+            .map(value -> Protos.parse(SavedContent.parser(), ByteString.copyFrom(value)))
+            .orElse(SavedContent.newBuilder().setSize(message.size()).build());
+    write(
+        batch,
+        Protos.delimited(
+            RestoredMessage.newBuilder()
+                .setUid(message.uid())
+                .setReceivedSeconds(message.received())
+                .addAllFlags(message.flags())
+                .setSize(content.getSize())
+                .build()));
+    SavedMessage.read(packs, ByteString.copyFrom(id), content, job.skipsDamaged(), job.problems())
+        .parts()
+        .forEachRemaining(part -> write(batch, part));
+    return content.getSize();
+  }
+
+  private static void write(ScratchFile batch, ByteString bytes) {
+    bytes.asReadOnlyByteBufferList().forEach(batch::write);
+  }
+}

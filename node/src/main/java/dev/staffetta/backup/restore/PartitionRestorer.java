@@ -1,0 +1,139 @@
+package dev.staffetta.backup.restore;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.format.RecordTable;
+import dev.staffetta.backup.format.TableCursor;
+import dev.staffetta.backup.proto.PartitionIndex;
+import dev.staffetta.backup.proto.SavedContent;
+import dev.staffetta.backup.proto.TableRow;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.relay.SavedQueueItem;
+import dev.staffetta.store.content.RestoredContent;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.StoreKeys;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Writes one partition of a backup into a new store. If the store has another number of partitions,
+ * each record goes where {@link RecordKind} says, and each message to all who refer to it.
+ */
+final class PartitionRestorer {
+  private static final int ROW_OVERHEAD_BYTES = 16;
+  private static final int SLICE_BYTES = 256 << 10;
+
+  private final ClusterRestorer.Job job;
+  private final int partition;
+  private final boolean keepsPartitions;
+  private final PackReader packs;
+  private final PartitionIndex index;
+  private final StoreLoader loader;
+
+  PartitionRestorer(ClusterRestorer.Job job, int partition, PackReader packs) {
+    this.job = job;
+    this.partition = partition;
+    this.keepsPartitions = job.manifest().getPartitionsCount() == job.store().partitions();
+    this.packs = packs;
+    this.index = packs.readPage(job.manifest().getPartitions(partition), PartitionIndex.parser());
+    this.loader = new StoreLoader(job.store());
+  }
+
+  void restore() {
+    RecordTable contents = RecordTable.of(packs, index.getContentsList());
+    new TableCursor(packs, index.getRecordsList())
+        .forEach(ByteString.EMPTY, row -> restoreRecord(row, contents));
+    RecordTable records = RecordTable.of(packs, index.getRecordsList());
+    new TableCursor(packs, index.getContentsList())
+        .forEach(ByteString.EMPTY, row -> restoreContent(row, records));
+    loader.flush();
+  }
+
+  private void restoreRecord(TableRow row, RecordTable contents) {
+    byte[] key = row.getKey().toByteArray();
+    byte[] value = row.getValue().toByteArray();
+    if (RecordKind.isOfOldCluster(key)) {
+      return;
+    }
+    OptionalInt target =
+        keepsPartitions ? OptionalInt.of(partition) : RecordKind.repartition(key, job.store());
+    if (target.isPresent()) {
+      loader.add(
+          target.getAsInt(),
+          key.length + value.length + ROW_OVERHEAD_BYTES,
+          batch -> batch.put(key, value));
+    } else {
+      SavedQueueItem.of(key, value).ifPresent(item -> requeue(item, 2 * value.length, contents));
+    }
+  }
+
+  private void requeue(SavedQueueItem item, int bytes, RecordTable contents) {
+    int target = job.store().partitionOf(item.destination());
+    ByteString id = Protos.key(item.content());
+    contents
+        .get(id.toByteArray())
+        .ifPresent(value -> write(Protos.row(id, ByteString.copyFrom(value)), target));
+    loader.add(target, bytes, batch -> item.writeTo(batch, target));
+  }
+
+  private void restoreContent(TableRow row, RecordTable records) {
+    ContentId id = Protos.contentId(row.getKey());
+    SavedContent content = Protos.content(row);
+    job.progress().advance(content.getSize());
+    if (!content.hasLocation() && records.firstKey(StoreKeys.references(id)).isEmpty()) {
+      return;
+    }
+    if (keepsPartitions) {
+      write(row, partition);
+      return;
+    }
+    Set<Integer> targets = new TreeSet<>();
+    for (KeyRange owners :
+        List.of(KeyRange.beginningWith(StoreKeys.references(id)), StoreKeys.holders(id))) {
+      try (KeyValueScan scan = records.scan(owners)) {
+        scan.forEachRemaining(
+            owner -> RecordKind.repartition(owner.key(), job.store()).ifPresent(targets::add));
+      }
+    }
+    Optional<Instant> sweep =
+        records.get(StoreKeys.newestSweep(id)).map(Longs::fromByteArray).map(Instant::ofEpochMilli);
+    for (int target : targets) {
+      write(row, target);
+      sweep.ifPresent(
+          due ->
+              loader.add(
+                  target,
+                  4 * ROW_OVERHEAD_BYTES,
+                  batch -> RestoredContent.scheduleSweep(batch, id, due)));
+    }
+  }
+
+  private void write(TableRow row, int target) {
+    SavedMessage message =
+        SavedMessage.read(
+            packs, row.getKey(), Protos.content(row), job.skipsDamaged(), job.problems());
+    RestoredContent content =
+        new RestoredContent(Protos.contentId(row.getKey()), message.summary().toByteArray());
+    message
+        .parts()
+        .forEachRemaining(
+            part -> {
+              for (int at = 0; at < part.size(); at += SLICE_BYTES) {
+                ByteString slice = part.substring(at, Math.min(part.size(), at + SLICE_BYTES));
+                loader.add(
+                    target,
+                    slice.size(),
+                    batch -> content.append(batch, slice.asReadOnlyByteBuffer()));
+              }
+            });
+    // The header is stored once more, and is about as large as the summary.
+    loader.add(target, 3 * message.summary().size(), content::finish);
+  }
+}

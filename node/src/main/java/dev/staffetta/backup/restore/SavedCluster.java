@@ -1,0 +1,71 @@
+package dev.staffetta.backup.restore;
+
+import dev.staffetta.backup.format.MailboxTable;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.RecordTable;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.PartitionIndex;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.domain.SavedDomain;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.store.keys.PartitionHash;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds domains and accounts in a backup, reading only the pages that hold them. For one thread.
+ */
+final class SavedCluster {
+  private static final int CACHED_PARTITIONS = 2;
+
+  private final Manifest manifest;
+  private final PackReader packs;
+  private final Map<Integer, Tables> cache = new HashMap<>();
+
+  /** The tables of one partition. */
+  record Tables(RecordTable records, RecordTable contents, RecordTable mailboxes) {}
+
+  SavedCluster(Manifest manifest, PackReader packs) {
+    this.manifest = manifest;
+    this.packs = packs;
+  }
+
+  SavedDomain domain(String name) {
+    return SavedDomain.read(of(name).records(), name)
+        .orElseThrow(() -> new BackupException("the backup has no domain " + name));
+  }
+
+  Optional<MailboxTable.AccountRow> account(AccountId id) {
+    return of(id.key())
+        .mailboxes()
+        .get(MailboxTable.key(id))
+        .map(row -> MailboxTable.parse(row, MailboxTable.AccountRow.class));
+  }
+
+  Optional<MailboxTable.FolderRow> folder(MailboxId id) {
+    return of(id.account().key())
+        .mailboxes()
+        .get(MailboxTable.key(id))
+        .map(row -> MailboxTable.parse(row, MailboxTable.FolderRow.class));
+  }
+
+  /** The partition of a domain, or of an account's key. */
+  Tables of(String name) {
+    int partition = PartitionHash.of(name, manifest.getPartitionsCount());
+    if (cache.size() >= CACHED_PARTITIONS && !cache.containsKey(partition)) {
+      cache.clear();
+    }
+    return cache.computeIfAbsent(partition, this::load);
+  }
+
+  private Tables load(int partition) {
+    PartitionIndex index =
+        packs.readPage(manifest.getPartitions(partition), PartitionIndex.parser());
+    return new Tables(
+        RecordTable.of(packs, index.getRecordsList()),
+        RecordTable.of(packs, index.getContentsList()),
+        RecordTable.of(packs, index.getMailboxesList()));
+  }
+}

@@ -1,0 +1,81 @@
+package dev.staffetta.backup.restore;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.SavedFile;
+import dev.staffetta.backup.storage.BackupException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Writes out the settings, certificates and tokens of a backup. It never replaces a file, and of a
+ * saved path it uses only the last name, made harmless.
+ */
+public final class SettingsRestorer {
+  private static final Set<String> CREDENTIALS =
+      Set.of("admin-token", "metrics-token", "cluster-key");
+  private static final String LIST = "original-paths.txt";
+
+  private final List<SavedFile> files;
+
+  public SettingsRestorer(Manifest manifest) {
+    this.files = manifest.getCluster().getFilesList();
+  }
+
+  /** Writes all files into a directory, with a list of where they were; returns that list. */
+  public List<String> extractTo(Path directory) {
+    Set<String> taken = new HashSet<>(Set.of(LIST));
+    List<String> lines = new ArrayList<>();
+    for (SavedFile file : files) {
+      String name = safeName(file);
+      while (!taken.add(name)) {
+        name = "_" + name;
+      }
+      write(directory.resolve(name), file.getContent());
+      lines.add(name + " was " + file.getPath());
+    }
+    write(directory.resolve(LIST), ByteString.copyFromUtf8(String.join("\n", lines) + "\n"));
+    return lines;
+  }
+
+  /** Gives a data directory the old tokens and cluster key, where it has none. */
+  public void installCredentials(Path data) {
+    files.stream()
+        .filter(file -> file.getInDataDirectory() && CREDENTIALS.contains(safeName(file)))
+        .forEach(file -> write(data.resolve(safeName(file)), file.getContent()));
+  }
+
+  /** The text of a file that was directly in the data directory. */
+  public Optional<String> textInDataDirectory(String name) {
+    return files.stream()
+        .filter(file -> file.getInDataDirectory() && safeName(file).equals(name))
+        .map(file -> file.getContent().toStringUtf8())
+        .findFirst();
+  }
+
+  /** Creates a file that only its owner can read, unless it exists. */
+  public static void write(Path file, ByteString content) {
+    try {
+      Files.createDirectories(file.toAbsolutePath().getParent());
+      if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".restore", "");
+        Files.move(Files.write(draft, content.toByteArray()), file);
+      }
+    } catch (IOException e) {
+      throw BackupException.cannot("write " + file, e);
+    }
+  }
+
+  private static String safeName(SavedFile file) {
+    String name = file.getPath().substring(file.getPath().lastIndexOf('/') + 1);
+    return Ascii.truncate(name, 100, "").replaceAll("[^\\w.-]|^\\.|^$", "_");
+  }
+}

@@ -1,0 +1,137 @@
+package dev.staffetta.backup.schedule;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.staffetta.backup.proto.BackupStatus;
+import dev.staffetta.backup.source.BackupSource;
+import dev.staffetta.backup.source.BackupStatusStore;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.config.BackupSettings;
+import dev.staffetta.config.Settings;
+import dev.staffetta.store.Store;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the scheduled backups, and reports the cluster's last good backup as a metric.
+ *
+ * <p>Every node with a destination in its settings competes for a {@link ScheduleLease} when a run
+ * is due. One thread polls and renews the lease; a second one runs the backup.
+ */
+public final class BackupScheduler implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration MAX_RETRY_PAUSE = Duration.ofMinutes(10);
+
+  private final BackupSettings settings;
+  private final BackupStatusStore status;
+  private final ScheduledBackup backup;
+  private final BooleanSupplier isUpgraded;
+  private final Clock clock;
+  private final ScheduledExecutorService threads =
+      Executors.newScheduledThreadPool(
+          2,
+          new ThreadFactoryBuilder().setDaemon(true).setNameFormat("backup-schedule-%d").build());
+
+  /** Only the poll uses it. */
+  private Optional<Run> running = Optional.empty();
+
+  private volatile long lastSuccessMillis;
+
+  private record Run(ScheduleLease lease, Future<?> task) {}
+
+  public BackupScheduler(
+      Settings settings,
+      Store store,
+      BackupSource source,
+      BooleanSupplier isUpgraded,
+      Clock clock) {
+    this.settings = settings.backup();
+    this.status = new BackupStatusStore(store);
+    this.backup = new ScheduledBackup(settings, source);
+    this.isUpgraded = isUpgraded;
+    this.clock = clock;
+  }
+
+  public void start(MeterRegistry registry) {
+    Gauge.builder("staffetta.backup.last.success.timestamp", () -> lastSuccessMillis / 1000.0)
+        .description(
+            "When the cluster's last complete backup began, in seconds since 1970; 0: never")
+        .baseUnit("seconds")
+        .register(registry);
+    Gauge.builder(
+            "staffetta.backup.interval",
+            () -> settings.destination().isPresent() ? settings.interval().toSeconds() : 0)
+        .description("The time between scheduled backups; 0: there is no schedule")
+        .baseUnit("seconds")
+        .register(registry);
+    var unused =
+        threads.scheduleWithFixedDelay(
+            this::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Interrupts a run, which another node resumes once the lease has lapsed. */
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    Uninterruptibles.awaitTerminationUninterruptibly(threads, Duration.ofSeconds(2));
+  }
+
+  /** The latest scheduled time that is not after {@code now}. */
+  static Instant slot(Instant now, LocalTime startTime, Duration interval) {
+    long sinceFirst = now.toEpochMilli() - TimeUnit.SECONDS.toMillis(startTime.toSecondOfDay());
+    return Instant.ofEpochMilli(
+        now.toEpochMilli() - Math.floorMod(sinceFirst, interval.toMillis()));
+  }
+
+  private void poll() {
+    try {
+      running = running.filter(run -> !run.task().isDone());
+      if (running.isPresent() && !running.get().lease().renew()) {
+        running.get().task().cancel(true);
+      }
+      BackupStatus known = status.peek();
+      lastSuccessMillis = known.getLastSuccessMillis();
+      if (running.isEmpty() && settings.destination().isPresent() && isUpgraded.getAsBoolean()) {
+        ScheduleLease lease =
+            new ScheduleLease(
+                status, clock, slot(clock.instant(), settings.startTime(), settings.interval()));
+        if (lease.isAvailable(known) && lease.acquire()) {
+          running = Optional.of(new Run(lease, threads.submit(() -> run(lease))));
+        }
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("The backup status is unavailable", e);
+    }
+  }
+
+  private void run(ScheduleLease lease) {
+    try {
+      backup.run(lease.slot());
+      lease.complete();
+    } catch (RuntimeException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        Duration pause = Collections.min(List.of(settings.interval(), MAX_RETRY_PAUSE));
+        LOG.error(
+            "The scheduled backup failed and is tried again in {} s: {}",
+            pause.toSeconds(),
+            e instanceof BackupException ? e.getMessage() : e.toString());
+        lease.release(pause);
+      }
+    }
+  }
+}

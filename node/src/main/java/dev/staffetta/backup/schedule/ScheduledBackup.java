@@ -1,0 +1,115 @@
+package dev.staffetta.backup.schedule;
+
+import dev.staffetta.backup.BackupCreator;
+import dev.staffetta.backup.BackupPruner;
+import dev.staffetta.backup.BackupSummary;
+import dev.staffetta.backup.Progress;
+import dev.staffetta.backup.RetentionPolicy;
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.DamagedBackupException;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.source.BackupSource;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import dev.staffetta.backup.storage.S3Options;
+import dev.staffetta.config.BackupSettings;
+import dev.staffetta.config.Settings;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of the schedule: a backup and then a prune, as the settings say. Blocks. */
+final class ScheduledBackup {
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackup.class);
+
+  private final Settings settings;
+  private final BackupSource source;
+
+  ScheduledBackup(Settings settings, BackupSource source) {
+    this.settings = settings;
+    this.source = source;
+  }
+
+  /** Reads its secrets each time, so that they can change while the node runs. */
+  void run(Instant slot) {
+    BackupSettings backup = settings.backup();
+    Path scratch = settings.node().directory();
+    BackupSecret secret =
+        backup
+            .keyFile()
+            .map(BackupSecret::ofKeyFile)
+            .orElseGet(() -> BackupSecret.ofPassphraseFile(backup.passphraseFile().orElseThrow()));
+    BackupSettings.S3 s3 = backup.s3();
+    S3Options options =
+        new S3Options(
+            s3.endpoint(),
+            s3.region(),
+            s3.usesVirtualHosts(),
+            s3.credentialsFile(),
+            System.getenv());
+    try (ObjectStorage storage =
+        ObjectStorage.open(backup.destination().orElseThrow(), options, scratch)) {
+      Repository repository = Repository.openOrCreate(storage, secret);
+      Optional<Manifest> done = madeFor(slot, repository);
+      if (done.isEmpty()) {
+        report(
+            new BackupCreator(source, repository, scratch, new Progress())
+                .create(false, Optional.of(slot)),
+            storage);
+      } else if (done.get().getSkipped() == 0) {
+        source.recordSuccess(Instant.ofEpochMilli(done.get().getStartedMillis()));
+      }
+      prune(repository, backup.keep());
+    }
+  }
+
+  /** A node may have died between writing the manifest and telling the cluster. */
+  private static Optional<Manifest> madeFor(Instant slot, Repository repository) {
+    for (BackupId id : repository.backups()) {
+      try {
+        if (id.time().isAfter(slot.minus(ScheduleLease.TERM))
+            && repository.manifest(id).getScheduledMillis() == slot.toEpochMilli()) {
+          return Optional.of(repository.manifest(id));
+        }
+      } catch (DamagedBackupException e) {
+        LOG.warn("{}", e.getMessage());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static void report(BackupSummary made, ObjectStorage storage) {
+    LOG.info(
+        "Backup {} saved to {}: {} messages, {} bytes written in {} s",
+        made.id(),
+        storage,
+        made.messages(),
+        made.writtenBytes(),
+        made.seconds());
+    if (made.skipped() > 0) {
+      LOG.error(
+          "Backup {} skipped {} damaged records: {}", made.id(), made.skipped(), made.problems());
+    }
+  }
+
+  private static void prune(Repository repository, BackupSettings.Keep keep) {
+    if (keep.equals(new BackupSettings.Keep(0, 0, 0, 0))) {
+      return;
+    }
+    try {
+      RetentionPolicy policy =
+          new RetentionPolicy(keep.last(), keep.daily(), keep.weekly(), keep.monthly());
+      BackupPruner.Result pruned =
+          new BackupPruner(repository, new Progress())
+              .prune(policy, BackupPruner.DEFAULT_MAX_UNUSED_PERCENT, false);
+      LOG.info(
+          "Pruned {} backups and freed {} bytes", pruned.removed().size(), pruned.freedBytes());
+    } catch (BackupException e) {
+      LOG.warn("Old backups were not pruned this time: {}", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.staffetta.backup.source;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.proto.BackupStatus;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.WriteBatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The cluster's {@link BackupStatus}: one key of partition 0, changed by compare-and-set. Blocks.
+ */
+public final class BackupStatusStore {
+  private static final byte STATUS = (byte) 0xB0;
+
+  private final Store store;
+
+  public BackupStatusStore(Store store) {
+    this.store = store;
+  }
+
+  /** May be out of date; costs no round trip on a node with a replica. */
+  public BackupStatus peek() {
+    return parse(store.hasReplica(0) ? store.reader(0).get(key()) : stored());
+  }
+
+  /**
+   * Changes the status atomically.
+   *
+   * @param change gives nothing to leave it as it is; may be called several times
+   * @return whether it was changed
+   */
+  public boolean update(Function<BackupStatus, Optional<BackupStatus.Builder>> change) {
+    while (true) {
+      Optional<byte[]> before = stored();
+      Optional<BackupStatus.Builder> after = change.apply(parse(before));
+      if (after.isEmpty()) {
+        return false;
+      }
+      WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+      before.ifPresentOrElse(
+          value -> batch.requireEquals(key(), value), () -> batch.requireAbsent(key()));
+      batch.put(key(), after.get().build().toByteArray());
+      if (Blocking.await(
+          store
+              .writeAtLeader(0, batch.build())
+              .thenApply(written -> true)
+              .exceptionallyCompose(BackupStatusStore::falseIfOutdated))) {
+        return true;
+      }
+    }
+  }
+
+  private static CompletionStage<Boolean> falseIfOutdated(Throwable failure) {
+    return Throwables.getRootCause(failure) instanceof RequirementNotMetException
+        ? CompletableFuture.completedStage(false)
+        : CompletableFuture.failedStage(failure);
+  }
+
+  private Optional<byte[]> stored() {
+    return Blocking.await(store.getAtLeader(0, List.of(key()))).get(0);
+  }
+
+  private static BackupStatus parse(Optional<byte[]> stored) {
+    return Protos.parse(
+        BackupStatus.parser(), stored.map(ByteString::copyFrom).orElse(ByteString.EMPTY));
+  }
+
+  private static byte[] key() {
+    return new byte[] {STATUS};
+  }
+}

@@ -1,0 +1,127 @@
+package dev.staffetta.backup.source;
+
+import dev.staffetta.backup.proto.ClusterDescription;
+import dev.staffetta.backup.proto.ContentSlice;
+import dev.staffetta.backup.proto.ContentsReply;
+import dev.staffetta.backup.proto.ContentsRequest;
+import dev.staffetta.backup.proto.RecordsReply;
+import dev.staffetta.backup.proto.RecordsRequest;
+import dev.staffetta.config.Settings;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.StoreTraffic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/** The whole cluster as a {@link BackupSource}, on any of its nodes. */
+public final class NodeBackupSource implements BackupSource, AutoCloseable {
+  /** From either of these rates of writing on, a backup gives way to mail. */
+  private static final long BUSY_ENTRIES_PER_SECOND = 40;
+
+  private static final long BUSY_BYTES_PER_SECOND = 1 << 20;
+  private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+
+  private final Settings settings;
+  private final Store store;
+  private final LocalExports local;
+  private final RemoteExports remote;
+  private final Cancellable timer;
+  private volatile StoreTraffic lastTraffic;
+  private volatile boolean isBusy;
+
+  public NodeBackupSource(ActorSystem<?> system, Settings settings, Store store) {
+    this.settings = settings;
+    this.store = store;
+    this.local = new LocalExports(store);
+    var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    this.remote = new RemoteExports(system, local, blocking);
+    this.lastTraffic = store.traffic();
+    this.timer =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(SAMPLE_INTERVAL, SAMPLE_INTERVAL, this::onTick, blocking);
+  }
+
+  @Override
+  public ClusterDescription describe() {
+    return ClusterDescription.newBuilder()
+        .setName(store.cluster())
+        .setPartitions(store.partitions())
+        .setTimeMillis(System.currentTimeMillis())
+        .setNode(settings.node().name())
+        .addAllFiles(SettingsFiles.read(settings))
+        .build();
+  }
+
+  @Override
+  public RecordsReply records(RecordsRequest request) {
+    requirePartition(request.getPartition());
+    boolean isLocal =
+        request.getExport().isEmpty()
+            ? store.hasReplica(request.getPartition())
+            : request.getNode().isEmpty();
+    return isLocal ? local.next(request) : remote.next(request);
+  }
+
+  @Override
+  public ContentsReply contents(ContentsRequest request) {
+    requirePartition(request.getPartition());
+    List<ContentSlice> slices = request.getSlicesList();
+    if (slices.size() > MAX_REQUEST_SLICES
+        || slices.stream().mapToLong(ContentSlice::getLength).sum() > MAX_REQUEST_BYTES
+        || !slices.stream().allMatch(NodeBackupSource::isValid)) {
+      throw new IllegalArgumentException(
+          "a request may have 512 slices of 4 MiB in all, each with a 16-byte content id");
+    }
+    ContentSliceReader reader = new ContentSliceReader(store, request.getPartition());
+    return ContentsReply.newBuilder()
+        .addAllSlices(slices.stream().map(reader::read).toList())
+        .setIsBusy(isBusy)
+        .build();
+  }
+
+  @Override
+  public void recordSuccess(Instant started) {
+    long millis = Math.min(started.toEpochMilli(), System.currentTimeMillis());
+    new BackupStatusStore(store)
+        .update(
+            status ->
+                Optional.of(
+                    status.toBuilder()
+                        .setLastSuccessMillis(Math.max(millis, status.getLastSuccessMillis()))));
+  }
+
+  /** To be called before the store is closed. */
+  @Override
+  public void close() {
+    timer.cancel();
+    local.close();
+  }
+
+  private static boolean isValid(ContentSlice slice) {
+    return slice.getId().size() == 2 * Long.BYTES
+        && slice.getLength() >= 0
+        && slice.getOffset() >= 0
+        && slice.getOffset() + slice.getLength() >= 0;
+  }
+
+  private void requirePartition(int partition) {
+    if (partition < 0 || partition >= store.partitions()) {
+      throw new IllegalArgumentException("there is no partition " + partition);
+    }
+  }
+
+  private void onTick() {
+    StoreTraffic before = lastTraffic;
+    StoreTraffic now = store.traffic();
+    lastTraffic = now;
+    isBusy =
+        now.answeredEntries() - before.answeredEntries() >= BUSY_ENTRIES_PER_SECOND
+            || now.appliedBytes() - before.appliedBytes() >= BUSY_BYTES_PER_SECOND;
+    local.closeIdle();
+  }
+}

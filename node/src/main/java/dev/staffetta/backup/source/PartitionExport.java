@@ -1,0 +1,151 @@
+package dev.staffetta.backup.source;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.proto.ExportBatch;
+import dev.staffetta.backup.proto.RecordsReply;
+import dev.staffetta.backup.proto.SavedContent;
+import dev.staffetta.backup.proto.TablePage;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.StoreException;
+import dev.staffetta.store.content.proto.StoredContent;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.volume.ReplicaView;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Set;
+import java.util.zip.CRC32C;
+
+/**
+ * Reads all keys of a replica as of one moment, except message bytes and what belongs to the
+ * replication itself. A new kind of key is therefore backed up without any change here.
+ */
+final class PartitionExport implements AutoCloseable {
+  /** With its envelope, a reply fits into a message between nodes. */
+  private static final int REPLY_BYTES = 768 << 10;
+
+  private static final int BATCH_BYTES = 256 << 10;
+  private static final ContentId ANY = new ContentId(0, 0);
+  private static final byte CONTENT = StoreKeys.content(ANY)[0];
+
+  /** Chunks are read by id, and the separate header is a copy of their beginning. */
+  private static final Set<Byte> MESSAGE_BYTES =
+      Set.of(StoreKeys.chunk(ANY, 0)[0], StoreKeys.header(ANY)[0]);
+
+  private final int partition;
+  private final ReplicaView view;
+  private final Deque<KeyRange> remaining = new ArrayDeque<>();
+  private ByteString pending = ByteString.EMPTY;
+  private boolean isClosed;
+  private volatile long lastUsedNanos = System.nanoTime();
+
+  PartitionExport(int partition, ReplicaView view) {
+    this.partition = partition;
+    this.view = view;
+    int first = StoreKeys.verificationRequest()[0] + 1;
+    for (int kind = first; kind < 0xFF; kind++) {
+      if (!MESSAGE_BYTES.contains((byte) kind)) {
+        remaining.add(KeyRange.beginningWith(new byte[] {(byte) kind}));
+      }
+    }
+  }
+
+  /** The next bytes of the stream. */
+  synchronized RecordsReply.Builder next() {
+    if (isClosed) {
+      throw expired();
+    }
+    while (pending.size() < REPLY_BYTES && !remaining.isEmpty()) {
+      pending = pending.concat(Protos.delimited(readBatch()));
+    }
+    ByteString data = pending.substring(0, Math.min(REPLY_BYTES, pending.size()));
+    pending = pending.substring(data.size());
+    lastUsedNanos = System.nanoTime();
+    return RecordsReply.newBuilder()
+        .setData(data)
+        .setIsLast(pending.isEmpty() && remaining.isEmpty());
+  }
+
+  Duration idleTime() {
+    return Duration.ofNanos(System.nanoTime() - lastUsedNanos);
+  }
+
+  static Refusal expired() {
+    return new Refusal(Refusal.Code.UNAVAILABLE, "the export of the partition has expired");
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!isClosed) {
+      isClosed = true;
+      view.close();
+    }
+  }
+
+  private ExportBatch readBatch() {
+    ExportBatch.Builder batch = ExportBatch.newBuilder();
+    TablePage.Builder records = TablePage.newBuilder();
+    TablePage.Builder contents = TablePage.newBuilder();
+    int bytes = 0;
+    while (bytes < BATCH_BYTES && !remaining.isEmpty()) {
+      KeyRange range = remaining.removeFirst();
+      try (KeyValueScan scan = view.scan(range)) {
+        while (bytes < BATCH_BYTES && scan.hasNext()) {
+          KeyValueScan.Pair pair = scan.next();
+          byte[] key = pair.key();
+          byte[] value = pair.value();
+          if (key[0] == CONTENT) {
+            addContent(key, value, contents, batch);
+          } else {
+            records.addRows(
+                Protos.row(
+                    UnsafeByteOperations.unsafeWrap(key), UnsafeByteOperations.unsafeWrap(value)));
+          }
+          bytes += key.length + value.length;
+          if (bytes >= BATCH_BYTES) {
+            remaining.addFirst(range.after(key));
+          }
+        }
+      } catch (ClosedReplicaException e) {
+        throw e;
+      } catch (StoreException e) {
+        batch.addProblems(
+            "records of kind %02x in partition %d cannot all be read: %s"
+                .formatted(range.from()[0], partition, e.getMessage()));
+      }
+    }
+    if (records.getRowsCount() > 0) {
+      batch.setLastKey(records.getRows(records.getRowsCount() - 1).getKey());
+    }
+    return batch
+        .setRecords(records.build().toByteString())
+        .setContents(contents.build().toByteString())
+        .build();
+  }
+
+  private static void addContent(
+      byte[] key, byte[] head, TablePage.Builder contents, ExportBatch.Builder batch) {
+    ContentId id = StoreKeys.contentOf(key);
+    try {
+      long size = StoredContent.parseFrom(head).getSize();
+      CRC32C fingerprint = new CRC32C();
+      fingerprint.update(head);
+      SavedContent content =
+          SavedContent.newBuilder()
+              .setSize(size)
+              .setFingerprint((int) fingerprint.getValue())
+              .build();
+      contents.addRows(Protos.row(Protos.key(id), content.toByteString()));
+      batch.setContentBytes(batch.getContentBytes() + size);
+    } catch (InvalidProtocolBufferException e) {
+      batch.addProblems("the summary of message " + id + " is damaged");
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package dev.staffetta.backup.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Objects as files that only their owner can read: written aside, synced, and then renamed. */
+final class DirectoryStorage implements ObjectStorage {
+  private static final String UPLOADS = "uploads";
+  private static final String UPLOAD_SUFFIX = ".staffetta-upload";
+
+  private final Path root;
+
+  DirectoryStorage(Path root) {
+    this.root = root;
+  }
+
+  @Override
+  public Upload create(String name) {
+    try {
+      Path uploads = createDirectory(root.resolve(UPLOADS));
+      return new FileUpload(Files.createTempFile(uploads, "", UPLOAD_SUFFIX), root.resolve(name));
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+  }
+
+  @Override
+  public Optional<byte[]> read(String name, long offset, int length) {
+    Path file = root.resolve(name);
+    try (FileChannel channel = FileChannel.open(file)) {
+      byte[] bytes = new byte[(int) Math.max(0, Math.min(length, channel.size() - offset))];
+      int count =
+          Channels.newInputStream(channel.position(offset)).readNBytes(bytes, 0, bytes.length);
+      return Optional.of(count == bytes.length ? bytes : Arrays.copyOf(bytes, count));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw BackupException.cannot("read " + file, e);
+    }
+  }
+
+  @Override
+  public List<Listed> list(String folder) {
+    List<Listed> found = new ArrayList<>();
+    try {
+      collect(root.resolve(folder), found);
+    } catch (IOException e) {
+      throw BackupException.cannot("list " + root.resolve(folder), e);
+    }
+    return found;
+  }
+
+  private void collect(Path path, List<Listed> found) throws IOException {
+    try {
+      BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+      if (!attributes.isDirectory()) {
+        Instant modified = attributes.lastModifiedTime().toInstant();
+        found.add(new Listed(root.relativize(path).toString(), attributes.size(), modified));
+        return;
+      }
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+        for (Path entry : entries) {
+          collect(entry, found);
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // Not created yet, or deleted since its directory was read.
+    }
+  }
+
+  @Override
+  public void delete(String name) {
+    Path file = root.resolve(name);
+    try {
+      if (Files.deleteIfExists(file)) {
+        // A manifest must not come back after a power cut when its packs are gone.
+        sync(file.getParent());
+      }
+    } catch (IOException e) {
+      throw BackupException.cannot("delete " + file, e);
+    }
+  }
+
+  @Override
+  public void deleteAbandonedUploads() {
+    // A young one may be the renewal of the caller's own lock.
+    Instant recently = Instant.now().minusSeconds(2);
+    list(UPLOADS).stream()
+        .filter(upload -> upload.name().endsWith(UPLOAD_SUFFIX))
+        .filter(upload -> upload.modified().isBefore(recently))
+        .forEach(upload -> delete(upload.name()));
+  }
+
+  @Override
+  public void close() {}
+
+  @Override
+  public String toString() {
+    return root.toString();
+  }
+
+  private BackupException cannotWrite(IOException cause) {
+    return BackupException.cannot("write to " + root, cause);
+  }
+
+  private static Path createDirectory(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      createDirectory(directory.getParent());
+      Files.createDirectories(
+          directory,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      sync(directory.getParent());
+    }
+    return directory;
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
+    }
+  }
+
+  private final class FileUpload implements Upload {
+    private final Path draft;
+    private final Path target;
+    private final FileChannel channel;
+
+    FileUpload(Path draft, Path target) throws IOException {
+      this.draft = draft;
+      this.target = target;
+      this.channel = FileChannel.open(draft, StandardOpenOption.WRITE);
+    }
+
+    @Override
+    public void write(ByteBuffer bytes) {
+      try {
+        while (bytes.hasRemaining()) {
+          channel.write(bytes);
+        }
+      } catch (IOException e) {
+        throw cannotWrite(e);
+      }
+    }
+
+    @Override
+    public void commit() {
+      try {
+        channel.force(true);
+        createDirectory(target.getParent());
+        Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+        sync(target.getParent());
+      } catch (IOException e) {
+        throw cannotWrite(e);
+      }
+    }
+
+    @Override
+    public void close() {
+      try (channel) {
+        Files.deleteIfExists(draft);
+      } catch (IOException e) {
+        throw cannotWrite(e);
+      }
+    }
+  }
+}

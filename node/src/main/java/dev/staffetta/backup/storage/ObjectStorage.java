@@ -1,0 +1,63 @@
+package dev.staffetta.backup.storage;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Named objects that appear whole and durably, or not at all. Names are made by this program only,
+ * with {@code /} between their parts. Thread-safe. Failures are {@link BackupException}s, and
+ * {@code toString} names the place without any secret.
+ */
+public interface ObjectStorage extends AutoCloseable {
+  /** An object in a listing; the time is by the storage's clock. */
+  record Listed(String name, long sizeInBytes, Instant modified) {}
+
+  /** An object that is being written. Closing it without a commit discards it. */
+  interface Upload extends AutoCloseable {
+    void write(ByteBuffer bytes);
+
+    /** Makes the object visible, in place of any other of its name. */
+    void commit();
+
+    @Override
+    void close();
+  }
+
+  /** Opens {@code s3://BUCKET/PREFIX} or a directory. Neither needs to hold anything yet. */
+  static ObjectStorage open(String place, S3Options s3, Path scratchDirectory) {
+    if (place.startsWith(S3Storage.SCHEME)) {
+      return S3Storage.open(place, s3, scratchDirectory);
+    }
+    if (place.isBlank() || place.matches("(?s)[a-zA-Z][a-zA-Z0-9+.-]*://.*")) {
+      throw new BackupException("a backup destination is a directory or s3://BUCKET/PREFIX");
+    }
+    return new DirectoryStorage(Path.of(place).toAbsolutePath().normalize());
+  }
+
+  Upload create(String name);
+
+  /** Up to {@code length} bytes, fewer at the object's end; empty if there is no such object. */
+  Optional<byte[]> read(String name, long offset, int length);
+
+  /** All objects below a folder such as {@code packs}. */
+  List<Listed> list(String folder);
+
+  /** Does nothing if there is no such object. */
+  void delete(String name);
+
+  /** Deletes what killed writers left behind. Nobody else may be writing. */
+  void deleteAbandonedUploads();
+
+  default void put(String name, byte[] bytes) {
+    try (Upload upload = create(name)) {
+      upload.write(ByteBuffer.wrap(bytes));
+      upload.commit();
+    }
+  }
+
+  @Override
+  void close();
+}

@@ -1,0 +1,174 @@
+package dev.staffetta.backup.storage;
+
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Objects in an S3 bucket. An upload is collected in a temporary file and sent in one request. */
+final class S3Storage implements ObjectStorage {
+  static final String SCHEME = "s3://";
+
+  private static final Pattern PLACE = Pattern.compile("s3://([\\w.-]+)(?:/+(.*?))?/*");
+  private static final int RANGE_NOT_SATISFIABLE = 416;
+
+  private final S3Client client;
+  private final String bucket;
+
+  /** Empty, or ends with a slash. */
+  private final String prefix;
+
+  private final Path scratchDirectory;
+
+  private S3Storage(S3Client client, String bucket, String prefix, Path scratchDirectory) {
+    this.client = client;
+    this.bucket = bucket;
+    this.prefix = prefix;
+    this.scratchDirectory = scratchDirectory;
+  }
+
+  static ObjectStorage open(String place, S3Options options, Path scratchDirectory) {
+    Matcher parts = PLACE.matcher(place);
+    if (!parts.matches()) {
+      throw new BackupException("an S3 destination is written s3://BUCKET or s3://BUCKET/PREFIX");
+    }
+    Optional<URI> endpoint = options.endpointUri();
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder()
+                    .connectionTimeout(Duration.ofSeconds(10))
+                    .socketTimeout(Duration.ofMinutes(1)))
+            // With these four given, the SDK consults neither ~/.aws nor instance metadata.
+            .credentialsProvider(StaticCredentialsProvider.create(options.credentials()))
+            .region(Region.of(options.regionName()))
+            .defaultsMode(DefaultsMode.STANDARD)
+            .overrideConfiguration(c -> c.defaultProfileFile(ProfileFile.aggregator().build()))
+            // Other vendors reject the SDK's default checksums and chunked signatures.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .serviceConfiguration(c -> c.chunkedEncodingEnabled(false))
+            .forcePathStyle(endpoint.isPresent() && !options.usesVirtualHosts());
+    endpoint.ifPresent(builder::endpointOverride);
+    String path = Objects.requireNonNullElse(parts.group(2), "");
+    return new S3Storage(
+        builder.build(), parts.group(1), path.isEmpty() ? "" : path + "/", scratchDirectory);
+  }
+
+  @Override
+  public Upload create(String name) {
+    ScratchFile file = new ScratchFile(scratchDirectory);
+    return new Upload() {
+      private long size;
+
+      @Override
+      public void write(ByteBuffer bytes) {
+        size += bytes.remaining();
+        file.write(bytes);
+      }
+
+      @Override
+      public void commit() {
+        try {
+          client.putObject(
+              request -> request.bucket(bucket).key(prefix + name),
+              RequestBody.fromContentProvider(file::read, size, "application/octet-stream"));
+        } catch (SdkException | UncheckedIOException e) {
+          throw failure("write to", e);
+        }
+      }
+
+      @Override
+      public void close() {
+        file.close();
+      }
+    };
+  }
+
+  @Override
+  public Optional<byte[]> read(String name, long offset, int length) {
+    String range = "bytes=" + offset + "-" + (offset + length - 1);
+    try {
+      return Optional.of(
+          client
+              .getObjectAsBytes(request -> request.bucket(bucket).key(prefix + name).range(range))
+              .asByteArrayUnsafe());
+    } catch (NoSuchKeyException e) {
+      return Optional.empty();
+    } catch (SdkException | UncheckedIOException e) {
+      if (e instanceof S3Exception refused && refused.statusCode() == RANGE_NOT_SATISFIABLE) {
+        return Optional.of(new byte[0]);
+      }
+      throw failure("read", e);
+    }
+  }
+
+  @Override
+  public List<Listed> list(String folder) {
+    try {
+      return client
+          .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix + folder + "/"))
+          .contents()
+          .stream()
+          .map(o -> new Listed(o.key().substring(prefix.length()), o.size(), o.lastModified()))
+          .toList();
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("list", e);
+    }
+  }
+
+  @Override
+  public void delete(String name) {
+    try {
+      client.deleteObject(request -> request.bucket(bucket).key(prefix + name));
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("delete from", e);
+    }
+  }
+
+  /** A request that does not complete leaves nothing. */
+  @Override
+  public void deleteAbandonedUploads() {}
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
+  @Override
+  public String toString() {
+    return SCHEME + bucket + "/" + prefix;
+  }
+
+  private BackupException failure(String action, RuntimeException cause) {
+    String reason =
+        cause instanceof S3Exception refused && refused.awsErrorDetails() != null
+            ? "%s (%s, HTTP status %d)"
+                .formatted(
+                    Objects.requireNonNullElse(refused.awsErrorDetails().errorMessage(), "refused"),
+                    Objects.requireNonNullElse(
+                        refused.awsErrorDetails().errorCode(), "no S3 error code"),
+                    refused.statusCode())
+            : cause.getMessage();
+    return new BackupException("cannot " + action + " " + this + ": " + reason, cause);
+  }
+}

@@ -1,0 +1,139 @@
+package dev.staffetta.cli.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.proto.BackupStatus;
+import dev.staffetta.backup.proto.ClusterDescription;
+import dev.staffetta.backup.proto.ContentsReply;
+import dev.staffetta.backup.proto.ContentsRequest;
+import dev.staffetta.backup.proto.FolderPosition;
+import dev.staffetta.backup.proto.RecordsReply;
+import dev.staffetta.backup.proto.RecordsRequest;
+import dev.staffetta.backup.proto.RestoreReply;
+import dev.staffetta.backup.proto.RestoreStep;
+import dev.staffetta.backup.restore.RestoreTarget;
+import dev.staffetta.backup.source.BackupSource;
+import dev.staffetta.model.Refusal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.time.Instant;
+import java.util.function.Supplier;
+
+/**
+ * A cluster's backup and restore routes. After a failure it looks for a node that works, so that a
+ * run survives the death of the node that it began with. Thread-safe.
+ */
+public final class BackupClient implements BackupSource, RestoreTarget {
+  private static final int TIMEOUT_MILLIS = 60_000;
+
+  private final NodeFinder finder;
+  private volatile AdminConnection node;
+
+  /** Finds a node of the cluster that answers. */
+  public interface NodeFinder {
+    AdminClient find() throws CommandFailedException;
+  }
+
+  /** Fails at once if no node can be reached. */
+  public BackupClient(NodeFinder finder) throws CommandFailedException {
+    this.finder = finder;
+    this.node = finder.find().connection();
+    node.call("GET", "/alive");
+  }
+
+  @Override
+  public ClusterDescription describe() {
+    return post("/v1/backup/begin", InputStream::nullInputStream, ClusterDescription.parser());
+  }
+
+  @Override
+  public RecordsReply records(RecordsRequest request) {
+    return post("/v1/backup/records", request.toByteString()::newInput, RecordsReply.parser());
+  }
+
+  @Override
+  public ContentsReply contents(ContentsRequest request) {
+    return post("/v1/backup/contents", request.toByteString()::newInput, ContentsReply.parser());
+  }
+
+  @Override
+  public void recordSuccess(Instant started) {
+    BackupStatus status =
+        BackupStatus.newBuilder().setLastSuccessMillis(started.toEpochMilli()).build();
+    post("/v1/backup/end", status.toByteString()::newInput, BackupStatus.parser());
+  }
+
+  @Override
+  public RestoreReply apply(RestoreStep step) {
+    // The audit log has a record of each account, and needs none of each of its folders.
+    return step.hasFolder()
+        ? post(
+            "/v1/restore/folders", step.getFolder().toByteString()::newInput, RestoreReply.parser())
+        : post("/v1/restore/steps", step.toByteString()::newInput, RestoreReply.parser());
+  }
+
+  @Override
+  public FolderPosition append(Supplier<InputStream> batch) {
+    return post("/v1/restore/messages", batch, FolderPosition.parser());
+  }
+
+  private <T> T post(String path, Supplier<InputStream> body, Parser<T> reply) {
+    AdminConnection asked = node;
+    try {
+      return Protos.parse(reply, UnsafeByteOperations.unsafeWrap(exchange(asked, path, body)));
+    } catch (IOException e) {
+      throw failOver("no response from " + asked.url() + ": " + e.getMessage());
+    } catch (CommandFailedException e) {
+      throw e.isTransient()
+          ? failOver(e.getMessage())
+          : new Refusal(Refusal.Code.CANNOT, e.getMessage());
+    }
+  }
+
+  /** HttpURLConnection reads large bodies with much less CPU time than HttpClient. */
+  private static byte[] exchange(AdminConnection node, String path, Supplier<InputStream> body)
+      throws IOException, CommandFailedException {
+    HttpURLConnection http =
+        (HttpURLConnection) node.url().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
+    http.setRequestProperty("Authorization", node.authorization());
+    http.setRequestProperty("Content-Type", "application/octet-stream");
+    http.setInstanceFollowRedirects(false);
+    http.setConnectTimeout(5_000);
+    http.setReadTimeout(TIMEOUT_MILLIS);
+    http.setDoOutput(true);
+    // Not streamed: the reply to a refused request, with its reason, would be lost.
+    try (InputStream input = body.get();
+        OutputStream output = http.getOutputStream()) {
+      input.transferTo(output);
+    }
+    int status = http.getResponseCode();
+    try (InputStream input =
+        status == HttpURLConnection.HTTP_OK ? http.getInputStream() : http.getErrorStream()) {
+      if (status != HttpURLConnection.HTTP_OK) {
+        throw node.refused(input == null ? "" : new String(input.readAllBytes(), UTF_8), status);
+      }
+      if (http.getContentLength() < 0) {
+        return input.readAllBytes();
+      }
+      byte[] bytes = new byte[http.getContentLength()];
+      ByteStreams.readFully(input, bytes);
+      return bytes;
+    }
+  }
+
+  private Refusal failOver(String reason) {
+    try {
+      node = finder.find().connection();
+    } catch (CommandFailedException e) {
+      // No node answers just now; the next attempt looks again.
+    }
+    return new Refusal(Refusal.Code.UNAVAILABLE, reason);
+  }
+}

@@ -1,0 +1,45 @@
+package dev.staffetta.node;
+
+import dev.staffetta.admin.AdminServices;
+import dev.staffetta.backup.restore.NodeRestoreTarget;
+import dev.staffetta.backup.restore.RestoreTarget;
+import dev.staffetta.backup.schedule.BackupScheduler;
+import dev.staffetta.backup.source.BackupSource;
+import dev.staffetta.backup.source.NodeBackupSource;
+import dev.staffetta.config.Settings;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Clock;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.Materializer;
+
+/**
+ * Starts what a node does for backups: the source and target of the admin API, and the schedule.
+ */
+final class BackupServices {
+  private BackupServices() {}
+
+  static void start(
+      Settings settings,
+      ActorSystem<?> system,
+      NodeBackend backend,
+      AdminServices services,
+      MeterRegistry registry,
+      ShutdownSteps steps) {
+    NodeBackupSource source = new NodeBackupSource(system, settings, backend.store());
+    steps.addClosing("backup exports", source::close);
+    services.bind(BackupSource.class, source);
+    services.bind(
+        RestoreTarget.class,
+        new NodeRestoreTarget(backend.mail(), Materializer.matFromSystem(system)));
+    BackupScheduler scheduler =
+        new BackupScheduler(
+            settings,
+            backend.store(),
+            source,
+            new RollingUpgradeGate(system)::isDone,
+            Clock.systemUTC());
+    steps.addClosing("backup schedule", scheduler::close);
+    scheduler.start(registry);
+  }
+}

@@ -1,0 +1,190 @@
+package dev.staffetta.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.backup.format.BackupId;
+import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.format.RepositoryLock;
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import dev.staffetta.backup.storage.S3Options;
+import dev.staffetta.model.ContentId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs that are interrupted, overtaken or meet damage, on a real directory. */
+class BackupCreatorTest {
+  private final FakeSource source = new FakeSource();
+  @TempDir private Path directory;
+  private BackupSecret secret;
+  private ObjectStorage storage;
+  private Repository repository;
+
+  @BeforeEach
+  void open() {
+    BackupSecret.generateKeyFile(directory.resolve("key"));
+    secret = BackupSecret.ofKeyFile(directory.resolve("key"));
+    S3Options none =
+        new S3Options(Optional.empty(), Optional.empty(), false, Optional.empty(), Map.of());
+    storage = ObjectStorage.open(directory.resolve("backups").toString(), none, directory);
+    repository = Repository.openOrCreate(storage, secret);
+  }
+
+  @Test
+  void aSecondRunReadsOnlyNewMessages() {
+    source.add(5_000, 20);
+    create();
+    Set<ContentId> old = Set.copyOf(source.read);
+    source.read.clear();
+    source.add(3, 20);
+
+    assertThat(create().messages()).isEqualTo(5_003);
+
+    assertThat(source.read).hasSize(3).doesNotContainAnyElementsOf(old);
+    assertThat(verify().messages()).isEqualTo(5_003);
+  }
+
+  @Test
+  void anInterruptedRunLeavesNoBackupAndIsResumed() {
+    source.add(40, 1 << 20);
+    source.beforeRead =
+        () -> {
+          if (source.read.size() > 34) {
+            throw new BackupException("killed");
+          }
+        };
+    assertThatThrownBy(this::create).hasMessage("killed");
+    assertThat(repository.backups()).isEmpty();
+    source.read.clear();
+
+    assertThat(create().messages()).isEqualTo(40);
+
+    assertThat(source.read).hasSize(8);
+    assertThat(verify().messages()).isEqualTo(40);
+  }
+
+  @Test
+  void aDamagedMessageIsReportedAndTriedAgainNextTime() {
+    source.add(10, 100);
+    source.damaged.add(source.messages.firstKey());
+
+    BackupSummary incomplete = create();
+
+    assertThat(incomplete.messages()).isEqualTo(9);
+    assertThat(incomplete.problems())
+        .singleElement()
+        .asString()
+        .contains("alice@example.com", "is damaged");
+    assertThat(source.successes).isZero();
+    source.damaged.clear();
+    assertThat(create().messages()).isEqualTo(10);
+    assertThat(source.successes).isOne();
+  }
+
+  @Test
+  void aMessageThatIsSweptDuringTheRunLeavesNoDanglingReference() {
+    source.add(10, 100);
+    ContentId swept = source.messages.lastKey();
+    source.beforeRead = () -> source.messages.remove(swept);
+
+    BackupSummary made = create();
+
+    assertThat(made.skipped()).isZero();
+    assertThat(made.messages()).isEqualTo(9);
+    assertThat(source.read).as("the second pass copies nothing again").hasSize(10);
+  }
+
+  @Test
+  void aPruneIsRefusedWhileABackupRuns() {
+    source.add(1, 100);
+    source.beforeRead =
+        () ->
+            assertThatThrownBy(() -> prune(repository))
+                .hasMessageContaining("is in use by a backup");
+    create();
+    assertThat(source.read).hasSize(1);
+    try (RepositoryLock pruning = RepositoryLock.exclusive(storage)) {
+      assertThatThrownBy(this::create).hasMessageContaining("is in use by a prune");
+    }
+  }
+
+  @Test
+  void theLockOfAnotherMachineExpires() throws IOException {
+    storage.put("locks/shared-1", "elsewhere 1".getBytes(UTF_8));
+    assertThatThrownBy(() -> prune(repository)).hasMessageContaining("is in use");
+    Files.setLastModifiedTime(
+        directory.resolve("backups/locks/shared-1"),
+        FileTime.from(Instant.now().minusSeconds(400)));
+    prune(repository);
+    assertThat(storage.list("locks")).isEmpty();
+  }
+
+  @Test
+  void aPruneThatIsKilledAtAnyStepLeavesTheBackupsWholeAndIsCompletedLater() {
+    for (int changes = 0; changes < 8; changes++) {
+      source.add(10, 10_000);
+      create();
+      while (source.messages.size() > 5) {
+        source.messages.pollFirstEntry();
+      }
+      create();
+      create();
+      try {
+        prune(Repository.open(new FailingStorage(storage, changes), secret));
+      } catch (BackupException e) {
+        assertThat(e).hasMessage("killed");
+      }
+      verify();
+      assertThat(prune(repository).kept()).hasSize(2);
+      assertThat(verify().readBytes()).isGreaterThan(50_000);
+    }
+    assertThat(prune(repository).remainingBytes()).isLessThan(55_000);
+  }
+
+  @Test
+  void retentionKeepsTheNewestOfEachPeriod() {
+    Instant last = Instant.parse("2026-03-04T14:00:00Z");
+    List<BackupId> twiceDaily =
+        IntStream.range(0, 200)
+            .mapToObj(i -> BackupId.startedAt(last.minus(Duration.ofHours(12L * i))))
+            .toList();
+
+    assertThat(new RetentionPolicy(2, 2, 2, 3).select(twiceDaily))
+        .extracting(id -> id.time().toString().substring(5, 13))
+        .containsExactly("01-31T14", "02-28T14", "03-01T14", "03-03T14", "03-04T02", "03-04T14");
+    assertThat(new RetentionPolicy(0, 0, 0, 0).select(twiceDaily))
+        .containsExactly(twiceDaily.get(0));
+  }
+
+  private BackupSummary create() {
+    return new BackupCreator(source, repository, directory, new Progress())
+        .create(false, Optional.empty());
+  }
+
+  private static BackupPruner.Result prune(Repository repository) {
+    return new BackupPruner(repository, new Progress())
+        .prune(new RetentionPolicy(2, 0, 0, 0), 0, false);
+  }
+
+  private BackupVerifier.Result verify() {
+    BackupVerifier.Result result =
+        new BackupVerifier(repository, new Progress()).verify(repository.backups());
+    assertThat(result.problems()).isEmpty();
+    return result;
+  }
+}

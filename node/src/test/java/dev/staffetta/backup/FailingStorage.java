@@ -1,0 +1,53 @@
+package dev.staffetta.backup;
+
+import dev.staffetta.backup.storage.BackupException;
+import dev.staffetta.backup.storage.ObjectStorage;
+import java.util.List;
+import java.util.Optional;
+
+/** A storage that stops working after some changes, as if its process had been killed there. */
+final class FailingStorage implements ObjectStorage {
+  private final ObjectStorage real;
+  private int changesLeft;
+
+  FailingStorage(ObjectStorage real, int changes) {
+    this.real = real;
+    this.changesLeft = changes;
+  }
+
+  @Override
+  public Upload create(String name) {
+    change(name);
+    return real.create(name);
+  }
+
+  @Override
+  public Optional<byte[]> read(String name, long offset, int length) {
+    return real.read(name, offset, length);
+  }
+
+  @Override
+  public List<Listed> list(String folder) {
+    return real.list(folder);
+  }
+
+  @Override
+  public void delete(String name) {
+    change(name);
+    real.delete(name);
+  }
+
+  @Override
+  public void deleteAbandonedUploads() {
+    real.deleteAbandonedUploads();
+  }
+
+  @Override
+  public void close() {}
+
+  private synchronized void change(String name) {
+    if (!name.startsWith("locks/") && changesLeft-- <= 0) {
+      throw new BackupException("killed");
+    }
+  }
+}

@@ -1,0 +1,353 @@
+package dev.staffetta.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.client.ImapClient;
+import dev.staffetta.client.RealisticMail;
+import dev.staffetta.client.SmtpClient;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.node.TestNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups of one running node, and what is restored from them. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BackupCommandTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String SETTINGS =
+      """
+      staffetta.mailboxes.snapshot-every = 10
+      staffetta.relay.routes."remote.example" { host = "127.0.0.1", port = %d }
+      staffetta.store.partitions = %d
+      """;
+  private static final String BOB = "bob@example.com";
+  private static final String CAROL = "carol@example.org";
+
+  private final Random random = new Random(1);
+  private Path directory;
+  private Path data;
+  private Path key;
+  private ServerSocket silentHost;
+  private TestNode node;
+
+  @BeforeAll
+  void start(@TempDir Path temporary) throws Exception {
+    directory = temporary;
+    data = directory.resolve("data");
+    key = directory.resolve("key");
+    silentHost = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    node = TestNode.start(data, settings(2));
+    node.addAccount(BOB, TestNode.PASSWORD);
+    try (ImapClient imap = imap(node, TestNode.ALICE)) {
+      imap.ok("CREATE Projects/2026");
+      for (int i = 0; i < 25; i++) {
+        imap.append(
+            "INBOX", i % 2 == 0 ? "(\\Seen $Work)" : "()", RealisticMail.message(random, 3_000));
+      }
+      imap.append(
+          "Projects/2026",
+          "(\\Flagged)",
+          "17-Jul-1996 02:44:25 +0000",
+          RealisticMail.message(random, 5_000_000));
+      imap.ok("SELECT INBOX");
+      imap.ok("UID MOVE 3:5 Projects/2026");
+      imap.ok("UID COPY 6 Sent");
+    }
+    append(BOB, 40_000);
+    live("alias", "add", "team@example.com", TestNode.ALICE, BOB).succeeded();
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    silentHost.close();
+    node.close();
+  }
+
+  @Test
+  void aNewClusterWithOtherPartitionsHasEverythingUnderNewUidValidities() throws Exception {
+    try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {
+      smtp.login(BOB, TestNode.PASSWORD);
+      smtp.send(
+          BOB,
+          List.of("far@remote.example"),
+          ("From: " + BOB + "\r\nSubject: queued\r\n\r\nHi\r\n").getBytes(UTF_8));
+    }
+    Path backups = directory.resolve("whole");
+    create(backups).succeeded();
+    List<String> alice = mail(node, TestNode.ALICE, "INBOX", "Projects/2026", "Sent");
+    List<String> bob = mail(node, BOB, "INBOX");
+    String validity = uidValidity(node);
+    append(BOB, 2_000);
+
+    Path restored = directory.resolve("restored");
+    CliRun.of("restore", backups, "--key-file", key, "--data", restored, "--partitions", 3)
+        .succeeded();
+
+    try (TestNode copy = TestNode.start(restored, settings(3))) {
+      assertThat(mail(copy, TestNode.ALICE, "INBOX", "Projects/2026", "Sent"))
+          .hasSize(27)
+          .isEqualTo(alice);
+      assertThat(mail(copy, BOB, "INBOX")).isEqualTo(bob);
+      assertThat(Long.parseLong(uidValidity(copy))).isGreaterThan(Long.parseLong(validity));
+      for (List<String> command :
+          List.of(
+              List.of("account", "list"), List.of("alias", "list"), List.of("domain", "list"))) {
+        assertThat(CliRun.of(command, "--data", restored).succeeded())
+            .isEqualTo(live(command).succeeded());
+      }
+      assertThat(CliRun.of("queue", "list", "--data", restored).succeeded())
+          .contains("remote.example");
+      assertThat(TestNode.await(copy.directory().dkimKeys(TestNode.DOMAIN)))
+          .isEqualTo(TestNode.await(node.directory().dkimKeys(TestNode.DOMAIN)));
+      assertThat(copy.node().token()).isEqualTo(node.node().token());
+    }
+    assertThat(CliRun.of("restore", backups, "--key-file", key, "--data", restored).failed())
+        .contains("already holds a cluster");
+  }
+
+  @Test
+  void aSecondRunWritesTheDifferenceAndPruneFreesWhatOnlyOldBackupsHave() throws Exception {
+    Path backups = directory.resolve("pruned");
+    long first = create(backups).json().path("writtenBytes").asLong();
+    append(BOB, 2_000);
+    assertThat(create(backups).json().path("writtenBytes").asLong()).isLessThan(first / 20);
+    create(backups, "--full").succeeded();
+    append(BOB, 2_000);
+    create(backups).succeeded();
+    long before = bytesIn(backups);
+
+    assertThat(offline("prune", backups, "--keep-last", 1, "--dry-run").json().path("removed"))
+        .hasSize(3);
+    assertThat(bytesIn(backups)).isEqualTo(before);
+    offline("prune", backups, "--keep-last", 1, "--max-unused", 0).succeeded();
+
+    assertThat(bytesIn(backups)).isLessThan(before * 6 / 10);
+    assertThat(offline("list", backups).json()).hasSize(1);
+    assertThat(offline("verify", backups).json().path("readBytes").asLong())
+        .isCloseTo(bytesIn(backups.resolve("packs")), within(10_000L));
+    assertThat(create(backups).json().path("writtenBytes").asLong()).isLessThan(first / 20);
+  }
+
+  @Test
+  void aFolderComesBackBesideTheLiveOneOnce() throws Exception {
+    Path backups = directory.resolve("folder");
+    create(backups).succeeded();
+    List<String> before = mail(node, TestNode.ALICE, "Projects/2026");
+    List<Object> restore =
+        List.of(
+            "restore",
+            backups,
+            "--key-file",
+            key,
+            "--account",
+            TestNode.ALICE,
+            "--json",
+            "--folder");
+
+    JsonNode result = live(restore, "Projects").json();
+
+    String beside = '"' + result.path("restoredBelow").asText() + "/Projects/2026\"";
+    assertThat(live(restore, "Projects").json().path("messages").asInt()).isZero();
+    assertThat(mail(node, TestNode.ALICE, beside)).hasSize(4).isEqualTo(before);
+    assertThat(mail(node, TestNode.ALICE, "Projects/2026")).isEqualTo(before);
+    assertThat(live(restore, "Nope").failed()).contains("no folder 'Nope'", "INBOX");
+  }
+
+  @Test
+  void aRemovedDomainComesBackWithItsAccountsAliasesAndKeys() throws Exception {
+    TestNode.await(node.directory().addDomain("example.org"));
+    node.addAccount(CAROL, TestNode.PASSWORD);
+    append(CAROL, 9_000);
+    live("alias", "add", "info@example.org", CAROL).succeeded();
+    TestNode.await(node.directory().setQuota(new AccountId(CAROL), OptionalLong.of(1 << 20)));
+    var keys = TestNode.await(node.directory().dkimKeys("example.org"));
+    List<String> before = mail(node, CAROL, "INBOX");
+    Path backups = directory.resolve("domain");
+    create(backups).succeeded();
+    live("account", "remove", CAROL).succeeded();
+    TestNode.await(node.directory().removeDomain("example.org"));
+
+    live("restore", backups, "--key-file", key, "--domain", "example.org").succeeded();
+    live("restore", backups, "--key-file", key, "--domain", "example.org").succeeded();
+
+    assertThat(mail(node, CAROL, "INBOX")).hasSize(1).isEqualTo(before);
+    assertThat(live("alias", "list").succeeded()).contains("info@example.org");
+    assertThat(TestNode.await(node.directory().dkimKeys("example.org")))
+        .isNotEmpty()
+        .isEqualTo(keys);
+    AccountId carol =
+        TestNode.await(node.directory().requireAccount(new AccountId(CAROL).mailAddress()));
+    assertThat(TestNode.await(node.directory().quota(carol)).limit()).isEqualTo(1 << 20);
+  }
+
+  @Test
+  void aWrongSecretOrDamageGetsOneSentenceAndLeavesNoStore() throws Exception {
+    Path backups = directory.resolve("damaged");
+    Path passphrase =
+        Files.writeString(
+            directory.resolve("passphrase"), "\uFEFFgrüne Wiese\r\n", StandardCharsets.UTF_16LE);
+    assertThat(live("backup", "create", backups, "--passphrase-file", passphrase).err())
+        .contains("Keep the passphrase safe");
+    List<Object> secret =
+        List.of("--passphrase-file", Files.writeString(passphrase, "grüne Wiese"));
+    assertThat(
+            CliRun.of("backup", "list", backups, "--key-file", data.resolve("admin-token"))
+                .failed())
+        .isEqualTo("staffetta: wrong passphrase or key file for the backups in " + backups + "\n");
+    Path pack =
+        files(backups).stream()
+            .max(Comparator.comparing(file -> file.toFile().length()))
+            .orElseThrow();
+    byte[] bytes = Files.readAllBytes(pack);
+    bytes[bytes.length / 2] ^= 1;
+    Files.write(pack, bytes);
+    Path restored = directory.resolve("not-restored");
+
+    assertThat(CliRun.of("backup", "verify", backups, secret).failed())
+        .contains(pack.getFileName() + " fails its checksum");
+    assertThat(CliRun.of("restore", backups, secret, "--data", restored).failed())
+        .contains("fails its checksum");
+    assertThat(restored.resolve("node1/store")).doesNotExist();
+    assertThat(CliRun.of("restore", backups, secret, "--data", restored, "--skip-damaged").failed())
+        .contains("replaced by a notice");
+    assertThat(restored.resolve("node1/store")).exists();
+
+    Files.write(pack, Arrays.copyOf(bytes, bytes.length / 2));
+    assertThat(CliRun.of("backup", "verify", backups, secret).failed()).contains("is truncated");
+    String next = live("backup", "create", backups, secret, "--json").json().path("id").asText();
+    CliRun.of("backup", "verify", backups, secret, "--at", next).succeeded();
+  }
+
+  @Test
+  void onlyWritableClusterWideTokensMayBackUp() {
+    for (List<String> limit :
+        List.of(List.of("--read-only"), List.of("--domain", TestNode.DOMAIN))) {
+      String token =
+          live("token", "add", "limited" + limit.size(), limit, "--json")
+              .json()
+              .path("token")
+              .asText();
+      assertThat(token).isNotEmpty();
+      assertThat(create(directory.resolve("refused"), "--token", token).failed())
+          .containsAnyOf("read-only", "operator");
+    }
+  }
+
+  @Test
+  void s3HoldsBackupsToo() throws Exception {
+    try (SeaweedS3 s3 = new SeaweedS3(directory.resolve("s3"))) {
+      List<Object> options =
+          List.of(
+              "--s3-endpoint",
+              s3.endpoint(),
+              "--s3-region",
+              "us-east-1",
+              "--s3-credentials-file",
+              s3.credentialsFile());
+      String place = "s3://" + SeaweedS3.BUCKET + "/mail";
+      long first = create(place, options).json().path("writtenBytes").asLong();
+      append(BOB, 2_000);
+      assertThat(create(place, options).json().path("writtenBytes").asLong())
+          .isLessThan(first / 20);
+      assertThat(
+              offline("prune", place, options, "--keep-last", 1, "--max-unused", 0)
+                  .json()
+                  .path("removed"))
+          .hasSize(1);
+      assertThat(offline("verify", place, options).json().path("messages").asInt())
+          .isGreaterThan(25);
+
+      Files.writeString(
+          s3.credentialsFile(),
+          "aws_access_key_id = backup\naws_secret_access_key = not-the-secret\n");
+      assertThat(offline("list", place, options).failed())
+          .contains("403")
+          .doesNotContain("not-the-secret")
+          .hasLineCount(1);
+    }
+  }
+
+  /** Outbound mail stays queued: its next hop never answers. */
+  private String settings(int partitions) {
+    return SETTINGS.formatted(silentHost.getLocalPort(), partitions);
+  }
+
+  private CliRun live(Object... arguments) {
+    return CliRun.of(List.of(arguments), "--data", data);
+  }
+
+  private CliRun create(Object destination, Object... more) {
+    return live("backup", "create", destination, "--key-file", key, "--json", List.of(more));
+  }
+
+  private CliRun offline(String command, Object destination, Object... more) {
+    return CliRun.of("backup", command, destination, "--key-file", key, "--json", List.of(more));
+  }
+
+  private void append(String account, int bytes) throws IOException {
+    try (ImapClient imap = imap(node, account)) {
+      imap.append("INBOX", "()", RealisticMail.message(random, bytes));
+    }
+  }
+
+  /** Each message's UID, flags, date and a hash of its bytes. */
+  private static List<String> mail(TestNode node, String account, String... folders)
+      throws IOException {
+    List<String> messages = new ArrayList<>();
+    try (ImapClient imap = imap(node, account)) {
+      for (String folder : folders) {
+        imap.ok("EXAMINE " + folder);
+        for (String line : imap.ok("UID FETCH 1:* (FLAGS INTERNALDATE BODY.PEEK[])").untagged()) {
+          int body = line.indexOf("BODY[]");
+          messages.add(
+              line.substring(0, body).replaceAll(" ?\\\\Recent ?", "")
+                  + line.substring(body).hashCode());
+        }
+      }
+    }
+    return messages;
+  }
+
+  private static String uidValidity(TestNode node) throws IOException {
+    try (ImapClient imap = imap(node, BOB)) {
+      return imap.ok("STATUS INBOX (UIDVALIDITY)").untagged().get(0).replaceAll("\\D", "");
+    }
+  }
+
+  private static ImapClient imap(TestNode node, String account) throws IOException {
+    ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT);
+    imap.login(account, TestNode.PASSWORD);
+    return imap;
+  }
+
+  private static List<Path> files(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private static long bytesIn(Path directory) throws IOException {
+    return files(directory).stream().mapToLong(file -> file.toFile().length()).sum();
+  }
+}

@@ -1,0 +1,47 @@
+package dev.staffetta.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.admin.AdminJson;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** One run of the command line in this process. */
+record CliRun(int exitCode, String out, String err) {
+  static CliRun of(Object... arguments) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int code =
+        Staffetta.commandLine()
+            .setOut(new PrintWriter(out, true))
+            .setErr(new PrintWriter(err, true))
+            .execute(flatten(Arrays.asList(arguments)).toArray(String[]::new));
+    return new CliRun(code, out.toString(), err.toString());
+  }
+
+  /** The output of a run that must have succeeded. */
+  String succeeded() {
+    assertThat(exitCode).as(err).isZero();
+    return out;
+  }
+
+  JsonNode json() {
+    return AdminJson.read(succeeded(), JsonNode.class);
+  }
+
+  /** The error output of a run that must have failed. */
+  String failed() {
+    assertThat(exitCode).as(out + err).isEqualTo(Staffetta.FAILED);
+    return err;
+  }
+
+  private static Stream<String> flatten(Object argument) {
+    return argument instanceof List<?> list
+        ? list.stream().flatMap(CliRun::flatten)
+        : Stream.of(argument.toString());
+  }
+}

@@ -1,0 +1,138 @@
+package dev.staffetta.cli;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.io.Closer;
+import dev.staffetta.process.ServerProcess;
+import dev.staffetta.wire.ExternalTools;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** SeaweedFS as an S3 service with one bucket: on loopback, without telemetry. */
+final class SeaweedS3 implements AutoCloseable {
+  static final String BUCKET = "backups";
+
+  private static final String SECRET = "secret-of-this-test";
+  private static final String USERS =
+      """
+      {"identities": [{"name": "backup", "actions": ["Admin", "Read", "Write", "List"],
+        "credentials": [{"accessKey": "backup", "secretKey": "%s"}]}]}
+      """
+          .formatted(SECRET);
+
+  private final Path directory;
+  private final Process server;
+  private final String endpoint;
+
+  SeaweedS3(Path directory) throws IOException {
+    Path weed =
+        Path.of(
+            System.getProperty(
+                "weed", ServerProcess.repository().resolve(".ci/seaweedfs/bin/weed").toString()));
+    ExternalTools.require("SeaweedFS", Files.isExecutable(weed));
+    this.directory = Files.createDirectories(directory);
+    Files.writeString(
+        credentialsFile(),
+        "[default]\r\naws_access_key_id = backup\r\naws_secret_access_key = " + SECRET + "\r\n");
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                weed.toString(),
+                "server",
+                "-dir=" + directory,
+                "-ip=127.0.0.1",
+                "-ip.bind=127.0.0.1",
+                "-master.telemetry=false",
+                "-master.peers=none",
+                "-master.volumeSizeLimitMB=64",
+                "-volume.max=30",
+                "-volume.minFreeSpace=100MiB",
+                "-filer.localSocket=" + directory.resolve("filer.sock"),
+                "-s3",
+                "-s3.localSocket=" + directory.resolve("s3.sock"),
+                "-s3.port.iceberg=0",
+                "-s3.config=" + Files.writeString(directory.resolve("users.json"), USERS)));
+    Map<String, Integer> ports = freePorts();
+    ports.forEach((option, port) -> command.add(option + "=" + port));
+    this.endpoint = "http://127.0.0.1:" + ports.get("-s3.port");
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("log").toFile());
+    builder.environment().clear();
+    this.server = builder.start();
+    try {
+      await()
+          .atMost(Duration.ofSeconds(90))
+          .failFast(() -> !server.isAlive())
+          .ignoreExceptions()
+          .untilAsserted(this::createBucket);
+    } catch (RuntimeException e) {
+      close();
+      throw new IllegalStateException(Files.readString(directory.resolve("log")), e);
+    }
+  }
+
+  String endpoint() {
+    return endpoint;
+  }
+
+  Path credentialsFile() {
+    return directory.resolve("credentials");
+  }
+
+  @Override
+  public void close() {
+    server.destroyForcibly().onExit().join();
+  }
+
+  private void createBucket() {
+    try (S3Client client =
+        S3Client.builder()
+            .endpointOverride(URI.create(endpoint))
+            .region(Region.US_EAST_1)
+            .defaultsMode(DefaultsMode.STANDARD)
+            .overrideConfiguration(c -> c.defaultProfileFile(ProfileFile.aggregator().build()))
+            .credentialsProvider(() -> AwsBasicCredentials.create("backup", SECRET))
+            .forcePathStyle(true)
+            .build()) {
+      if (client.listBuckets().buckets().isEmpty()) {
+        client.createBucket(request -> request.bucket(BUCKET));
+      }
+      client.putObject(
+          request -> request.bucket(BUCKET).key("ready"), RequestBody.fromBytes(new byte[100_000]));
+    }
+  }
+
+  private static Map<String, Integer> freePorts() throws IOException {
+    Map<String, Integer> ports = new HashMap<>();
+    try (Closer sockets = Closer.create()) {
+      for (String part : List.of("master", "volume", "filer", "s3")) {
+        for (String option : List.of(".port", ".port.grpc")) {
+          ports.put(
+              "-" + part + option,
+              sockets
+                  .register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                  .getLocalPort());
+        }
+      }
+    }
+    return ports;
+  }
+}

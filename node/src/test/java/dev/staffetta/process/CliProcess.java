@@ -1,0 +1,52 @@
+package dev.staffetta.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The packaged command line in a process of its own, for commands that take a while. */
+public final class CliProcess implements AutoCloseable {
+  private final Process process;
+  private final Path log;
+  private final long startNanos = System.nanoTime();
+
+  /** Starts it, with its output in a file. */
+  public CliProcess(Path log, String javaOptions, List<String> arguments) throws IOException {
+    this.log = log;
+    List<String> command = new ArrayList<>(arguments);
+    command.add(0, ServerProcess.repository().resolve("node/bin/staffetta").toString());
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().put("STAFFETTA_BUILD", "never");
+    builder.environment().put("STAFFETTA_JAVA_OPTIONS", javaOptions);
+    this.process = builder.start();
+  }
+
+  /** The options that address a node's admin API. */
+  public static List<String> at(ServerProcess node) throws IOException {
+    return List.of(
+        "--url", "http://127.0.0.1:" + node.ports().admin(), "--token", node.adminToken());
+  }
+
+  /** Waits for its end, and returns how long it ran; fails unless it succeeded. */
+  public Duration await() throws IOException, InterruptedException {
+    if (process.waitFor() != 0) {
+      throw new IOException(Files.readString(log).strip());
+    }
+    return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+
+  /** Whether it ends within a time. */
+  public boolean endsWithin(Duration limit) throws InterruptedException {
+    return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}
