@@ -136,10 +136,16 @@ public final class Benchmark implements Callable<Integer> {
   private boolean fillsStore;
 
   @Option(
+      names = "--backup",
+      description =
+          "instead of the rest: backup, restore and import, with --gigabytes of realistic mail")
+  private boolean backsUp;
+
+  @Option(
       names = "--gigabytes",
-      description = "of --store (default ${DEFAULT-VALUE})",
+      description = "of --store and --backup (default ${DEFAULT-VALUE})",
       defaultValue = "12")
-  private int gigabytes;
+  private double gigabytes;
 
   @Option(
       names = "--release-gigabytes",
@@ -247,6 +253,10 @@ public final class Benchmark implements Callable<Integer> {
       compare();
       return 0;
     }
+    if (backsUp) {
+      new BackupBenchmark(data().toAbsolutePath(), javaOptions, Benchmark::print).run(gigabytes);
+      return 0;
+    }
     if (fillsStore || catchesUp) {
       Path data = Files.createDirectories(data().toAbsolutePath());
       if (catchesUp) {
@@ -254,7 +264,7 @@ public final class Benchmark implements Callable<Integer> {
       }
       if (fillsStore) {
         new StoreFillBenchmark(data, javaOptions, Benchmark::print)
-            .run(gigabytes, releaseGigabytes);
+            .run((int) Math.ceil(gigabytes), releaseGigabytes);
       }
       return 0;
     }

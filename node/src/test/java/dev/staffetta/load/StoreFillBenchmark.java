@@ -93,7 +93,7 @@ final class StoreFillBenchmark {
     }
   }
 
-  private static TargetServer prepare(ServerProcess node, Path data)
+  static TargetServer prepare(ServerProcess node, Path data)
       throws IOException, InterruptedException {
     TargetServer target =
         new TargetServer(

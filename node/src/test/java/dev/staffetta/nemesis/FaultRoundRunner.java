@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -43,6 +44,7 @@ final class FaultRoundRunner implements AutoCloseable {
   private final List<FaultKind> kinds;
   private final Random dice;
   private final Consumer<String> out;
+  private Optional<BackupProof> backups = Optional.empty();
 
   /**
    * Starts a cluster of so many nodes.
@@ -93,6 +95,11 @@ final class FaultRoundRunner implements AutoCloseable {
     this.audit = new StoreAudit(cluster, stage.recorder());
   }
 
+  /** Has each fault from now on strike during a backup. */
+  void takeBackups() throws IOException {
+    backups = Optional.of(new BackupProof(stage, out));
+  }
+
   /** One round; the promises that were broken. */
   List<Violation> run(int round, int faults) throws IOException, InterruptedException {
     return run(round, Collections.nCopies(faults, kinds));
@@ -120,6 +127,7 @@ final class FaultRoundRunner implements AutoCloseable {
                 new HashSet<>(cluster.leaders().values()),
                 choice.stream().filter(kinds::contains).toList());
         out.accept("round " + round + ": " + describe(plan));
+        backups.ifPresent(proof -> proof.takeDuring(plan.before(), dice));
         nemesis.carryOut(plan);
       }
       long healed = stage.recorder().now();
@@ -130,7 +138,10 @@ final class FaultRoundRunner implements AutoCloseable {
       load.end();
     }
     audit.run(List.of());
-    List<Violation> violations = stage.settle();
+    List<Violation> violations = new ArrayList<>(stage.settle());
+    if (backups.isPresent()) {
+      violations.addAll(backups.get().check());
+    }
     out.accept(
         String.format(
             Locale.ROOT,
@@ -159,6 +170,7 @@ final class FaultRoundRunner implements AutoCloseable {
 
   @Override
   public void close() throws IOException, InterruptedException {
+    backups.ifPresent(BackupProof::close);
     stage.close();
   }
 }

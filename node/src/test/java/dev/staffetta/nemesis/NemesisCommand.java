@@ -67,6 +67,11 @@ public final class NemesisCommand implements Callable<Integer> {
   private boolean keepGoing;
 
   @Option(
+      names = "--backups",
+      description = "take a backup during each fault, restore it into a new cluster, and check it")
+  private boolean takesBackups;
+
+  @Option(
       names = "--mutant",
       description = {
         "run the product with a promise broken on purpose, to see it caught: some of",
@@ -230,6 +235,9 @@ public final class NemesisCommand implements Callable<Integer> {
     try (FaultRoundRunner run =
         new FaultRoundRunner(
             data, nodes, accounts, faults, seed, javaOptions(data), NemesisCommand::say)) {
+      if (takesBackups) {
+        run.takeBackups();
+      }
       for (int round = 1; round <= rounds && (broken == 0 || keepGoing); round++) {
         List<Violation> violations = run.run(round, faultsPerRound);
         if (!violations.isEmpty()) {

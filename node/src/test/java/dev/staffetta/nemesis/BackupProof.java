@@ -1,0 +1,191 @@
+package dev.staffetta.nemesis;
+
+import dev.staffetta.nemesis.history.BackupChecker;
+import dev.staffetta.nemesis.history.Folder;
+import dev.staffetta.nemesis.history.FolderRead;
+import dev.staffetta.nemesis.history.TimeSpan;
+import dev.staffetta.nemesis.history.Violation;
+import dev.staffetta.nemesis.load.FaultTimeline;
+import dev.staffetta.nemesis.load.FinalReader;
+import dev.staffetta.nemesis.load.HistoryRecorder;
+import dev.staffetta.nemesis.load.NodeAddress;
+import dev.staffetta.nemesis.load.RoundContext;
+import dev.staffetta.process.CliProcess;
+import dev.staffetta.process.ServerProcess;
+import dev.staffetta.store.disk.ReplicaDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Takes a backup as each fault strikes. After the round it restores each into a new cluster with
+ * another number of partitions, and has {@link BackupChecker} judge what IMAP reads there.
+ */
+final class BackupProof implements AutoCloseable {
+  /** About what the command needs to start, so that the fault strikes while it reads. */
+  private static final Duration HEAD_START = Duration.ofMillis(2500);
+
+  /** For a move that the backup caught half-way, which its mailbox completes when it starts. */
+  private static final Duration SETTLES_WITHIN = Duration.ofSeconds(10);
+
+  private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
+
+  private final ScenarioContext stage;
+  private final Consumer<String> out;
+  private final Path directory;
+  private final ExecutorService taker = Executors.newSingleThreadExecutor();
+  private final List<Future<Taken>> taken = new ArrayList<>();
+
+  private record Taken(String id, TimeSpan span, int attempts) {}
+
+  BackupProof(ScenarioContext stage, Consumer<String> out) throws IOException {
+    this.stage = stage;
+    this.out = out;
+    this.directory = Files.createDirectories(stage.cluster().directory().resolve("backup-proof"));
+  }
+
+  /** Begins a backup at a random node shortly before a fault that is due after this time. */
+  void takeDuring(Duration beforeFault, Random dice) {
+    List<Integer> nodes = new ArrayList<>(stage.cluster().numbers());
+    Collections.shuffle(nodes, dice);
+    long start = System.nanoTime() + beforeFault.minus(HEAD_START).toNanos();
+    taken.add(
+        taker.submit(
+            () -> {
+              TimeUnit.NANOSECONDS.sleep(start - System.nanoTime());
+              return take(nodes);
+            }));
+  }
+
+  /** Restores and checks the backups since the last call. */
+  List<Violation> check() throws IOException, InterruptedException {
+    List<Violation> violations = new ArrayList<>();
+    for (Future<Taken> backup : taken) {
+      try {
+        violations.addAll(check(backup.get()));
+      } catch (ExecutionException e) {
+        violations.add(
+            new Violation("a backup survives faults", e.getCause().getMessage(), List.of()));
+      }
+    }
+    taken.clear();
+    return violations;
+  }
+
+  @Override
+  public void close() {
+    taker.shutdownNow();
+  }
+
+  /** A command whose node is down from the start fails, and is given the next. */
+  private Taken take(List<Integer> nodes) throws IOException, InterruptedException {
+    Path log = directory.resolve("create.log");
+    for (int attempt = 1; ; attempt++) {
+      long began = stage.recorder().now();
+      List<String> arguments = arguments("backup", "create");
+      arguments.addAll(CliProcess.at(stage.cluster().process(nodes.get(attempt % nodes.size()))));
+      try (CliProcess create = new CliProcess(log, QUICK_START, arguments)) {
+        create.await();
+        String id =
+            Pattern.compile("backup (\\S+) saved")
+                .matcher(Files.readString(log))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        return new Taken(id, new TimeSpan(began, stage.recorder().now()), attempt);
+      } catch (IOException e) {
+        if (attempt == 30
+            || !e.getMessage().matches("(?s).*(cannot connect|no response|unavailable).*")) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private List<Violation> check(Taken backup) throws IOException, InterruptedException {
+    Path data = directory.resolve("restored");
+    List<Violation> violations;
+    try (ServerProcess node =
+        new ServerProcess(data, "node1", List.of("staffetta.store.partitions = 2"), QUICK_START)) {
+      List<String> arguments = arguments("restore");
+      arguments.addAll(
+          List.of("--at", backup.id(), "--config", data.resolve("node1.conf").toString()));
+      try (CliProcess restore =
+          new CliProcess(directory.resolve("restore.log"), QUICK_START, arguments)) {
+        restore.await();
+      }
+      node.start();
+      long deadline = System.nanoTime() + SETTLES_WITHIN.toNanos();
+      int attempts = 0;
+      do {
+        violations = read(node, backup);
+      } while (!violations.isEmpty() && (++attempts < 2 || System.nanoTime() < deadline));
+    }
+    ReplicaDirectory.delete(data);
+    return violations;
+  }
+
+  private List<Violation> read(ServerProcess node, Taken backup) throws InterruptedException {
+    RoundContext live = stage.scene();
+    HistoryRecorder recorder = new HistoryRecorder();
+    RoundContext scene =
+        new RoundContext(
+            live.accounts(),
+            live.password(),
+            recorder,
+            new FaultTimeline(),
+            live.over(),
+            live.quiet());
+    new FinalReader(scene, List.of(new NodeAddress("restored", node.ports())))
+        .read(Duration.ofMinutes(1), true);
+    Map<Folder, FolderRead> reads = new HashMap<>();
+    recorder.history().reads().forEach(read -> reads.put(read.folder(), read));
+    List<Violation> violations =
+        new ArrayList<>(
+            BackupChecker.check(
+                stage.recorder().history().operations(),
+                backup.span(),
+                List.copyOf(reads.values())));
+    recorder
+        .history()
+        .complaints()
+        .forEach(
+            complaint ->
+                violations.add(
+                    new Violation("a backup is readable", complaint.toString(), List.of())));
+    out.accept(
+        "backup %s (%s, attempt %d): %d messages restored, %d violations"
+            .formatted(
+                backup.id(),
+                backup.span(),
+                backup.attempts(),
+                reads.values().stream().mapToInt(read -> read.messages().size()).sum(),
+                violations.size()));
+    return violations;
+  }
+
+  private List<String> arguments(String... command) {
+    List<String> arguments = new ArrayList<>(List.of(command));
+    arguments.addAll(
+        List.of(
+            directory.resolve("backups").toString(),
+            "--key-file",
+            directory.resolve("key").toString()));
+    return arguments;
+  }
+}
