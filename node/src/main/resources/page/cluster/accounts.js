@@ -5,6 +5,7 @@ import {ask, part} from './api.js';
 import {commandButton, selected, word, words} from './command.js';
 import {rename, suspendOrResume, undeleteAccount, undeleteMail} from './lifecycle.js';
 import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
+import {sendingLimits} from './settings.js';
 
 const LINES = 100;
 
@@ -16,12 +17,13 @@ export async function loadAccounts() {
 
 /** What is only asked of an account that somebody looks at. */
 async function loadAccount(/** @type {string} */ address) {
-  const [quota, suspension, forwards] = await Promise.all([
+  const [quota, limits, suspension, forwards] = await Promise.all([
     ask(`GET /v1/accounts/${part(address)}/quota`),
+    ask(`GET /v1/accounts/${part(address)}/sending-limits`),
     ask(`GET /v1/accounts/${part(address)}/suspension`),
     ask(`GET ${withQuery('/v1/forwards', {prefix: address, limit: '10'})}`),
   ]);
-  change({opened: {...state.opened, [address]: {quota, suspension, forward: forwards.find((/** @type {any} */ each) => each.address === address)}}});
+  change({opened: {...state.opened, [address]: {quota, limits, suspension, forward: forwards.find((/** @type {any} */ each) => each.address === address)}}});
 }
 
 const password = {name: 'password', label: 'Password', type: 'password', hint: 'The command prompts for it.'};
@@ -76,7 +78,7 @@ const removeAlias = (/** @type {string} */ address) => ({
 });
 
 /** What can be done with an account. */
-function commands(/** @type {string} */ address, /** @type {any} */ {quota, suspension, forward}) {
+function commands(/** @type {string} */ address, /** @type {any} */ {quota, limits, suspension, forward}) {
   return [
     {
       title: `Change password for ${address}`,
@@ -109,6 +111,7 @@ function commands(/** @type {string} */ address, /** @type {any} */ {quota, susp
           ? ask(`PUT /v1/forwards/${part(address)}`, {targets: words(targets), keep: Boolean(keep)})
           : ask(`DELETE /v1/forwards/${part(address)}`),
     },
+    sendingLimits(address, limits),
     rename(address),
     suspendOrResume('account', address, suspension),
     undeleteMail(address),

@@ -56,6 +56,12 @@ export function forgetCheck(/** @type {string} */ domain) {
 
 const affectsMail = (/** @type {Finding} */ finding) => finding.needed && ['MISSING', 'WRONG'].includes(finding.state);
 
+/** TXT records are known by what they hold. */
+function purpose(/** @type {Finding} */ {what, name, write}) {
+  const label = name.startsWith('_dmarc.') ? 'DMARC' : name.includes('_domainkey.') ? 'DKIM' : write.some((line) => line.includes('v=spf1')) ? 'SPF' : '';
+  return (what === 'TXT' && label) || what;
+}
+
 const isVerified = (/** @type {string} */ domain) => checks().get(domain)?.findings?.every((each) => !each.needed || each.state === 'RIGHT') ?? false;
 
 /** Whether every domain of the caller is known to have the records that it needs. */
@@ -68,7 +74,7 @@ export const dnsProblems = () =>
 /** The problems that the checks found, and how far the checks go. */
 export function dnsSummaryView() {
   const problems = dnsProblems();
-  const sentence = (/** @type {Finding} */ each) => `${each.what} ${each.name} is ${each.state.toLowerCase()}`;
+  const sentence = (/** @type {Finding} */ each) => `${purpose(each)} ${each.name} is ${each.state.toLowerCase()}`;
   return html`
     ${problems.length ? html`<ul class="troubles dns">${problems.map(({domain, findings}) =>
       html`<li><a href="#/domains/${part(domain)}">${domain}</a>: ${[...new Set(findings.map(sentence))].join('; ')}</li>`)}</ul>` : ''}
@@ -79,7 +85,7 @@ export function dnsSummaryView() {
 export const loadRecords = (/** @type {string} */ domain) => ask(`GET /v1/domains/${part(domain)}/records`);
 
 /** As in a zone file: TXT data is quoted, in strings of at most 255 characters (RFC 1035 3.3). */
-function zoneLine(/** @type {{name: string, type: string}} */ {name, type}, /** @type {string} */ data) {
+export function zoneLine(/** @type {{name: string, type: string}} */ {name, type}, /** @type {string} */ data) {
   const strings = (data.match(/.{1,255}/g) ?? []).map((each) => `"${each.replace(/["\\]/g, '\\$&')}"`);
   return `${name}. IN ${type} ${type === 'TXT' ? strings.join(' ') : data}`;
 }

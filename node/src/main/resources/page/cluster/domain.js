@@ -5,20 +5,23 @@ import {commandButton, word, words} from './command.js';
 import {dkimView, loadDkim} from './dkim.js';
 import {checkIfDue, dnsView, forgetCheck, loadRecords} from './dns.js';
 import {suspendOrResume} from './lifecycle.js';
+import {loadSettings, settingsView} from './settings.js';
 
 /** @typedef {import('./command.js').Command} Command */
 
 export async function loadDomain(/** @type {string} */ name) {
   const path = `/v1/domains/${part(name)}`;
-  const [dkim, postmaster, administrators, suspension, aliases, zone] = await Promise.all([
-    loadDkim(name),
+  // The first listing of a new domain's keys generates one, which its records must include.
+  const dkim = await loadDkim(name);
+  const [settings, postmaster, administrators, suspension, aliases, zone] = await Promise.all([
+    loadSettings(name),
     ask(`GET /v1/postmasters/${part(name)}`),
     ask(`GET ${path}/administrators`),
     ask(`GET ${path}/suspension`),
     ask(`GET ${path}/alias-domains`),
     loadRecords(name),
   ]);
-  change({domain: {name, dkim, postmaster, administrators, suspension, aliases, zone}});
+  change({domain: {name, settings, dkim, postmaster, administrators, suspension, aliases, zone}});
   checkIfDue(name);
 }
 
@@ -101,16 +104,17 @@ export function domainView(/** @type {string} */ name) {
   if (state.domain?.name !== name) {
     return html`<section class="head"><h1>${name}</h1></section>`;
   }
-  const {dkim, postmaster, administrators, suspension, aliases, zone} = state.domain;
+  const {settings, dkim, postmaster, administrators, suspension, aliases, zone} = state.domain;
   return html`
     <section class="head line"><h1 class="grow">${name}</h1>
       ${suspension.suspended ? html`<span class="pill bad">suspended</span>` : ''}
-      <a class="button" href="#/accounts/${part(name)}">Accounts</a>
+      <a class="button" href="#/accounts/${part(name)}">Accounts</a><a class="button" href="#/usage/${part(name)}">Usage</a>
       ${commandButton(suspendOrResume('domain', name, suspension))}${commandButton(remove(name))}</section>
     <section class="card line"><p class="grow">Postmaster mail goes to ${postmaster.targets.join(', ') || 'nobody yet'}.</p>
       ${aliases.aliasOf ? '' : commandButton(setPostmaster(name, postmaster.targets))}</section>
-    ${dnsView(name, zone)}
-    ${dkimView(name, dkim)}
+    ${settingsView(name, settings)}
     ${administratorsView(name, administrators)}
-    ${aliasDomainsView(name, aliases)}`;
+    ${aliasDomainsView(name, aliases)}
+    ${dkimView(name, dkim)}
+    ${dnsView(name, zone)}`;
 }

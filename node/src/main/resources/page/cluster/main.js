@@ -17,6 +17,7 @@ import {nodesView} from './nodes.js';
 import {loadQueue, queueView} from './queue.js';
 import {loadTokens, tokensView} from './tokens.js';
 import {loadTrace, traceView} from './trace.js';
+import {loadUsage, usageView} from './usage.js';
 
 /** What there is to see: its name, its view, what it loads again and again. */
 const ROOMS = {
@@ -25,6 +26,7 @@ const ROOMS = {
   trace: {name: 'Trace', view: traceView, load: loadTrace},
   accounts: {name: 'Accounts', view: accountsView, load: loadAccounts},
   domains: {name: 'Domains', view: domainsView, load: loadDomains},
+  usage: {name: 'Usage', view: usageView, load: loadUsage},
   tokens: {name: 'Tokens', view: tokensView, load: loadTokens},
   audit: {name: 'Audit log', view: auditView, load: loadAudit},
   metrics: {name: 'Metrics', view: metricsView, load: loadMetrics},

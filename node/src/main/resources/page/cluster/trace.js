@@ -3,12 +3,14 @@ import {change} from '../parts/state.js';
 import {decoded} from '../parts/text.js';
 import {ask, part} from './api.js';
 import {word} from './command.js';
+import {eventsView, loadEvents} from './events.js';
 import {messagesView} from './messages.js';
 
 const asked = () => decoded(location.hash.split('/').slice(2).join('/'));
 
 export async function loadTrace() {
   const message = asked();
+  loadEvents(message);
   change({trace: message ? (await ask(`GET /v1/trace?message=${part(message)}`)).messages : null});
 }
 
@@ -22,8 +24,9 @@ export const traceView = (/** @type {any} */ {trace}) => html`
   <section class="head"><h1>Trace a message</h1>
     <p class="soft">Search by Message-ID, the ID returned to the sender on submission, or queue ID.</p></section>
   <form class="line" role="search" @submit=${search}>
-    <input class="grow" name="message" type="search" aria-label="Message" placeholder="<4711@example.com>" .value=${asked()} required spellcheck="false">
+    <input class="grow" name="message" type="search" aria-label="Message" placeholder="<4711@example.com>" .value=${asked()} spellcheck="false">
     <button class="first">Trace</button>
   </form>
   ${asked() ? html`<p class="soft small"><code>staffetta trace ${word(asked())}</code></p>` : ''}
-  ${trace?.length ? messagesView(trace) : trace ? html`<p class="soft">No recent outbound message has this ID.</p>` : ''}`;
+  ${trace?.length ? messagesView(trace) : trace ? html`<p class="soft">No recent outbound message has this ID.</p>` : ''}
+  ${eventsView()}`;
