@@ -37,7 +37,7 @@ function edit(/** @type {string} */ domain, /** @type {Settings} */ {definitions
     button: 'Change settings',
     text: 'An empty field means the default. Changes take effect on all nodes within seconds.',
     fields: editable.map((each) => field(each, values[each.name] ?? '')),
-    line: (entered) => `staffetta domain set ${word(domain)} ${changed(entered).map(({name, type}) => word(`${name}=${type === 'secret' && entered[name] ? '-' : entered[name]}`)).join(' ')}`,
+    line: (entered) => `staffetta domain set ${word(domain)} ${changed(entered).map(({name, type}) => (type === 'secret' && entered[name] ? '--password-stdin' : word(`${name}=${entered[name]}`))).join(' ')}`,
     run: (entered) => ask(`PATCH /v1/domains/${part(domain)}/settings`, {settings: Object.fromEntries(changed(entered).map(({name}) => [name, entered[name]]))}),
   };
 }

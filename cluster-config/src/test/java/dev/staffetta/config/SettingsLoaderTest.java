@@ -24,7 +24,7 @@ class SettingsLoaderTest {
         "staffetta.admin.prot = 1 | staffetta.admin.prot: unknown key, did you mean 'port'? Allowed"
             + " here: address,",
         "staffetta.admin.zzzzzz = 1 | staffetta.admin.zzzzzz: unknown key; allowed here: address,"
-            + " idle-timeout,",
+            + " audit, https, idle-timeout,",
         "staffetta.admni.port = 1 | staffetta.admni: unknown key, did you mean 'admin'?",
         "admin.port = 1 | admin: unknown key; all settings are inside 'staffetta { }'",
         "staffetta = 5 | staffetta: must be a section in { }",

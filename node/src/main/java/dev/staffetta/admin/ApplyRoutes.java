@@ -67,6 +67,12 @@ final class ApplyRoutes {
     return request.stream()
         .runFold(ByteString.emptyByteString(), ApplyRoutes::append, materializer)
         .thenApplyAsync(file -> DeclarationParser.parse(file.utf8String()), blocking)
+        .thenApply(
+            declared -> {
+              // Lists the run in the audit log of each domain.
+              declared.domains().keySet().forEach(request::requireDomain);
+              return declared;
+            })
         .thenCompose(
             declared ->
                 CurrentState.load(declared, cluster, materializer)

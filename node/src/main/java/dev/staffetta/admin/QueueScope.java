@@ -5,13 +5,15 @@ import dev.staffetta.model.QueuedMessage;
 import dev.staffetta.ports.Directory;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Selects the outbound messages that a caller may see: those that an account of their domains
- * submitted. The envelope sender does not count, since inbound mail can forge it.
+ * submitted. The envelope sender does not count, since inbound mail can forge it. A copy that
+ * another tenant forwards is left out, since it would show where they forward to.
  */
 public final class QueueScope {
   private final Directory directory;
@@ -32,8 +34,18 @@ public final class QueueScope {
             message
                 .options()
                 .submitter()
+                .filter(any -> !isForwardedByOthers(caller, message))
                 .map(key -> submitters.computeIfAbsent(key, directory::withCurrentAddress))
                 .map(found -> found.thenApply(id -> caller.maySee(id.domain(), message.accepted())))
                 .orElseGet(() -> CompletableFuture.completedStage(false)));
+  }
+
+  /** Forwarding records the sender's own recipient as ORCPT (RFC 3461 5.2.7). */
+  private static boolean isForwardedByOthers(Caller caller, QueuedMessage message) {
+    return message.recipients().stream()
+        .flatMap(
+            recipient -> message.options().of(recipient.address()).originalRecipient().stream())
+        .map(original -> original.substring(original.lastIndexOf('@') + 1).toLowerCase(Locale.ROOT))
+        .anyMatch(domain -> !domain.equals(message.destination()) && !caller.administers(domain));
   }
 }

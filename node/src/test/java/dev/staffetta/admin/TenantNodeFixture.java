@@ -25,7 +25,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** One node that the tests of tenants share; each test uses domains of its own. */
 public final class TenantNodeFixture implements BeforeAllCallback {
-  private static final String DEFERRED = "later@remote.example";
+  /** Mail for this address stays in the queue. */
+  public static final String DEFERRED = "later@remote.example";
 
   private final String name;
   private Running running;
@@ -149,11 +150,16 @@ public final class TenantNodeFixture implements BeforeAllCallback {
 
   /** Submits a message that stays in the outbound queue, and returns its queue ID. */
   public String enqueue(String sender, String messageId) throws IOException {
+    return enqueue(sender, DEFERRED, messageId);
+  }
+
+  /** The same for a recipient that leads to {@link #DEFERRED}. */
+  public String enqueue(String sender, String recipient, String messageId) throws IOException {
     String message = "From: %s\r\nMessage-ID: <%s>\r\n\r\nHello\r\n".formatted(sender, messageId);
     try (SmtpClient smtp =
         new SmtpClient(node().port(ListenerService.SUBMISSION), Duration.ofMinutes(1))) {
       smtp.login(sender, TestNode.PASSWORD);
-      smtp.send(sender, List.of(DEFERRED), message.getBytes(StandardCharsets.UTF_8));
+      smtp.send(sender, List.of(recipient), message.getBytes(StandardCharsets.UTF_8));
     }
     return root().ok("GET /v1/trace?message=" + messageId).at("/messages/0/id").asText();
   }

@@ -145,6 +145,39 @@ class TokensTest {
   }
 
   @Test
+  void theQueueDoesNotShowWhereAnotherTenantForwardsTo() throws Exception {
+    ApiClient sender = NODE.tenant("from.example", "a");
+    String targets = "{'targets':['" + TenantNodeFixture.DEFERRED + "']}";
+    sender.ok("PUT /v1/aliases/out@from.example", targets);
+    NODE.tenant("via.example").ok("PUT /v1/aliases/out@via.example", targets);
+
+    String own = NODE.enqueue("a@from.example", "out@from.example", "1@from.example");
+    NODE.enqueue("a@from.example", "out@via.example", "2@from.example");
+
+    assertThat(sender.ok("GET /v1/queue").findValuesAsText("id")).containsExactly(own);
+  }
+
+  @Test
+  void aTenantChangesNoLimitAndReadsNoRelayPassword() {
+    ApiClient tenant = NODE.tenant("limits.example");
+    String settings = "/v1/domains/limits.example/settings";
+    NODE.root()
+        .ok("PATCH " + settings, "{'settings':{'relay-user':'u','relay-password':'hunter2'}}");
+
+    tenant.ok("PATCH " + settings, "{'settings':{'trash-expiry':'30d'}}");
+
+    for (String name :
+        List.of("max-accounts", "max-storage", "relay-host", "split-delivery-host")) {
+      assertThat(tenant.status("PATCH " + settings, "{'settings':{'" + name + "':''}}"))
+          .isEqualTo(403);
+    }
+    assertThat(tenant.status("PATCH " + settings, "{'settings':{'tenancy':'0-x'}}")).isEqualTo(409);
+    assertThat(tenant.ok("GET " + settings).toString() + tenant.ok("GET /v1/audit"))
+        .contains("relay-password")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
   void aTenantManagesTheirQueuedMailButCannotLiftAHold() throws Exception {
     ApiClient tenant = NODE.tenant("queue.example", "sender");
     NODE.enqueue("alice@example.com", "other@example.com");

@@ -187,6 +187,7 @@ class AdminConsolePageTest {
   void missingDnsRecordsAreReportedUntilTheyArePublished() {
     goTo("Nodes");
     browser.see(".dns li", "MX example.com is missing");
+    browser.see(".dns li", "SPF example.com is missing");
     browser.see("h1", "needs attention");
     browser.see(".backup", "no complete backup");
     browser.click(".dns a", "example.com");
@@ -223,6 +224,36 @@ class AdminConsolePageTest {
       assertThat(browser.all("main button"))
           .map(WebElement::getText)
           .doesNotContain("Remove domain", "Suspend", "Add alias domain");
+
+      browser.click("button", "Change settings");
+      assertThat(browser.see("dialog").getText())
+          .contains("trash-expiry")
+          .doesNotContain("relay-host");
+      browser.write("dialog input", "80");
+      browser.click("dialog .first");
+      browser.see(".settings dd", "80");
+      browser.click("button", "Rotate keys");
+      browser.click("dialog .first");
+      browser.see(".dkim p", "waits for the DNS record");
+
+      goTo("Usage");
+      browser.click("td a", "tenant.example");
+      browser.see("td", "clerk@tenant.example");
+      browser.run(
+          "HTMLAnchorElement.prototype.click = () => {}; URL.createObjectURL = blob => { window.saved = blob; return 'blob:x'; }");
+      browser.click("button", "Accounts as CSV");
+      browser.see(".notice", "Downloaded");
+      assertThat(browser.runLong("saved.text().then(arguments[0])"))
+          .asString()
+          .contains("clerk@tenant.example,0,");
+
+      NODE.enqueue("boss@tenant.example", "clerk@tenant.example", "b@tenant.example");
+      goTo("Trace");
+      browser.waitUntil(
+          "the delivery", () -> !tenant.ok("GET /v1/trace/events").path("events").isEmpty());
+      browser.click("button", "Refresh");
+      browser.see("td", "delivered");
+      browser.screenshots("console-trace");
 
       goTo("Accounts");
       run("clerk@tenant.example", "Suspend");
