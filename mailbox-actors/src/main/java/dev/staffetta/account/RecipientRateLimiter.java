@@ -16,6 +16,8 @@ import java.util.List;
  * <p>Owned by one account's actor and used only on its thread.
  */
 final class RecipientRateLimiter {
+  private static final int WRITES_PER_LIMIT = 100;
+
   private final AccountSettings.Submission limits;
 
   /** Counted and not written yet, in the slot of this number. */
@@ -55,7 +57,12 @@ final class RecipientRateLimiter {
       slot = current;
     }
     counted += recipients;
-    takeInto(changes, limits.writeEvery());
+    // A low limit of the account or its domain must also hold when the account was idle meanwhile.
+    int lowest =
+        Math.min(
+            command.perHour().orElse(Integer.MAX_VALUE),
+            command.perDay().orElse(Integer.MAX_VALUE));
+    takeInto(changes, Math.min(limits.writeEvery(), Math.max(1, lowest / WRITES_PER_LIMIT)));
     return changes;
   }
 

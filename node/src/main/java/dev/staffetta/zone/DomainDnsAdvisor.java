@@ -13,6 +13,13 @@ public interface DomainDnsAdvisor {
   /** Whether it has them, and whether other servers reach the nodes. */
   CompletionStage<DomainCheckReport> check(String domain);
 
+  /**
+   * The same for a job that visits all domains: it generates no DKIM key that is yet to be used.
+   */
+  default CompletionStage<DomainCheckReport> checkInBackground(String domain) {
+    return check(domain);
+  }
+
   /** The policy by which others send mail here over TLS; refused where there is none now. */
   CompletionStage<String> tlsPolicy();
 }

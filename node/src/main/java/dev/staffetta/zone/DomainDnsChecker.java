@@ -11,6 +11,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.MailHost;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DkimKeys;
 import dev.staffetta.relay.route.UncachedDnsResolver;
 import java.time.Clock;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -105,14 +107,19 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
 
   @Override
   public CompletionStage<DomainZone> records(String domain) {
-    return facts(domain)
+    return facts(domain, directory::dkimKeys)
         .thenApply(
             facts -> new DomainZone(domain, facts.silent(), ExpectedZoneBuilder.build(facts)));
   }
 
   @Override
   public CompletionStage<DomainCheckReport> check(String domain) {
-    return facts(domain).thenCompose(this::check);
+    return facts(domain, directory::dkimKeys).thenCompose(this::check);
+  }
+
+  @Override
+  public CompletionStage<DomainCheckReport> checkInBackground(String domain) {
+    return facts(domain, directory::existingDkimKeys).thenCompose(this::check);
   }
 
   private CompletionStage<DomainCheckReport> check(ZoneInputs facts) {
@@ -173,14 +180,15 @@ public final class DomainDnsChecker implements DomainDnsAdvisor {
             });
   }
 
-  private CompletionStage<ZoneInputs> facts(String domain) {
+  private CompletionStage<ZoneInputs> facts(
+      String domain, Function<String, CompletionStage<List<DkimKeys.Key>>> dkimKeys) {
     return directory
         .listing()
         .hasDomain(domain)
         .thenCompose(
             exists ->
                 exists
-                    ? directory.dkimKeys(domain)
+                    ? dkimKeys.apply(domain)
                     : CompletableFuture.failedStage(
                         new Refusal(
                             Refusal.Code.NONEXISTENT,

@@ -129,7 +129,7 @@ public final class DomainDnsMonitor {
   /** One that cannot be looked at now has no trouble that anybody knows of. */
   private CompletionStage<Void> checkAll(String domain, Map<String, DomainCheckReport> reports) {
     return advice
-        .check(domain)
+        .checkInBackground(domain)
         .handle(
             (report, failure) -> {
               if (failure == null) {

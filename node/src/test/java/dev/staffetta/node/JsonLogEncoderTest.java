@@ -13,7 +13,7 @@ import org.slf4j.event.KeyValuePair;
 
 class JsonLogEncoderTest {
   @Test
-  void anEventIsOneLineOfAsciiControlFreeJsonWhateverItsText() {
+  void anEventIsOneLineOfJsonWhateverItsText() {
     String text = "a\"}\n{\u001b[2J\u202e\u0085";
     LoggingEvent event =
         new LoggingEvent(

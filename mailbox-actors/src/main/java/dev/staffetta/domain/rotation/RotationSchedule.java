@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Advances the key rotations that are due, in the partitions that this node leads.
  *
- * <p>The date index has the keys {@code 91, seconds since 1970 (8), domain}. An entry is only a
+ * <p>The date index has the keys {@code 91, seconds since 1970 (8), domain, 0}. An entry is only a
  * reminder, which is deleted once its step is done, so the next leader repeats what a crash
  * interrupted. A domain without a rotation or a schedule has none.
  */
@@ -115,7 +115,10 @@ public final class RotationSchedule {
   private CompletionStage<Void> run(int partition, KeyValueScan.Pair entry) {
     String domain =
         new String(
-            entry.key(), DOMAIN_OFFSET, entry.key().length - DOMAIN_OFFSET, StandardCharsets.UTF_8);
+            entry.key(),
+            DOMAIN_OFFSET,
+            entry.key().length - DOMAIN_OFFSET - 1,
+            StandardCharsets.UTF_8);
     return rotator
         .advance(domain)
         .exceptionally(failure -> afterFailure(domain, Refusal.of(failure)))
@@ -146,7 +149,8 @@ public final class RotationSchedule {
     return Bytes.concat(
         new byte[] {KEY_PREFIX},
         Longs.toByteArray(due.getEpochSecond()),
-        domain.getBytes(StandardCharsets.UTF_8));
+        domain.getBytes(StandardCharsets.UTF_8),
+        new byte[1]);
   }
 
   private static byte[] unique() {
