@@ -7,9 +7,21 @@ import {filter, filterView, list, loadList, pagerView, tableView, withQuery} fro
 
 const DOWNLOAD_TIMEOUT_MILLIS = 30 * 60_000;
 
+/** A page sums the accounts of its domains, so it is refreshed less often than other lists. */
+const MAX_AGE_MILLIS = 60_000;
+
+let loaded = {page: '', at: 0};
+
 /** The usage of the domains, or of the accounts of the domain that the URL names. */
-export const loadUsage = () =>
-  loadList('usage', selected() ? withQuery('/v1/usage/accounts', {domain: selected()}) : withQuery('/v1/usage/domains', {prefix: filter('usage')}));
+export async function loadUsage() {
+  const path = selected() ? withQuery('/v1/usage/accounts', {domain: selected()}) : withQuery('/v1/usage/domains', {prefix: filter('usage')});
+  const page = () => `${list('usage').path} ${list('usage').cursors.at(-1)}`;
+  if (path !== list('usage').path || !list('usage').items || page() !== loaded.page || Date.now() - loaded.at > MAX_AGE_MILLIS) {
+    loaded = {page: '', at: 0};
+    await loadList('usage', path);
+    loaded = {page: page(), at: Date.now()};
+  }
+}
 
 /** A link cannot carry the token or the console's header, so the file is fetched. */
 async function download(/** @type {string} */ kind) {
