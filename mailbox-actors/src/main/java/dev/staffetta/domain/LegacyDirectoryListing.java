@@ -3,6 +3,7 @@ package dev.staffetta.domain;
 import dev.staffetta.domain.DirectoryKeys.Entry;
 import dev.staffetta.domain.DirectoryKeys.Kind;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DirectoryListing.Query;
 import dev.staffetta.sharding.EntitySharding;
@@ -23,8 +24,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * Lists by asking the {@link DomainRegistry} and then each domain, as the previous release did.
  * Used until the {@link DirectoryKeysMigration} is complete.
  */
-record LegacyDirectoryListing(
-    EntitySharding shards, ShardedAliases aliases, Materializer materializer) {
+record LegacyDirectoryListing(EntitySharding shards, Aliases aliases, Materializer materializer) {
   private static final int PARALLELISM = 16;
 
   /** The first entries whose keys would be in the range. */

@@ -4,6 +4,8 @@ import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -11,10 +13,15 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Mailboxes.Expunge;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.TestStores;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,5 +62,25 @@ class VisibilityChangeSweeperTest {
     await(
         new VisibilityChangeSweeper(running.store(), clock)
             .sweep(running.store().partitionOf(account.address())));
+  }
+
+  @Test
+  void aSweepVisitsItsShareOfMailboxesAndTheNextOneGoesOn(@TempDir Path directory) {
+    try (Store store = TestStores.at(directory).open()) {
+      WriteBatch.Builder entries = WriteBatch.builder();
+      for (int mailbox = 1; mailbox <= 3; mailbox++) {
+        int writtenAt = mailbox == 3 ? 0 : (int) Instant.now().getEpochSecond();
+        entries.put(
+            StoreKeys.visibilityChange("Mailbox|a@example.com/" + mailbox, 1, 1),
+            Bytes.concat(new byte[17], Ints.toByteArray(writtenAt)));
+      }
+      await(store.write(0, entries.build()));
+      byte[] old = StoreKeys.visibilityChange("Mailbox|a@example.com/3", 1, 1);
+
+      await(new VisibilityChangeSweeper(store, Clock.systemUTC()).sweep(0, 2));
+      assertThat(store.reader(0).get(old)).isPresent();
+      await(new VisibilityChangeSweeper(store, Clock.systemUTC()).sweep(0, 2));
+      assertThat(store.reader(0).get(old)).isEmpty();
+    }
   }
 }

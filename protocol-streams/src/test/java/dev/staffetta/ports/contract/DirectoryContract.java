@@ -6,10 +6,14 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Aliases.Alias;
 import dev.staffetta.ports.Aliases.Forward;
 import dev.staffetta.ports.Aliases.Postmaster;
+import dev.staffetta.ports.DirectoryListing;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What {@link dev.staffetta.ports.Directory} does. */
@@ -156,5 +160,57 @@ public interface DirectoryContract extends PortsUnderTest {
     assertThat(await(directory().postmaster(domain)))
         .isEqualTo(new Postmaster(domain, List.of(first), true));
     assertThat(await(directory().resolvesTo(postmaster, alice))).isTrue();
+  }
+
+  @Test
+  default void listsArePagedAndSearchedByPrefix() {
+    String domain = newDomain();
+    await(directory().addDomain(domain));
+    List<AccountId> accounts =
+        Stream.of("pa", "pa.b", "pb").map(name -> new AccountId(name + "@" + domain)).toList();
+    accounts.forEach(account -> await(directory().addAccountWithFastHash(account, "secret")));
+    Aliases.Alias alias =
+        new Aliases.Alias(new MailAddress("team", domain), List.of(accounts.get(0).mailAddress()));
+    await(directory().addAlias(alias.address(), alias.targets()));
+    DirectoryListing listing = directory().listing();
+    DirectoryListing.Query query = DirectoryListing.Query.ALL.withDomain(domain).withLimit(2);
+
+    DirectoryListing.Page<AccountId> first = await(listing.accounts(query));
+    assertThat(first.items()).isEqualTo(accounts.subList(0, 2));
+    assertThat(await(listing.accounts(query.withAfter(first.next().orElseThrow()))))
+        .isEqualTo(new DirectoryListing.Page<>(accounts.subList(2, 3), Optional.empty()));
+    assertThat(await(listing.accounts(query.withPrefix("PA"))).items())
+        .isEqualTo(accounts.subList(0, 2));
+    assertThat(await(listing.accounts(query.withPrefix("pa@"))).items())
+        .isEqualTo(accounts.subList(0, 1));
+    assertThat(
+            await(listing.accounts(DirectoryListing.Query.ALL.withPrefix("pb@" + domain))).items())
+        .isEqualTo(accounts.subList(2, 3));
+    assertThat(await(listing.domains(DirectoryListing.Query.ALL.withPrefix(domain))).items())
+        .contains(domain);
+    assertThat(await(listing.aliases(query)).items()).containsExactly(alias);
+
+    await(directory().removeAlias(alias.address()));
+    assertThat(await(listing.aliases(query)).items()).isEmpty();
+  }
+
+  @Test
+  default void aRemovedDomainLeavesNoAliasInTheLists() {
+    String domain = newDomain();
+    await(directory().addDomain(domain));
+    await(
+        directory()
+            .addAlias(
+                new MailAddress("info", domain), List.of(new MailAddress("x", "far.example"))));
+    await(directory().removeDomain(domain));
+
+    assertThat(await(directory().listing().hasDomain(domain))).isFalse();
+    assertThat(
+            await(
+                    directory()
+                        .listing()
+                        .aliases(DirectoryListing.Query.ALL.withPrefix("info@" + domain)))
+                .items())
+        .isEmpty();
   }
 }

@@ -1,0 +1,110 @@
+package dev.staffetta.acme;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.certificate.DomainCertificateStore;
+import dev.staffetta.config.AcmeSettings;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.relay.route.ZoneServer;
+import dev.staffetta.system.RunningMailSystem;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Counts the DNS lookups and orders of domains' certificates, over a real store, while time passes.
+ */
+class DomainCertificateRenewerTest {
+  private static final String SERVED = "served.example";
+  private static final String NAME = "autoconfig." + SERVED;
+  private static final String LATE = "late.example";
+
+  @TempDir private Path directory;
+  private final List<String> lookedUp = new ArrayList<>();
+  private final Set<String> served = new HashSet<>(Set.of(SERVED));
+  private Duration later = Duration.ZERO;
+
+  @Test
+  void onlyDomainsThatAreDueAreLookedAt() throws Exception {
+    try (ZoneServer zone = ZoneServer.start();
+        Pebble pebble = Pebble.startBelieving(directory, zone, Duration.ofDays(90));
+        RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble);
+        RunningMailSystem running = new RunningMailSystem(directory.resolve("node"))) {
+      Directory all = running.mail().directory();
+      await(all.addDomain(SERVED));
+      await(all.addDomain(LATE));
+      HostedDomains domains =
+          new HostedDomains(
+              all.listing(), new DomainCertificateStore(running.store()), this::lookUp, () -> true);
+      BlockingCertificateStore shared =
+          BlockingCertificateStore.of(running.mail().certificateStore());
+      DomainCertificateRenewer renewer =
+          new DomainCertificateRenewer(
+              new AcmeSettings(
+                  Optional.of(authority.directory()),
+                  Optional.empty(),
+                  AcmeSettings.Challenge.HTTP_01,
+                  Optional.empty(),
+                  Optional.of(authority.ca(directory))),
+              shared,
+              domains,
+              () -> true,
+              () -> Instant.now().plus(later));
+      DomainCertificateLoader loader = new DomainCertificateLoader(domains);
+
+      renewer.renewDue();
+      assertThat(lookedUp).containsExactlyInAnyOrder(SERVED, LATE);
+      List<String> first = await(loader.load(NAME));
+      assertThat(first).hasSize(1);
+      assertThat(shared.names(AcmeEntryNames.CERTIFICATE)).isEmpty();
+
+      // As the previous release stored it.
+      String entry = AcmeEntryNames.CERTIFICATE + NAME;
+      await(domains.certificates().remove(SERVED, entry));
+      shared.write(entry, first.get(0));
+      for (int days = 3; days <= 30; days += 3) {
+        later = Duration.ofDays(days);
+        renewer.renewDue();
+      }
+      assertThat(await(loader.load(NAME))).isEqualTo(first);
+      assertThat(shared.read(entry)).isEmpty();
+      assertThat(lookedUp)
+          .as("once, and six more times for a new domain without records")
+          .hasSize(2 + 6);
+
+      served.add(LATE);
+      loader.onMissing("autoconfig." + LATE);
+      Awaitility.await()
+          .atMost(RunningMailSystem.timeout())
+          .until(
+              () -> {
+                renewer.renewDue();
+                return !await(loader.load("autoconfig." + LATE)).isEmpty();
+              });
+
+      await(all.removeDomain(LATE));
+      later = Duration.ofDays(62);
+      renewer.renewDue();
+      assertThat(await(loader.load(NAME))).hasSize(1).isNotEqualTo(first);
+      assertThat(await(loader.load("autoconfig." + LATE))).isEmpty();
+      assertThat(authority.count("/finalize-order/", 200)).isEqualTo(3);
+    }
+  }
+
+  private CompletionStage<List<String>> lookUp(String domain) {
+    lookedUp.add(domain);
+    return CompletableFuture.completedStage(
+        served.contains(domain) ? List.of("autoconfig." + domain) : List.of());
+  }
+}

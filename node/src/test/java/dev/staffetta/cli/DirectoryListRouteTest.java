@@ -1,0 +1,67 @@
+package dev.staffetta.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.DirectoryListRoute;
+import dev.staffetta.cli.client.AccountImportUploader;
+import java.io.BufferedReader;
+import java.io.StringReader;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class DirectoryListRouteTest {
+  @RegisterExtension final AdminNodeFixture node = new AdminNodeFixture();
+
+  private final HttpClient http = HttpClient.newHttpClient();
+
+  private HttpResponse<String> get(String path) throws Exception {
+    return http.send(
+        HttpRequest.newBuilder(URI.create(node.url()).resolve(path))
+            .header(
+                "Authorization",
+                "Bearer " + Files.readString(node.data().resolve("admin-token")).strip())
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  @Test
+  void aLongListStreamsWholeOrComesInPages() throws Exception {
+    List<String> all =
+        IntStream.range(1000, 3100).mapToObj(n -> "é+" + n + "@example.com").toList();
+    AccountImportUploader uploader = new AccountImportUploader(node.client(), true);
+    uploader.send(
+        new BufferedReader(new StringReader(String.join(",secret\n", all) + ",secret\n")),
+        failure -> {
+          throw new AssertionError(failure);
+        });
+
+    assertThat(AdminJson.read(get("/v1/accounts").body(), String[].class))
+        .containsExactlyElementsOf(all);
+    assertThat(node.client().accounts().names(Optional.empty())).isEqualTo(all);
+
+    HttpResponse<String> first = get("/v1/accounts?limit=6&prefix=%C3%89%2B200");
+    HttpResponse<String> second =
+        get(
+            "/v1/accounts?limit=6&prefix=%C3%89%2B200&after="
+                + first.headers().firstValue(DirectoryListRoute.NEXT_CURSOR).orElseThrow());
+    assertThat(AdminJson.read(first.body(), String[].class))
+        .containsExactlyElementsOf(all.subList(1000, 1006));
+    assertThat(AdminJson.read(second.body(), String[].class))
+        .containsExactlyElementsOf(all.subList(1006, 1010));
+    assertThat(second.headers().firstValue(DirectoryListRoute.NEXT_CURSOR)).isEmpty();
+
+    assertThat(get("/v1/accounts?limit=1001").statusCode()).isEqualTo(400);
+    assertThat(get("/v1/accounts?after=%00").statusCode()).isEqualTo(400);
+    assertThat(get("/v1/aliases?domain=example.com").body()).isEqualTo("[]");
+    assertThat(get("/v1/aliases?domain=missing.example").statusCode()).isEqualTo(404);
+  }
+}
