@@ -36,6 +36,10 @@ record SnapshotRecords(
       // The generation first: whoever changes the roots after it makes ours stale.
       Optional<byte[]> stored = reader.get(StoreKeys.generation(persistenceId));
       NavigableMap<Long, StoredSnapshot> roots = new TreeMap<>();
+      if (stored.isEmpty()) {
+        // No snapshot was ever begun, and a scan costs much more than a lookup.
+        return new SnapshotRecords(persistenceId, Optional.empty(), roots);
+      }
       try (KeyValueScan scan = reader.scan(StoreKeys.snapshots(persistenceId))) {
         while (scan.hasNext()) {
           KeyValueScan.Pair pair = scan.next();
@@ -43,9 +47,7 @@ record SnapshotRecords(
         }
       }
       return new SnapshotRecords(
-          persistenceId,
-          stored.isEmpty() ? Optional.empty() : Optional.of(Generation.parseFrom(stored.get())),
-          roots);
+          persistenceId, Optional.of(Generation.parseFrom(stored.get())), roots);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("snapshots of " + persistenceId + " cannot be read", e);
     }
