@@ -15,22 +15,16 @@ public final class DkimKeyRestorer {
     this.domains = new DomainRequests(shards);
   }
 
-  /**
-   * Adds {@link SavedDomain#dkimKeys}, unless the domain has keys by now that are not among them.
-   */
+  /** Adds {@link SavedDomain#dkimKeys} to a domain that has no keys. */
   public CompletionStage<Void> restore(String domain, List<String> saved) {
     List<DomainDkimKey> keys = saved.stream().map(DkimKeyRestorer::decode).toList();
     return domains
         .<DomainDkimKeys>ask(domain, DomainCommand.ListDkimKeys::new)
         .thenCompose(
             current -> {
-              List<DomainDkimKey> existing =
-                  current.keys().stream().map(key -> key.withActive(false)).toList();
               CompletionStage<Void> added = CompletableFuture.completedStage(null);
-              for (DomainDkimKey key : keys) {
-                if (keys.containsAll(existing) && !existing.contains(key)) {
-                  added = added.thenCompose(done -> add(domain, key));
-                }
+              for (DomainDkimKey key : current.keys().isEmpty() ? keys : List.<DomainDkimKey>of()) {
+                added = added.thenCompose(done -> add(domain, key));
               }
               return added;
             });

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
@@ -21,9 +21,9 @@ public record RetentionPolicy(int last, int daily, int weekly, int monthly) {
   public static final RetentionPolicy ALL = new RetentionPolicy(Integer.MAX_VALUE, 0, 0, 0);
 
   /** Those to keep, oldest first. */
-  public SortedSet<BackupId> select(List<BackupId> backups) {
+  public NavigableSet<BackupId> select(List<BackupId> backups) {
     List<BackupId> newestFirst = backups.stream().sorted(Comparator.reverseOrder()).toList();
-    SortedSet<BackupId> kept = new TreeSet<>();
+    NavigableSet<BackupId> kept = new TreeSet<>();
     newestFirst.stream().limit(Math.max(1, last)).forEach(kept::add);
     kept.addAll(newestOfEach(newestFirst, daily, day -> day));
     kept.addAll(newestOfEach(newestFirst, weekly, day -> day.with(DayOfWeek.MONDAY)));

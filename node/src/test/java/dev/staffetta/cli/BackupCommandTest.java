@@ -2,6 +2,7 @@ package dev.staffetta.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -181,6 +182,7 @@ class BackupCommandTest {
     append(CAROL, 9_000);
     live("alias", "add", "info@example.org", CAROL).succeeded();
     TestNode.await(node.directory().setQuota(new AccountId(CAROL), OptionalLong.of(1 << 20)));
+    live("domain", "set", "example.org", "max-accounts=1").succeeded();
     var keys = TestNode.await(node.directory().dkimKeys("example.org"));
     List<String> before = mail(node, CAROL, "INBOX");
     Path backups = directory.resolve("domain");
@@ -193,6 +195,8 @@ class BackupCommandTest {
 
     assertThat(mail(node, CAROL, "INBOX")).hasSize(1).isEqualTo(before);
     assertThat(live("alias", "list").succeeded()).contains("info@example.org");
+    assertThatThrownBy(() -> node.addAccount("dave@example.org", TestNode.PASSWORD))
+        .hasMessageContaining("limit");
     assertThat(TestNode.await(node.directory().dkimKeys("example.org")))
         .isNotEmpty()
         .isEqualTo(keys);

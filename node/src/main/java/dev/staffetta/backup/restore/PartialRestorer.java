@@ -25,6 +25,7 @@ import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
@@ -35,6 +36,7 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Restores a domain, an account or a folder into a running cluster, beside what is there. What is
@@ -101,7 +104,7 @@ public final class PartialRestorer implements AutoCloseable {
         domain.accounts().stream().filter(id -> saved.account(id).isPresent()).toList();
     job.progress()
         .begin("restoring", accounts.stream().mapToLong(id -> bytes(id, Optional.empty())).sum());
-    createDomain(domain);
+    boolean isNew = createDomain(domain);
     List<AliasStep> aliases = new ArrayList<>();
     for (AccountId account : accounts) {
       try {
@@ -114,13 +117,9 @@ public final class PartialRestorer implements AutoCloseable {
         .aliases()
         .forEach(alias -> aliases.add(aliasStep(alias.address(), alias.targets()).build()));
     addAliases(aliases);
-    // Last, because its limits may be below what it has.
-    apply(
-        RestoreStep.newBuilder()
-            .setSettings(
-                DomainSettingsStep.newBuilder()
-                    .setDomain(name)
-                    .putAllValues(domain.settings().values())));
+    if (isNew) {
+      addSettings(name, domain.settings().values());
+    }
     return result();
   }
 
@@ -151,11 +150,24 @@ public final class PartialRestorer implements AutoCloseable {
     packs.close();
   }
 
-  private void createDomain(SavedDomain domain) {
+  /** False if it exists. Its limits come last, because they may be below what it has. */
+  private boolean createDomain(SavedDomain domain) {
+    DomainStep.Builder step =
+        DomainStep.newBuilder().setName(domain.name()).addAllDkimKeys(domain.dkimKeys());
+    boolean isNew = apply(RestoreStep.newBuilder().setDomain(step)).getIsCreated();
+    if (isNew) {
+      Map<String, String> settings = new HashMap<>(domain.settings().values());
+      Stream.of(DomainSettings.MAX_ACCOUNTS, DomainSettings.MAX_ALIASES, DomainSettings.MAX_STORAGE)
+          .forEach(limit -> settings.remove(limit.name()));
+      addSettings(domain.name(), settings);
+    }
+    return isNew;
+  }
+
+  private void addSettings(String domain, Map<String, String> values) {
     apply(
         RestoreStep.newBuilder()
-            .setDomain(
-                DomainStep.newBuilder().setName(domain.name()).addAllDkimKeys(domain.dkimKeys())));
+            .setSettings(DomainSettingsStep.newBuilder().setDomain(domain).putAllValues(values)));
   }
 
   /** Returns the forwarding of an account that was created, which must wait for its targets. */

@@ -1,0 +1,67 @@
+package dev.staffetta.backup.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.backup.format.Protos;
+import dev.staffetta.backup.proto.ContentSlice;
+import dev.staffetta.backup.proto.SliceData;
+import dev.staffetta.client.RealisticMail;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.config.StoreSettings;
+import dev.staffetta.mime.MessageParser;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.content.RestoredContent;
+import dev.staffetta.store.keys.WriteBatch;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Random;
+import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a backup is told about a message that the real store has, lacks, or cannot read. */
+class ContentSliceReaderTest {
+  @Test
+  void aDamagedMessageIsToldApartFromADeletedOneAndSparesItsNeighbours(@TempDir Path directory)
+      throws Exception {
+    StoreSettings settings = SettingsLoader.parse("staffetta.store.partitions = 1").store();
+    try (Store store = Store.at(directory, settings, ForkJoinPool.commonPool()).open()) {
+      Random random = new Random(1);
+      ContentSlice small = write(store, RealisticMail.message(random, 3_000));
+      ContentSlice large = write(store, RealisticMail.message(random, 200_000));
+      Path volume;
+      try (Stream<Path> files = Files.walk(directory)) {
+        volume = files.filter(file -> file.getParent().endsWith("volumes")).findAny().orElseThrow();
+      }
+      byte[] bytes = Files.readAllBytes(volume);
+      bytes[50_000] ^= 1;
+      Files.write(volume, bytes, StandardOpenOption.WRITE);
+
+      ContentSliceReader reader = new ContentSliceReader(store, 0);
+
+      assertThat(reader.read(large).getState()).isEqualTo(SliceData.State.DAMAGED);
+      assertThat(reader.read(small).getData().size()).isEqualTo(small.getLength());
+      assertThat(
+              reader
+                  .read(small.toBuilder().setId(Protos.key(ContentId.random())).build())
+                  .getState())
+          .isEqualTo(SliceData.State.DELETED);
+    }
+  }
+
+  private static ContentSlice write(Store store, byte[] message) {
+    ContentId id = ContentId.random();
+    RestoredContent content =
+        new RestoredContent(id, MessageParser.parse(ByteString.fromArray(message)).toBytes());
+    WriteBatch.Builder batch = WriteBatch.builder();
+    content.append(batch, ByteBuffer.wrap(message));
+    content.finish(batch);
+    Blocking.await(store.write(0, batch.build()));
+    return ContentSlice.newBuilder().setId(Protos.key(id)).setLength(message.length).build();
+  }
+}
