@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum ListenerService {
   /** Mail from other servers, with STARTTLS (RFC 5321, 3207). */
   SMTP(Tls.BY_COMMAND),
+  /** Mail from an MTA in front of this server (RFC 2033), with STARTTLS. */
+  LMTP(Tls.BY_COMMAND),
   /** Mail from users, with STARTTLS (RFC 6409). */
   SUBMISSION(Tls.BY_COMMAND),
   /** Mail from users, TLS from the first byte (RFC 8314 7.3). */

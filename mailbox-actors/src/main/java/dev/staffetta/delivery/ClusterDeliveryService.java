@@ -29,6 +29,7 @@ import dev.staffetta.relay.RelayQueues;
 import dev.staffetta.rules.AutomaticMessageSender;
 import dev.staffetta.rules.SieveFilterRunner;
 import dev.staffetta.smtp.message.AuthorVerifier;
+import dev.staffetta.split.SplitDelivery;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Instant;
@@ -61,6 +62,7 @@ public final class ClusterDeliveryService implements DeliveryService {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final RecipientResolver recipients;
+  private final SplitDelivery split;
   private final DomainQuotas quotas;
   private final DeliveryLog deliveryLog;
   private final RelayHostSelector relayHosts;
@@ -90,6 +92,7 @@ public final class ClusterDeliveryService implements DeliveryService {
    */
   public ClusterDeliveryService(
       RecipientResolver recipients,
+      SplitDelivery split,
       Directory directory,
       DomainQuotas quotas,
       DomainSettingsStore domainSettings,
@@ -108,6 +111,7 @@ public final class ClusterDeliveryService implements DeliveryService {
       DeliveringDsnSender.Settings reports,
       MeterRegistry meters) {
     this.recipients = recipients;
+    this.split = split;
     this.quotas = quotas;
     this.deliveryLog = deliveryLog;
     this.relayHosts = new RelayHostSelector(domainSettings);
@@ -159,29 +163,38 @@ public final class ClusterDeliveryService implements DeliveryService {
     return recipients
         .resolve(recipient)
         .thenCompose(
-            resolution -> {
-              if (resolution instanceof AddressResolution.NoSuchDomain) {
-                return CompletableFuture.completedStage(RecipientStatus.REMOTE);
-              }
-              if (resolution.defersMail()) {
-                return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
-              }
-              if (resolution instanceof AddressResolution.Account found) {
-                return localIfRoom(found.account());
-              }
-              if (resolution instanceof AddressResolution.Forwarded forwarded
-                  && forwarded.keepsCopy()) {
-                return localIfRoom(forwarded.account());
-              }
-              return resolution instanceof AddressResolution.Unknown
-                  ? CompletableFuture.completedStage(RecipientStatus.UNKNOWN)
-                  : leadsSomewhere(recipient);
-            });
+            resolution ->
+                split
+                    .verify(recipient, resolution)
+                    .thenCompose(
+                        onOldServer ->
+                            onOldServer
+                                .map(CompletableFuture::completedStage)
+                                .orElseGet(() -> statusOf(recipient, resolution))));
+  }
+
+  private CompletionStage<RecipientStatus> statusOf(
+      MailAddress recipient, AddressResolution resolution) {
+    if (resolution instanceof AddressResolution.NoSuchDomain) {
+      return CompletableFuture.completedStage(RecipientStatus.REMOTE);
+    }
+    if (resolution.defersMail()) {
+      return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
+    }
+    if (resolution instanceof AddressResolution.Account found) {
+      return localIfRoom(found.account());
+    }
+    if (resolution instanceof AddressResolution.Forwarded forwarded && forwarded.keepsCopy()) {
+      return localIfRoom(forwarded.account());
+    }
+    return resolution instanceof AddressResolution.Unknown
+        ? CompletableFuture.completedStage(RecipientStatus.UNKNOWN)
+        : leadsSomewhere(recipient);
   }
 
   /** What leads to others may lead to accounts that are no more. */
   private CompletionStage<RecipientStatus> leadsSomewhere(MailAddress address) {
-    return recipients
+    return split
         .destinations(List.of(address))
         .thenCompose(
             all -> {
@@ -315,10 +328,19 @@ public final class ClusterDeliveryService implements DeliveryService {
             start -> {
               ResolvedRecipients open =
                   all.withoutLoops(account -> start.wasForwardedBy(account.address()));
-              List<RelayedMessage> onward =
-                  RelayedMessage.of(
-                      mail.envelope(), open, mail.onward(), start, rewriting, mail.now());
-              return place(mail, open, places(mail, open, onward));
+              return split
+                  .among(open.remote().keySet())
+                  .thenApply(
+                      forOldServers ->
+                          RelayedMessage.of(
+                              mail.envelope(),
+                              open,
+                              forOldServers,
+                              mail.onward(),
+                              start,
+                              rewriting,
+                              mail.now()))
+                  .thenCompose(onward -> place(mail, open, places(mail, open, onward)));
             });
   }
 
@@ -358,7 +380,7 @@ public final class ClusterDeliveryService implements DeliveryService {
     Optional<MailAddress> sender =
         addresses.stream().flatMap(address -> rewriting.original(address, now).stream()).findAny();
     if (sender.isEmpty()) {
-      return recipients.destinations(addresses);
+      return split.destinations(addresses);
     }
     if (envelope.reversePath().isPresent() || addresses.size() > 1) {
       return CompletableFuture.failedStage(
@@ -366,7 +388,7 @@ public final class ClusterDeliveryService implements DeliveryService {
               Refusal.Code.NOPERM,
               "the sender of a forwarded mail gets reports only, each by itself"));
     }
-    return recipients
+    return split
         .destinations(List.of(sender.get()))
         .thenApply(all -> all.withOrigin(addresses.get(0)));
   }
@@ -484,7 +506,7 @@ public final class ClusterDeliveryService implements DeliveryService {
             mail.now(),
             passed,
             mail.trace());
-    return recipients
+    return split
         .destinations(targets)
         .thenCompose(
             found -> {

@@ -21,10 +21,15 @@ import org.apache.pekko.util.ByteString;
  *
  * @param returnPath bytes of the Return-Path field that it begins with; 0: it has none there
  * @param deliveredTo addresses that it was forwarded from before, lower-case
+ * @param splitFor addresses for which it was passed to an old server before, lower-case
  * @param isTlsOptional it has a field {@code TLS-Required: No}, and no other of that name (RFC 8689
  *     3)
  */
-record RelayHeaderInfo(int returnPath, Set<String> deliveredTo, boolean isTlsOptional) {
+record RelayHeaderInfo(
+    int returnPath, Set<String> deliveredTo, Set<String> splitFor, boolean isTlsOptional) {
+  /** The field by which split delivery detects a loop. */
+  static final String SPLIT_FIELD = "X-Split-Delivery";
+
   /** A header that is longer is looked at so far. */
   private static final int MAX_BYTES = 256 * 1024;
 
@@ -61,6 +66,7 @@ record RelayHeaderInfo(int returnPath, Set<String> deliveredTo, boolean isTlsOpt
     private final HeaderReader reader = new HeaderReader(this);
     private final HeaderFieldReader values = new HeaderFieldReader(this::value);
     private final Set<String> deliveredTo = new HashSet<>();
+    private final Set<String> splitFor = new HashSet<>();
     private final List<String> tlsRequired = new ArrayList<>();
     private int size;
     private int returnPath;
@@ -78,13 +84,16 @@ record RelayHeaderInfo(int returnPath, Set<String> deliveredTo, boolean isTlsOpt
     RelayHeaderInfo finish() {
       reader.finish();
       values.finish();
-      return new RelayHeaderInfo(returnPath, deliveredTo, tlsRequired.equals(List.of("no")));
+      return new RelayHeaderInfo(
+          returnPath, deliveredTo, splitFor, tlsRequired.equals(List.of("no")));
     }
 
     private void value(String name, String value) {
       if (name.equals("delivered-to")) {
         // Some servers put the address in angle brackets.
         deliveredTo.add(value.replaceAll("^<|>$", "").toLowerCase(Locale.ROOT));
+      } else if (name.equalsIgnoreCase(SPLIT_FIELD)) {
+        splitFor.add(value.toLowerCase(Locale.ROOT));
       } else if (name.equals("tls-required")) {
         tlsRequired.add(value.toLowerCase(Locale.ROOT));
       }

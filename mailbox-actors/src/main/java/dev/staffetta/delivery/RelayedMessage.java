@@ -36,11 +36,13 @@ record RelayedMessage(
    * All mails of a message.
    *
    * @param all remote addresses, and the recipient of the envelope that led to each
+   * @param forOldServers those of them that split delivery passes on
    * @throws Refusal if it was forwarded from one of the aliases before
    */
   static List<RelayedMessage> of(
       Envelope envelope,
       ResolvedRecipients all,
+      Set<MailAddress> forOldServers,
       SpooledMessage message,
       RelayHeaderInfo start,
       SrsRewriter rewriting,
@@ -50,7 +52,8 @@ record RelayedMessage(
         .forEach(
             (address, origin) ->
                 byWay
-                    .computeIfAbsent(RouteKey.of(address, all), way -> new LinkedHashMap<>())
+                    .computeIfAbsent(
+                        RouteKey.of(address, all, forOldServers), way -> new LinkedHashMap<>())
                     .put(address, origin));
     return byWay.entrySet().stream()
         .map(
@@ -73,19 +76,29 @@ record RelayedMessage(
    * A destination domain, and the address of ours that sends the message on to it.
    *
    * @param alias or the account that forwards its mail; empty: the sender named it
+   * @param split the address that the sender named, if it goes to an old server; each has its own
+   *     copy, which names no other recipient
    */
-  private record RouteKey(String destination, Optional<MailAddress> alias) {
-    static RouteKey of(MailAddress address, ResolvedRecipients all) {
+  private record RouteKey(
+      String destination, Optional<MailAddress> alias, Optional<MailAddress> split) {
+    static RouteKey of(
+        MailAddress address, ResolvedRecipients all, Set<MailAddress> forOldServers) {
       MailAddress origin = all.remote().get(address);
       Optional<MailAddress> forwarder =
           Optional.ofNullable(all.forwarders().get(address))
               .map(account -> new MailAddress(account.localPart(), account.domain()));
+      Optional<MailAddress> alias =
+          forwarder.or(() -> Optional.of(origin).filter(led -> !led.equals(address)));
       return new RouteKey(
           address.domain().toLowerCase(Locale.ROOT),
-          forwarder.or(() -> Optional.of(origin).filter(led -> !led.equals(address))));
+          alias,
+          Optional.of(address).filter(named -> alias.isEmpty() && forOldServers.contains(named)));
     }
 
     SpooledMessage message(SpooledMessage message, RelayHeaderInfo start) {
+      if (split.isPresent()) {
+        return forOldServer(RelayHeaderInfo.ascii(split.get().toString()), message, start);
+      }
       if (alias.isEmpty()) {
         return new HeaderRewrittenMessage(
             message,
@@ -104,6 +117,22 @@ record RelayedMessage(
           ByteString.fromString("Delivered-To: " + name + "\r\n", StandardCharsets.UTF_8),
           start.returnPath());
     }
+  }
+
+  /** Not Delivered-To: Postfix rejects a message that has that field with its recipient. */
+  private static SpooledMessage forOldServer(
+      String name, SpooledMessage message, RelayHeaderInfo start) {
+    if (start.splitFor().contains(name.toLowerCase(Locale.ROOT))) {
+      throw new Refusal(
+          Refusal.Code.LOOP,
+          "a mail loop: " + name + " exists neither here nor on the domain's old server");
+    }
+    return new HeaderRewrittenMessage(
+        message,
+        message.content().derived("split", name),
+        ByteString.fromString(
+            RelayHeaderInfo.SPLIT_FIELD + ": " + name + "\r\n", StandardCharsets.UTF_8),
+        start.returnPath());
   }
 
   private static OutboundEnvelope outbound(

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -151,16 +152,24 @@ public final class RecipientResolver {
 
   /** All that is behind these addresses, each once. */
   public CompletionStage<ResolvedRecipients> destinations(Collection<MailAddress> addresses) {
+    return destinations(addresses, (address, found) -> CompletableFuture.completedStage(found));
+  }
+
+  /** The same, with a function that may replace what a domain says of an address. */
+  public CompletionStage<ResolvedRecipients> destinations(
+      Collection<MailAddress> addresses,
+      BiFunction<MailAddress, AddressResolution, CompletionStage<AddressResolution>> replacement) {
     Set<MailAddress> origins = new LinkedHashSet<>(addresses);
-    return follow(origins, this::resolveAgain)
+    Function<MailAddress, CompletionStage<AddressResolution>> resolver =
+        address -> resolveAgain(address).thenCompose(found -> replacement.apply(address, found));
+    return follow(origins, resolver)
         .thenCompose(
             trail -> {
               ResolvedRecipients found = trail.destinations(origins);
               // Read across a rename back, the two addresses look like aliases of each other.
               return found.nowhere().isEmpty() || trail.steps().size() == origins.size()
                   ? CompletableFuture.completedStage(found)
-                  : follow(origins, this::resolveAgain)
-                      .thenApply(again -> again.destinations(origins));
+                  : follow(origins, resolver).thenApply(again -> again.destinations(origins));
             });
   }
 

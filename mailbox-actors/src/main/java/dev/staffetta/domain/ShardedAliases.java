@@ -3,6 +3,7 @@ package dev.staffetta.domain;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
@@ -92,6 +93,17 @@ final class ShardedAliases implements Aliases {
         .thenCompose(kept -> index.add(address.domain(), kept, false).thenApply(indexed -> kept));
   }
 
+  /**
+   * Whether unknown addresses go to an old server. The lookup of one has just cached the answer.
+   */
+  private boolean isSplit(String domain) {
+    return recipients
+        .settingsCache()
+        .find(domain)
+        .flatMap(settings -> settings.get(DomainSettings.SPLIT_DELIVERY_HOST))
+        .isPresent();
+  }
+
   private CompletionStage<MailAddress> checked(MailAddress address, MailAddress target) {
     if (target.toString().equalsIgnoreCase(address.toString())) {
       return CompletableFuture.failedStage(
@@ -107,7 +119,7 @@ final class ShardedAliases implements Aliases {
                 return new MailAddress(
                     target.localPart(), AccountAddressValidator.domain(target.domain()));
               }
-              if (resolution instanceof AddressResolution.Unknown) {
+              if (resolution instanceof AddressResolution.Unknown && !isSplit(target.domain())) {
                 throw new Refusal(
                     Refusal.Code.NONEXISTENT, "there is no account or alias " + target + " here");
               }

@@ -76,6 +76,7 @@ import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.smtp.message.AuthorVerifier;
+import dev.staffetta.split.SplitDelivery;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.content.StoredContentStore;
@@ -314,9 +315,12 @@ final class MailSystemWiring implements AutoCloseable {
             clock,
             () -> store.diskState() == DiskState.ROOMY);
     this.trace = new ClusterTrace(system, store, deliveryLog);
+    SplitDelivery split =
+        new SplitDelivery(recipients, domainSettings, outside.routes(), outside.transport());
     this.deliveries =
         new ClusterDeliveryService(
             recipients,
+            split,
             directory,
             quotas,
             domainSettings,
@@ -375,7 +379,7 @@ final class MailSystemWiring implements AutoCloseable {
             contents,
             settings.relay(),
             new ShardedRelayQueues.ExternalServices(
-                new DomainRelayRoutes(outside.routes(), domainSettings),
+                new DomainRelayRoutes(split, domainSettings),
                 outside.transport(),
                 deliveries.reports()),
             outside.clock(),

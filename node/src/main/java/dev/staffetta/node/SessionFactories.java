@@ -97,6 +97,7 @@ final class SessionFactories {
           service,
           switch (service) {
             case SMTP -> receive;
+            case LMTP -> smtp(SmtpRole.LMTP, settings, hostName, mail, "lmtp", meters);
             case SUBMISSION, SUBMISSIONS -> submission;
             case POP3, POP3S -> pop3;
             case IMAP, IMAPS -> imap;
@@ -164,7 +165,8 @@ final class SessionFactories {
             mail.spool(),
             mail.directory(),
             mail.signatures(),
-            mail.inboundChecker());
+            // By LMTP the client is the MTA in front, which has checked the real sender.
+            mail.inboundChecker().filter(checker -> role != SmtpRole.LMTP));
     SmtpReplyCounter replies = new SmtpReplyCounter(name, meters);
     return factory(
         "421 4.7.0 " + hostName + " no more connections now, try again later\r\n",

@@ -83,7 +83,8 @@ final class HeapLimitedServer implements AutoCloseable {
             .forEach(service -> ports.put(service, Integer.valueOf(listener.group(2))));
       }
     }
-    return ports.size() == ListenerService.values().length || !isAlive();
+    // LMTP is off by default.
+    return ports.size() == ListenerService.values().length - 1 || !isAlive();
   }
 
   int port(ListenerService service) {

@@ -24,6 +24,8 @@ public interface DeliveryService {
     RETURN,
     /** The domain is ours, the local part is nobody's. */
     UNKNOWN,
+    /** Left to the old server of a split domain, which cannot say now whether it exists. */
+    UNVERIFIED,
     /** Another domain. */
     REMOTE
   }

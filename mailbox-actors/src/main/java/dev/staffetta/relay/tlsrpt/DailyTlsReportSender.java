@@ -198,7 +198,7 @@ final class DailyTlsReportSender {
         .thenCompose(
             where ->
                 switch (where) {
-                  case LOCAL, FULL, SUSPENDED ->
+                  case LOCAL, FULL, SUSPENDED, UNVERIFIED ->
                       deliveries.deliver(new Envelope(Optional.of(from), List.of(to)), mail);
                   case REMOTE -> direct.send(from, to, mail);
                   case UNKNOWN, RETURN ->

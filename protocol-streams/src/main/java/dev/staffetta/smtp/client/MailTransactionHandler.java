@@ -23,7 +23,7 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
   /** Starts a message, once it is known that nothing is against it. */
   static void begin(SmtpClientStepBuilder turn, OutboundMessage mail) {
     EhloExtensions offered = turn.state().offered();
-    if (!ServerLimitChecker.needsScan(mail, offered)) {
+    if (mail.isProbe() || !ServerLimitChecker.needsScan(mail, offered)) {
       admit(turn, mail, ContentScanResult.ASCII);
       return;
     }
@@ -101,7 +101,11 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
       content(turn, transaction.withRcptSent(next)); // Only such were left that are decided.
       return;
     }
-    if (isPipelined && next == transaction.size() && !isFull && !offered.hasChunking()) {
+    if (isPipelined
+        && next == transaction.size()
+        && !isFull
+        && !offered.hasChunking()
+        && !transaction.mail().isProbe()) {
       text.append(SmtpCommandWriter.DATA);
       due.add(PendingReply.of(Verb.DATA));
     }
@@ -208,6 +212,11 @@ record MailTransactionHandler(SmtpClientTransaction transaction) implements Smtp
   }
 
   private static void content(SmtpClientStepBuilder turn, SmtpClientTransaction transaction) {
+    if (transaction.mail().isProbe()) {
+      RemoteReply accepted = new RemoteReply(250, "2.1.5", "the recipient is accepted");
+      turn.finished(transaction.decideRest(Result.DELIVERED, accepted, Scope.RECIPIENT, false));
+      return;
+    }
     if (!turn.state().offered().hasChunking()) {
       say(
           turn,

@@ -43,9 +43,15 @@ public sealed interface SmtpCommand {
    * EHLO or HELO (RFC 5321 4.1.1.1).
    *
    * @param client the domain or address literal it names itself by; fit for a header field
-   * @param extended EHLO
+   * @param extended EHLO or LHLO
+   * @param isLmtp LHLO (RFC 2033 4.1)
    */
-  record Hello(String client, boolean extended) implements SmtpCommand {
+  record Hello(String client, boolean extended, boolean isLmtp) implements SmtpCommand {
+    /** EHLO or HELO. */
+    public Hello(String client, boolean extended) {
+      this(client, extended, false);
+    }
+
     @Override
     public void accept(Visitor visitor) {
       visitor.hello(this);

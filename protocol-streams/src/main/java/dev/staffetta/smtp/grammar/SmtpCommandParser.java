@@ -28,9 +28,9 @@ public final class SmtpCommandParser {
   private static final Set<String> NOT_IMPLEMENTED =
       Set.of("EXPN", "SEND", "SOML", "SAML", "TURN", "ATRN", "ETRN");
 
-  private static final Set<String> HELLOS = Set.of("EHLO", "HELO");
+  private static final Set<String> HELLOS = Set.of("EHLO", "HELO", "LHLO");
 
-  /** The length of both. */
+  /** The length of each. */
   private static final int HELLO = 4;
 
   private SmtpCommandParser() {}
@@ -60,8 +60,9 @@ public final class SmtpCommandParser {
   /** Of octets, not of text: a name may be in any charset. */
   private static SmtpCommand hello(ByteString line, int maxCommandLine) throws SmtpSyntaxException {
     requireLength(line.length(), maxCommandLine);
-    boolean isExtended = line.apply(0) == 'E' || line.apply(0) == 'e';
-    return new SmtpCommand.Hello(EhloName.forReceivedField(line.drop(HELLO)), isExtended);
+    char first = Character.toUpperCase((char) line.apply(0));
+    return new SmtpCommand.Hello(
+        EhloName.forReceivedField(line.drop(HELLO)), first != 'H', first == 'L');
   }
 
   private static void requireLength(int lengthInOctets, int most) throws SmtpSyntaxException {

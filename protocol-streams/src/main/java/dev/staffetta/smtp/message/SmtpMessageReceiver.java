@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -44,7 +45,10 @@ public final class SmtpMessageReceiver {
   /** The client's IP address. */
   private String client = "";
 
-  private record Delivery(String id, String client, Envelope envelope) {}
+  private record Delivery(
+      String id,
+      Envelope envelope,
+      BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> action) {}
 
   private record SpoolingState(
       Spool.Writer writer, IncomingHeaderFilter header, Optional<MessageCheck> examination) {}
@@ -114,7 +118,21 @@ public final class SmtpMessageReceiver {
    * @param id names the message in the log
    */
   public CompletionStage<SmtpReply> deliver(String id, Envelope envelope) {
-    Delivery delivery = new Delivery(id, client, envelope);
+    return finishAndDeliver(new Delivery(id, envelope, deliveryFor(id)));
+  }
+
+  /** The same, but to each recipient separately, so that one can fail while others succeed. */
+  public CompletionStage<RecipientResults> deliverEach(String id, Envelope envelope) {
+    SeparateDeliveries each = new SeparateDeliveries(id, deliveryFor(id));
+    return finishAndDeliver(new Delivery(id, envelope, each::deliver)).handle(each::results);
+  }
+
+  private BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> deliveryFor(String id) {
+    MailClient from = new MailClient(client, id);
+    return (envelope, message) -> deliveries.deliver(envelope, message, from);
+  }
+
+  private CompletionStage<SmtpReply> finishAndDeliver(Delivery delivery) {
     SpoolingState whole = intake.orElseThrow();
     intake = Optional.empty();
     ByteString rest =
@@ -158,7 +176,7 @@ public final class SmtpMessageReceiver {
               CheckedInboundMessage admission = new CheckedInboundMessage(judgement);
               return deliver(
                   new Delivery(
-                      delivery.id(), delivery.client(), admission.envelope(delivery.envelope())),
+                      delivery.id(), admission.envelope(delivery.envelope()), delivery.action()),
                   header,
                   admission.message(delivery.envelope(), message));
             });
@@ -192,11 +210,9 @@ public final class SmtpMessageReceiver {
         .thenCompose(allowed -> submission.prepare(delivery.envelope(), header.authors(), message))
         .thenCompose(
             finished ->
-                deliveries
-                    .deliver(
-                        delivery.envelope(),
-                        finished,
-                        new MailClient(delivery.client(), delivery.id()))
+                delivery
+                    .action()
+                    .apply(delivery.envelope(), finished)
                     .whenComplete((done, failure) -> finished.release()))
         .thenRun(() -> log(delivery, message))
         .whenComplete((done, failure) -> message.release())

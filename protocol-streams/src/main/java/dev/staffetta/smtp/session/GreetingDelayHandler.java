@@ -27,7 +27,10 @@ record GreetingDelayHandler() implements SmtpInputHandler {
 
   /** RFC 5321 4.2. */
   static void greet(SmtpStepBuilder turn) {
-    turn.emit(SmtpReply.plain(220, turn.rules().hostName() + " ESMTP Staffetta"));
+    turn.emit(
+        SmtpReply.plain(
+            220,
+            turn.rules().hostName() + (turn.rules().isLmtp() ? " LMTP" : " ESMTP") + " Staffetta"));
     turn.expect(new SmtpCommandLineHandler());
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.smtp.session;
 
 import dev.staffetta.config.SmtpSettings;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.framing.SmtpFrame;
@@ -9,6 +10,7 @@ import dev.staffetta.smtp.grammar.SmtpCommand;
 import dev.staffetta.smtp.grammar.SmtpReply;
 import dev.staffetta.smtp.message.DefaultHeaderFields;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
@@ -123,7 +125,7 @@ record MessageDataHandler(
   private void refuse(SmtpStepBuilder turn, SmtpReply reply) {
     turn.messageRefusal(transaction, true, reply);
     turn.abortTransaction();
-    turn.expect(new RejectedDataHandler(reply));
+    turn.expect(new RejectedDataHandler(reply, transaction.finalReplies()));
   }
 
   private void end(SmtpStepBuilder turn, boolean clean) {
@@ -131,7 +133,9 @@ record MessageDataHandler(
     boolean whole = bdat.isEmpty() || bdat.get().last();
     if (!clean || (whole && intake.afterCr())) {
       turn.abortTransaction();
-      turn.emit(turn.messageRefusal(transaction, true, BARE_CR_OR_LF));
+      replyForAll(turn, turn.messageRefusal(transaction, true, BARE_CR_OR_LF));
+    } else if (turn.rules().isLmtp()) {
+      deliverEach(turn);
     } else if (whole) {
       deliver(turn);
     } else {
@@ -156,6 +160,30 @@ record MessageDataHandler(
           t.emit(reply);
         },
         (t, refusal) -> t.emit(t.messageRefusal(transaction, true, notDelivered(t, refusal))));
+  }
+
+  /** RFC 2033 4.2: one reply for each accepted RCPT, in their order. */
+  private void deliverEach(SmtpStepBuilder turn) {
+    turn.state(turn.state().withoutTransaction());
+    turn.ask(
+        new SmtpEffect.DeliverEach(intake.id(), transaction.envelope(Optional.empty())),
+        (t, results) -> {
+          if (results.reply().isPositive()) {
+            t.state(t.state().messageDelivered());
+          } else {
+            t.messageRefusal(transaction, true, results.reply());
+          }
+          for (MailAddress recipient : transaction.lmtpReplies()) {
+            Refusal refusal = results.refused().get(recipient);
+            t.emit(refusal == null ? results.reply() : notDelivered(t, refusal));
+          }
+        },
+        (t, refusal) ->
+            replyForAll(t, t.messageRefusal(transaction, true, notDelivered(t, refusal))));
+  }
+
+  private void replyForAll(SmtpStepBuilder turn, SmtpReply reply) {
+    Collections.nCopies(transaction.finalReplies(), reply).forEach(turn::emit);
   }
 
   private static SmtpReply notDelivered(SmtpStepBuilder turn, Refusal refusal) {

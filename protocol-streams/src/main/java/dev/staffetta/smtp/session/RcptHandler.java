@@ -53,6 +53,7 @@ final class RcptHandler {
       case FULL -> turn.emit(taking.refusal(FULL));
       case SUSPENDED -> turn.emit(taking.refusal(SUSPENDED));
       case RETURN -> taking.takeReturn();
+      case UNVERIFIED -> taking.takeOrDeferUnverified();
       case UNKNOWN -> taking.refuseUnknown();
       case REMOTE -> taking.takeOrRefuseRemote();
     }
@@ -91,9 +92,8 @@ final class RcptHandler {
 
   private void take(boolean isKnown) {
     turn.emit(ACCEPTED);
-    if (!isKnown) {
-      turn.state(turn.state().with(transaction.with(address, parameters)));
-    }
+    SmtpTransaction now = isKnown ? transaction : transaction.with(address, parameters);
+    turn.state(turn.state().with(turn.rules().isLmtp() ? now.withLmtpReply(address) : now));
   }
 
   /** A report has the null sender and one recipient (RFC 3461 6). */
@@ -110,6 +110,16 @@ final class RcptHandler {
           refusal(
               SmtpReply.of(
                   452, "4.5.3", "send the bounce for this recipient in a separate transaction")));
+    }
+  }
+
+  /** A bounce to our own user is harmless; one to a forged sender would be backscatter. */
+  private void takeOrDeferUnverified() {
+    if (turn.rules().role() == SmtpRole.SUBMISSION) {
+      take(transaction.hasAccount(address));
+    } else {
+      turn.emit(
+          SmtpReply.of(451, "4.4.1", "the recipient cannot be verified now, try again later"));
     }
   }
 

@@ -6,12 +6,15 @@ import dev.staffetta.smtp.framing.SmtpFramingMode;
 import dev.staffetta.smtp.grammar.SmtpCommand;
 import dev.staffetta.smtp.grammar.SmtpReply;
 import java.time.Duration;
+import java.util.Collections;
 
 /**
  * Discards the rest of a rejected message. The rejection is sent at the end of the data, when the
  * client reads replies again.
+ *
+ * @param times how often it is sent: in LMTP, once for each recipient
  */
-record RejectedDataHandler(SmtpReply reply) implements SmtpInputHandler {
+record RejectedDataHandler(SmtpReply reply, int times) implements SmtpInputHandler {
 
   /** Skips the octets of a BDAT, then refuses it. */
   static void skip(SmtpStepBuilder turn, SmtpCommand.Bdat bdat, SmtpReply reply) {
@@ -19,7 +22,7 @@ record RejectedDataHandler(SmtpReply reply) implements SmtpInputHandler {
       turn.emit(reply);
     } else {
       turn.receive(new SmtpFramingMode.SkippedBdatChunk(bdat.octets()));
-      turn.expect(new RejectedDataHandler(reply));
+      turn.expect(new RejectedDataHandler(reply, 1));
     }
   }
 
@@ -32,7 +35,7 @@ record RejectedDataHandler(SmtpReply reply) implements SmtpInputHandler {
   public void on(SmtpStepBuilder turn, SmtpFrame frame) {
     if (frame instanceof SmtpFrame.End) {
       turn.expect(new SmtpCommandLineHandler());
-      turn.emit(reply);
+      Collections.nCopies(times, reply).forEach(turn::emit);
     }
   }
 }

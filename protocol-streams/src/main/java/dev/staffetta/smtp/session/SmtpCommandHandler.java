@@ -39,6 +39,13 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   /** RFC 5321 4.1.1.1; also ends a transaction, as RSET does (4.1.4). */
   @Override
   public void hello(Hello hello) {
+    if (hello.isLmtp() != turn.rules().isLmtp()) {
+      // RFC 2033 4.1: neither side may take the other for the wrong protocol.
+      turn.protocolError(
+          SmtpReply.of(
+              500, "5.5.1", hello.isLmtp() ? "command not recognized" : "this is LMTP; send LHLO"));
+      return;
+    }
     turn.endTransaction();
     turn.state(turn.state().with(hello));
     List<String> lines = new ArrayList<>();
@@ -55,7 +62,9 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
     keywords.add("SIZE " + turn.rules().settings().maxMessageSizeInOctets());
     keywords.add("8BITMIME");
     keywords.add("ENHANCEDSTATUSCODES");
-    keywords.add("CHUNKING");
+    if (!turn.rules().isLmtp()) {
+      keywords.add("CHUNKING");
+    }
     keywords.add("SMTPUTF8");
     if (turn.rules().relays() && isSubmission()) {
       // Elsewhere senders are not proven and get no reports of success: so the server that sends
@@ -77,7 +86,9 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   @Override
   public void mail(Mail mail) {
     if (state.hello().isEmpty()) {
-      turn.protocolError(SmtpReply.of(503, "5.5.1", "send EHLO or HELO first"));
+      turn.protocolError(
+          SmtpReply.of(
+              503, "5.5.1", turn.rules().isLmtp() ? "send LHLO first" : "send EHLO or HELO first"));
     } else if (lacksAuthentication()) {
       turn.protocolError(turn.senderRefusal(mail.sender(), authenticationRequired()));
     } else if (transaction.isPresent()) {
@@ -157,7 +168,9 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
               recipient,
               SmtpReply.of(
                   553, "5.6.7", "this address needs the parameter SMTPUTF8 in the MAIL command")));
-    } else if (recipient.isPresent() && transaction.get().has(recipient.get())) {
+    } else if (recipient.isPresent()
+        && transaction.get().has(recipient.get())
+        && !turn.rules().isLmtp()) {
       turn.emit(RcptHandler.ACCEPTED);
     } else if (!transaction.get().hasRoom(turn.rules().settings().maxRecipients())) {
       // RFC 5321 4.5.3.1.10.
@@ -188,7 +201,11 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
       // RFC 3030 2: DATA and BDAT do not go together.
       turn.protocolError(UNDER_BDAT);
     } else if (transaction.get().recipients().isEmpty()) {
-      turn.protocolError(NO_RECIPIENTS);
+      // RFC 2033 4.2 prescribes 503.
+      turn.protocolError(
+          turn.rules().isLmtp()
+              ? SmtpReply.of(503, "5.5.1", "no valid recipients")
+              : NO_RECIPIENTS);
     } else {
       MessageDataHandler.begin(turn, transaction.get(), Optional.empty());
     }
@@ -201,7 +218,9 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
   @Override
   public void bdat(Bdat bdat) {
     long limit = turn.rules().settings().maxMessageSizeInOctets();
-    if (lacksAuthentication()) {
+    if (turn.rules().isLmtp()) {
+      RejectedDataHandler.skip(turn, bdat, SmtpReply.of(502, "5.5.1", "BDAT is not available"));
+    } else if (lacksAuthentication()) {
       RejectedDataHandler.skip(turn, bdat, authenticationRequired());
     } else if (transaction.isEmpty()) {
       RejectedDataHandler.skip(turn, bdat, NO_MAIL);
@@ -250,7 +269,8 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
         SmtpReply.of(
             214,
             "2.0.0",
-            "EHLO HELO MAIL RCPT DATA BDAT RSET NOOP VRFY HELP QUIT"
+            (turn.rules().isLmtp() ? "LHLO MAIL RCPT DATA" : "EHLO HELO MAIL RCPT DATA BDAT")
+                + " RSET NOOP VRFY HELP QUIT"
                 + (state.canStartTls() ? " STARTTLS" : "")
                 + (mayAuthenticate() ? " AUTH" : ""),
             "see RFC 5321"));

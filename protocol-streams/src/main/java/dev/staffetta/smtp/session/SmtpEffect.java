@@ -6,6 +6,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.smtp.grammar.SmtpReply;
 import dev.staffetta.smtp.message.DefaultHeaderFields;
+import dev.staffetta.smtp.message.RecipientResults;
 import dev.staffetta.smtp.message.SenderAuthorization;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
@@ -33,7 +34,8 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
         SmtpEffect.OpenSpool,
         SmtpEffect.Append,
         SmtpEffect.DiscardSpool,
-        SmtpEffect.Deliver {
+        SmtpEffect.Deliver,
+        SmtpEffect.DeliverEach {
 
   /** May an account send under an address that is not its own? */
   record CheckSender(AccountId account, MailAddress sender) implements SmtpEffect<Boolean> {
@@ -132,6 +134,14 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
     @Override
     public CompletionStage<SmtpReply> run(SmtpEnvironment with) {
       return with.message().deliver(id, envelope);
+    }
+  }
+
+  /** As {@link Deliver}, but each recipient succeeds or fails by itself. */
+  record DeliverEach(String id, Envelope envelope) implements SmtpEffect<RecipientResults> {
+    @Override
+    public CompletionStage<RecipientResults> run(SmtpEnvironment with) {
+      return with.message().deliverEach(id, envelope);
     }
   }
 }

@@ -16,4 +16,8 @@ record SmtpListenerOptions(
   SmtpListenerOptions(SmtpRole role, String hostName, SmtpSettings settings, boolean relays) {
     this(role, hostName, settings, relays, false);
   }
+
+  boolean isLmtp() {
+    return role == SmtpRole.LMTP;
+  }
 }

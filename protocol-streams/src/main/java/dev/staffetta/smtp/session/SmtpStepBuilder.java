@@ -53,6 +53,11 @@ final class SmtpStepBuilder
 
   /** The reply to a recipient that is not taken. */
   void refuseRecipient(SmtpReply reply) {
+    if (rules.isLmtp()) {
+      // The MTA in front passes on the unknown recipients of all its clients.
+      emit(reply);
+      return;
+    }
     state(state().withRefusedRecipient());
     sayOrClose(
         reply,

@@ -7,6 +7,7 @@ import dev.staffetta.model.EnvelopeOptions.ForRecipient;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.smtp.grammar.MailParameters;
 import dev.staffetta.smtp.grammar.SmtpCommand;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +20,15 @@ import java.util.Optional;
  * @param parameters of MAIL
  * @param asked what was asked for each recipient that was taken; each once, in their order
  * @param intake the message so far, once its first BDAT came
+ * @param lmtpReplies for each RCPT that LMTP accepted, even a repeated one, the recipient whose
+ *     result answers it (RFC 2033 4.2); empty in SMTP
  */
 record SmtpTransaction(
     Optional<MailAddress> sender,
     MailParameters parameters,
     Map<MailAddress, ForRecipient> asked,
-    Optional<ReceiveProgress> intake) {
+    Optional<ReceiveProgress> intake,
+    List<MailAddress> lmtpReplies) {
   /**
    * How many characters may be kept of all recipients: enough for a thousand with long addresses,
    * and far more than for the hundred of RFC 5321 4.5.3.1.8, however long.
@@ -32,17 +36,34 @@ record SmtpTransaction(
   private static final int MAX_TEXT = 256 * 1024;
 
   static SmtpTransaction from(SmtpCommand.Mail mail) {
-    return new SmtpTransaction(mail.sender(), mail.parameters(), Map.of(), Optional.empty());
+    return new SmtpTransaction(
+        mail.sender(), mail.parameters(), Map.of(), Optional.empty(), List.of());
   }
 
   SmtpTransaction with(MailAddress recipient, ForRecipient what) {
     Map<MailAddress, ForRecipient> more = new LinkedHashMap<>(asked);
     more.put(recipient, what);
-    return new SmtpTransaction(sender, parameters, more, intake);
+    return new SmtpTransaction(sender, parameters, more, intake, lmtpReplies);
   }
 
   SmtpTransaction with(ReceiveProgress now) {
-    return new SmtpTransaction(sender, parameters, asked, Optional.of(now));
+    return new SmtpTransaction(sender, parameters, asked, Optional.of(now), lmtpReplies);
+  }
+
+  /** With one more reply due, for a recipient that it has. */
+  SmtpTransaction withLmtpReply(MailAddress recipient) {
+    List<MailAddress> more = new ArrayList<>(lmtpReplies);
+    more.add(
+        asked.keySet().stream()
+            .filter(known -> isSameAccount(known, recipient))
+            .findFirst()
+            .orElseThrow());
+    return new SmtpTransaction(sender, parameters, asked, intake, List.copyOf(more));
+  }
+
+  /** How many replies answer the end of the message. */
+  int finalReplies() {
+    return Math.max(1, lmtpReplies.size());
   }
 
   /** Whether SMTPUTF8 was given. */
@@ -56,7 +77,7 @@ record SmtpTransaction(
 
   /** Whether there is room for another recipient of so many at most. */
   boolean hasRoom(int maxRecipients) {
-    return asked.size() < maxRecipients
+    return Math.max(asked.size(), lmtpReplies.size()) < maxRecipients
         && asked.entrySet().stream().mapToInt(SmtpTransaction::text).sum() < MAX_TEXT;
   }
 
@@ -73,11 +94,12 @@ record SmtpTransaction(
 
   /** In any case: accounts here do not tell it apart. */
   boolean hasAccount(MailAddress recipient) {
-    return asked.keySet().stream()
-        .anyMatch(
-            r ->
-                r.localPart().equalsIgnoreCase(recipient.localPart())
-                    && r.domain().equals(recipient.domain()));
+    return asked.keySet().stream().anyMatch(known -> isSameAccount(known, recipient));
+  }
+
+  private static boolean isSameAccount(MailAddress one, MailAddress other) {
+    return one.localPart().equalsIgnoreCase(other.localPart())
+        && one.domain().equals(other.domain());
   }
 
   /**

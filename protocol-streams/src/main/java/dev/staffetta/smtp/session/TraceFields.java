@@ -90,7 +90,9 @@ record TraceFields(SmtpListenerOptions rules, SmtpState state, String id, Instan
     if (extended.isEmpty()) {
       return "SMTP";
     }
-    return (transaction.utf8() ? "UTF8SMTP" : "ESMTP")
+    String protocol = rules.isLmtp() ? "LMTP" : "SMTP";
+    return (transaction.utf8() ? "UTF8" : rules.isLmtp() ? "" : "E")
+        + protocol
         + (state.tls() ? "S" : "")
         + (state.account().isPresent() ? "A" : "");
   }

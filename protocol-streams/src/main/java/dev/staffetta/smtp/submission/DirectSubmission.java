@@ -269,7 +269,7 @@ public final class DirectSubmission {
 
   private boolean isTaken(DeliveryService.RecipientStatus kind) {
     return switch (kind) {
-      case LOCAL, FULL, SUSPENDED -> true;
+      case LOCAL, UNVERIFIED, FULL, SUSPENDED -> true;
       case REMOTE -> service.deliveries().isRelaying();
       case UNKNOWN, RETURN -> false;
     };

@@ -1,0 +1,13 @@
+package dev.staffetta.smtp.message;
+
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.smtp.grammar.SmtpReply;
+import java.util.Map;
+
+/**
+ * What became of a message that was delivered to each recipient separately.
+ *
+ * @param reply for every recipient that is not in {@code refused}
+ */
+public record RecipientResults(SmtpReply reply, Map<MailAddress, Refusal> refused) {}
