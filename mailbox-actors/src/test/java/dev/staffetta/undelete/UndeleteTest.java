@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
@@ -354,7 +355,7 @@ class UndeleteTest {
     }
 
     @Test
-    void comeBackWithMailPasswordFiltersForwardAliasesAndQuota() {
+    void comeBackWithMailPasswordForwardAliasesAndQuota() {
       Directory directory = mail.directory();
       Message message = fixture.append(inbox, "kept");
       fixture.expunge(inbox, fixture.append(inbox, "expunged").uid());
@@ -364,8 +365,6 @@ class UndeleteTest {
       await(directory.addAlias(sales, List.of(address)));
       await(directory.forward(forward));
       await(directory.setQuota(alice, OptionalLong.of(123_456)));
-      SenderLists lists = new SenderLists(List.of(), List.of("spam.example"));
-      await(mail.senderLists().change(alice, none -> lists));
       await(directory.removeAccount(alice));
       assertRefused(logIn(alice.address()), Refusal.Code.NOPERM);
       assertThat(await(mail.deliveries().find(address)))
@@ -381,8 +380,24 @@ class UndeleteTest {
       assertThat(await(directory.aliases(alice.domain())))
           .containsExactly(new Aliases.Alias(sales, List.of(address)));
       assertThat(await(directory.quota(alice)).limit()).isEqualTo(123_456);
-      assertThat(await(mail.senderLists().lists(alice))).isEqualTo(lists);
       assertThat(await(accounts.list(address, true))).isEmpty();
+    }
+
+    @Test
+    void haveTheirFiltersAppliedAgain() {
+      await(
+          mail.senderLists()
+              .change(alice, none -> new SenderLists(List.of(), List.of("spam.example"))));
+      await(mail.directory().removeAccount(alice));
+      await(restore(Optional.empty(), address, false));
+
+      Envelope envelope =
+          new Envelope(Optional.of(new MailAddress("x", "spam.example")), List.of(address));
+      await(
+          mail.deliveries()
+              .deliver(envelope, fixture.running.message("From: x@spam.example\r\n\r\nBuy.\r\n")));
+
+      assertThat(fixture.messages(fixture.folder(alice, "Junk"))).hasSize(1);
     }
 
     @Test
