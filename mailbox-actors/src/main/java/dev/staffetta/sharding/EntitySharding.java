@@ -97,6 +97,11 @@ public final class EntitySharding {
         entity.getShard());
   }
 
+  /** Says whether a command that is new in this release may be sent. */
+  public RollingUpgradeGate upgrade() {
+    return upgrade;
+  }
+
   /** The entity of an id, wherever it is. */
   public <M extends EntityMessage> EntityRef<M> entity(EntityTypeKey<M> type, String id) {
     return sharding.entityRefFor(type, id);

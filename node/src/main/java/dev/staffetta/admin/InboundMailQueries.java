@@ -15,4 +15,7 @@ public interface InboundMailQueries {
 
   /** What others told a domain of the mail in its name, the latest first. */
   CompletionStage<List<ReceivedDmarcReport>> reports(String domain);
+
+  /** The domains that have received reports, ascending. */
+  CompletionStage<List<String>> reportedDomains();
 }

@@ -29,6 +29,11 @@ final class InboundMailRoutes {
                 SpamVerdictExplainer.VerdictExplanation.class,
                 request -> explain(request.account(), request.query("message-id").orElseThrow())),
         Endpoint.get(
+                "/v1/reported-domains",
+                "listReportedDomains",
+                "List the domains that have received DMARC reports")
+            .returnsList(String.class, request -> incoming.reportedDomains()),
+        Endpoint.get(
                 "/v1/domains/{domain}/reports",
                 "listDmarcReports",
                 "List received DMARC reports, newest first")

@@ -45,7 +45,8 @@ final class DmarcReportsCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     AdminClient client = access.client();
     List<DomainsClient.DmarcReportSummary> reports = new ArrayList<>();
-    for (String name : domain.isPresent() ? List.of(domain.get()) : client.domains().names()) {
+    for (String name :
+        domain.isPresent() ? List.of(domain.get()) : client.domains().reportedNames()) {
       reports.addAll(client.domains().reports(name));
     }
     PrintWriter out = spec.commandLine().getOut();

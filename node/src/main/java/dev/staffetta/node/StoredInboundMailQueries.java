@@ -22,4 +22,9 @@ record StoredInboundMailQueries(SpamVerdictExplainer reasons, DmarcReportService
   public CompletionStage<List<ReceivedDmarcReport>> reports(String domain) {
     return reports.received(domain);
   }
+
+  @Override
+  public CompletionStage<List<String>> reportedDomains() {
+    return reports.reportedDomains();
+  }
 }

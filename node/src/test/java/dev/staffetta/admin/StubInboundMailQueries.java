@@ -39,6 +39,11 @@ public final class StubInboundMailQueries implements InboundMailQueries {
         domain.equals("example.com") ? List.of(report()) : List.of());
   }
 
+  @Override
+  public CompletionStage<List<String>> reportedDomains() {
+    return CompletableFuture.completedFuture(List.of("example.com"));
+  }
+
   private static ReceivedDmarcReport report() {
     DmarcReportedMessage mail =
         new DmarcReportedMessage(

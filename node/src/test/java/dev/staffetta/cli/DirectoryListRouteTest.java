@@ -36,7 +36,7 @@ class DirectoryListRouteTest {
   @Test
   void aLongListStreamsWholeOrComesInPages() throws Exception {
     List<String> all =
-        IntStream.range(1000, 3100).mapToObj(n -> "é+" + n + "@example.com").toList();
+        IntStream.range(1000, 3100).mapToObj(n -> "é&" + n + "@example.com").toList();
     AccountImportUploader uploader = new AccountImportUploader(node.client(), true);
     uploader.send(
         new BufferedReader(new StringReader(String.join(",secret\n", all) + ",secret\n")),
@@ -48,10 +48,10 @@ class DirectoryListRouteTest {
         .containsExactlyElementsOf(all);
     assertThat(node.client().accounts().names(Optional.empty())).isEqualTo(all);
 
-    HttpResponse<String> first = get("/v1/accounts?limit=6&prefix=%C3%89%2B200");
+    HttpResponse<String> first = get("/v1/accounts?limit=6&prefix=%C3%89%26200");
     HttpResponse<String> second =
         get(
-            "/v1/accounts?limit=6&prefix=%C3%89%2B200&after="
+            "/v1/accounts?limit=6&prefix=%C3%89%26200&after="
                 + first.headers().firstValue(DirectoryListRoute.NEXT_CURSOR).orElseThrow());
     assertThat(AdminJson.read(first.body(), String[].class))
         .containsExactlyElementsOf(all.subList(1000, 1006));

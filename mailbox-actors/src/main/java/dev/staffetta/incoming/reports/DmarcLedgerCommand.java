@@ -5,12 +5,14 @@ import dev.staffetta.incoming.reports.DmarcLedgerChange.Claimed;
 import dev.staffetta.incoming.reports.DmarcLedgerChange.Counted;
 import dev.staffetta.incoming.reports.DmarcLedgerChange.Received;
 import dev.staffetta.incoming.reports.DmarcLedgerChange.Sent;
+import dev.staffetta.sharding.ChunkedReply;
 import dev.staffetta.sharding.CommandDecision;
 import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
+import dev.staffetta.sharding.TextChunkedReply;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -150,6 +152,21 @@ sealed interface DmarcLedgerCommand extends EntityMessage {
         latest.remove(largest.remove(largest.size() - 1));
       }
       return new ReceivedReports(latest);
+    }
+  }
+
+  /** The domains that have received reports. The previous release does not know it. */
+  record ListReportedDomains(ActorRef<EntityReply<List<String>>> replyTo)
+      implements DmarcLedgerCommand, StateQuery<DmarcLedgerState, Done, List<String>> {
+    @Override
+    public List<String> answer(DmarcLedgerState ledger, Done nothingElse) {
+      return ledger.received().stream().map(report -> report.policy().domain()).distinct().toList();
+    }
+
+    @Override
+    public Optional<ChunkedReply<List<String>>> chunked(
+        List<String> domains, DmarcLedgerState ledger) {
+      return Optional.of(new TextChunkedReply(domains));
     }
   }
 

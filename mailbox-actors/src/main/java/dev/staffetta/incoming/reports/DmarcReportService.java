@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -184,6 +185,24 @@ public final class DmarcReportService {
     return this.<DmarcLedgerCommand.ReceivedReports>ask(
             ledgerOf(domain), replyTo -> new ListReceived(domain, replyTo))
         .thenApply(DmarcLedgerCommand.ReceivedReports::reports);
+  }
+
+  /** The domains that have received reports, ascending. Refused during a rolling upgrade. */
+  public CompletionStage<List<String>> reportedDomains() {
+    return shards
+        .upgrade()
+        .orRefuse(
+            () -> {
+              CompletionStage<Stream<String>> all =
+                  CompletableFuture.completedStage(Stream.empty());
+              for (int ledger = 0; ledger < LEDGERS; ledger++) {
+                all =
+                    all.thenCombine(
+                        this.<List<String>>ask(ledger, DmarcLedgerCommand.ListReportedDomains::new),
+                        (before, more) -> Stream.concat(before, more.stream()));
+              }
+              return all.thenApply(domains -> domains.sorted().toList());
+            });
   }
 
   private static int ledgerOf(String domain) {

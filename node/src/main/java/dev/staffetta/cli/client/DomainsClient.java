@@ -83,6 +83,16 @@ public final class DomainsClient {
         String client, long count, String from, String disposition, boolean dkim, boolean spf) {}
   }
 
+  /** The domains that may have reports. */
+  public List<String> reportedNames() throws CommandFailedException {
+    try {
+      return List.of(AdminJson.read(node.call("GET", "/v1/reported-domains"), String[].class));
+    } catch (CommandFailedException refused) {
+      // Refused to a domain administrator, who has few domains, and during a rolling upgrade.
+      return names();
+    }
+  }
+
   public List<DmarcReportSummary> reports(String domain) throws CommandFailedException {
     String path = "/v1/domains/" + segment(domain) + "/reports";
     return List.of(AdminJson.read(node.call("GET", path), DmarcReportSummary[].class));
