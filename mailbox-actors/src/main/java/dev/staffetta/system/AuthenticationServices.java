@@ -59,7 +59,8 @@ final class AuthenticationServices implements AutoCloseable {
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
-          new ShardedAccounts(protocol, system, shards, timeout, entrance, logins, rates, clock));
+          new ShardedAccounts(
+              protocol, system, shards, timeout, entrance, logins, rates::countRecipient, clock));
     }
     this.appPasswords = new ShardedAppPasswords(logins, revocations);
     this.pageLogins =

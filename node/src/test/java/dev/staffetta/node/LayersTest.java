@@ -54,6 +54,9 @@ class LayersTest {
     "dev.staffetta.sharding..",
     "dev.staffetta.placement..",
     "dev.staffetta.undelete..",
+    "dev.staffetta.limits..",
+    "dev.staffetta.trace..",
+    "dev.staffetta.split..",
     "dev.staffetta.system..",
     "dev.staffetta.store..",
     "dev.staffetta.journal.."
@@ -67,6 +70,7 @@ class LayersTest {
     "dev.staffetta.zone..",
     "dev.staffetta.acme..",
     "dev.staffetta.backup..",
+    "dev.staffetta.migrate..",
     "dev.staffetta.setup..",
     "dev.staffetta.cli..",
     "dev.staffetta.cluster.."

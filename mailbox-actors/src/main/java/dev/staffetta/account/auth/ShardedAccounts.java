@@ -10,7 +10,6 @@ import dev.staffetta.account.MaildropLease;
 import dev.staffetta.account.auth.Authenticator.LoginAttempt;
 import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
 import dev.staffetta.account.password.RandomSecret;
-import dev.staffetta.limits.SendingRateLimiter;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
@@ -24,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
@@ -38,7 +38,7 @@ public final class ShardedAccounts implements Accounts {
   private final Authenticator entrance;
   private final CredentialStore stored;
   private final Clock clock;
-  private final SendingRateLimiter rates;
+  private final Function<AccountId, CompletionStage<Void>> recipientCounter;
 
   public ShardedAccounts(
       MailProtocol protocol,
@@ -47,9 +47,9 @@ public final class ShardedAccounts implements Accounts {
       EntitySharding.Timeouts timeout,
       Authenticator entrance,
       CredentialStore stored,
-      SendingRateLimiter rates,
+      Function<AccountId, CompletionStage<Void>> recipientCounter,
       Clock clock) {
-    this.rates = rates;
+    this.recipientCounter = recipientCounter;
     this.protocol = protocol;
     this.system = system;
     this.shards = shards;
@@ -142,7 +142,7 @@ public final class ShardedAccounts implements Accounts {
 
   @Override
   public CompletionStage<Void> countRecipient(AccountId account) {
-    return rates.countRecipient(account);
+    return recipientCounter.apply(account);
   }
 
   private EntityRef<AccountCommand> entity(AccountId account) {

@@ -75,7 +75,7 @@ final class SeparateDeliveries {
                 delivered.add(recipient);
               } else {
                 refused.put(recipient, Refusal.of(failure));
-                LOG.info(
+                LOG.debug(
                     "{}: not delivered to {} ({})",
                     id,
                     recipient,

@@ -11,6 +11,7 @@ import dev.staffetta.smtp.grammar.SmtpReply;
 import dev.staffetta.smtp.message.DefaultHeaderFields;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
@@ -170,12 +171,14 @@ record MessageDataHandler(
         (t, results) -> {
           if (results.reply().isPositive()) {
             t.state(t.state().messageDelivered());
-          } else {
-            t.messageRefusal(transaction, true, results.reply());
           }
           for (MailAddress recipient : transaction.lmtpReplies()) {
             Refusal refusal = results.refused().get(recipient);
-            t.emit(refusal == null ? results.reply() : notDelivered(t, refusal));
+            SmtpReply reply = refusal == null ? results.reply() : notDelivered(t, refusal);
+            t.emit(
+                reply.isPositive()
+                    ? reply
+                    : t.recorded(transaction.sender(), List.of(recipient), true, reply));
           }
         },
         (t, refusal) ->

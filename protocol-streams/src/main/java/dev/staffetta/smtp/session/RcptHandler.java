@@ -119,7 +119,8 @@ final class RcptHandler {
       take(transaction.hasAccount(address));
     } else {
       turn.emit(
-          SmtpReply.of(451, "4.4.1", "the recipient cannot be verified now, try again later"));
+          refusal(
+              SmtpReply.of(451, "4.4.1", "the recipient cannot be verified now, try again later")));
     }
   }
 
