@@ -1,7 +1,6 @@
 package dev.staffetta.migrate.source;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
