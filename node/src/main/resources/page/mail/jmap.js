@@ -144,6 +144,9 @@ export const downloadPath = (/** @type {{blobId: string, type: string, name?: st
 /** Where a one-click unsubscribe is requested (docs/web.md). */
 export const unsubscribePath = (/** @type {string} */ emailId) => `/jmap/unsubscribe/${encodeURIComponent(account())}/${encodeURIComponent(emailId)}`;
 
+/** Where all of the account's mail is downloaded. */
+export const exportPath = () => `/jmap/export/${encodeURIComponent(account())}`;
+
 /** Brings a file to the server (RFC 8620 6.1), and tells how far it is: from 0 to 1. */
 export function upload(/** @type {Blob} */ file, /** @type {(part: number) => void} */ progress) {
   return new Promise((resolve, reject) => {

@@ -6,6 +6,7 @@ import {codeView} from '../parts/qr.js';
 import {change, state} from '../parts/state.js';
 import {logOut} from './door.js';
 import {loadIdentities} from './identities.js';
+import {exportPath} from './jmap.js';
 import {trust} from './letter.js';
 import {folderLink, go} from './place.js';
 import {reach} from './reach.js';
@@ -154,6 +155,8 @@ export const settingsView = (/** @type {any} */ {isTwoFactorOn, programs, hasNot
   ${cards?.({folders, ...all}) ?? ''}
   ${all.senderListsView?.() ?? ''}
   ${all.deletedMailView?.() ?? ''}
+  <section class="card export"><div class="line"><h2 class="grow">${t('exportMail')}</h2><a class="button" href=${exportPath()} download>${t('exportMailDownload')}</a></div>
+    <p class="soft">${t('exportMailText')}</p></section>
   <section class="card"><div class="line"><h2 class="grow">${t('password')}</h2><button @click=${changePassword}>${t('change')}</button></div></section>
   <section class="card"><div class="line"><h2 class="grow">${t('twoFactor')}</h2>${isTwoFactorOn === undefined ? '' : isTwoFactorOn
     ? html`<button @click=${turnOff}>${t('turnOff')}</button>` : html`<button @click=${turnOn}>${t('turnOn')}</button>`}</div>

@@ -107,7 +107,7 @@ final class RecipientVerifier {
             .thenCompose(this::connect)
             .thenCompose(
                 channel -> {
-                  var closed = own.whenComplete((status, failure) -> channel.close());
+                  var unusedClose = own.whenComplete((status, failure) -> channel.close());
                   return channel.send(OutboundMessage.probe(address));
                 })
             .thenApply(outcomes -> statusOf(key, outcomes.get(0)))

@@ -189,7 +189,7 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
         words.length > 0
             && List.of(
                     "domain", "account", "alias", "status", "tls", "node", "store", "queue",
-                    "trace")
+                    "trace", "import", "export")
                 .contains(words[0])
             && (words.length > 1 || words[0].equals("status"));
     if (administers && !all.contains("--url")) {

@@ -58,6 +58,7 @@ final class AccountIsolationTest {
           "JmapUploadRoute",
           "JmapDownloadRoute",
           "JmapUnsubscribeRoute",
+          "MailExportRoute",
           "DeletedMailRoute",
           "JmapEventSourceRoute");
 
@@ -248,6 +249,14 @@ final class AccountIsolationTest {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString("{\"id\":\"" + id + "\"}"));
     return WebClient.json(user.web().send(request)).path("messages").asInt(-1);
+  }
+
+  @Test
+  void onlyTheOwnerExportsAnAccount() throws Exception {
+    String path = "/jmap/export/" + alice.accountId();
+    assertThat(bob.web().send(bob.web().request(path)).statusCode()).isEqualTo(404);
+    assertThat(bob.web().send(bob.web().anonymous(path)).statusCode()).isEqualTo(401);
+    assertThat(alice.web().send(alice.web().request(path)).body()).contains("INBOX.mbox");
   }
 
   @Test

@@ -371,6 +371,8 @@ class WorkdayPageTest {
     browser().click(".deleted-mail button", "Show deleted mail");
     browser().see(".deleted-mail p", "14 days");
     browser().see(".deleted-mail li", "<b>Contract</b>");
+    assertThat(browser().see(".export a", "Download all mail").getDomAttribute("href"))
+        .matches("/jmap/export/\\w+");
     browser().screenshots("deleted");
     assertThat(Axe.complaints(browser())).isEmpty();
 
