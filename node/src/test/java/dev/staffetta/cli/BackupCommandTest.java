@@ -325,7 +325,7 @@ class BackupCommandTest {
         for (String line : imap.ok("UID FETCH 1:* (FLAGS INTERNALDATE BODY.PEEK[])").untagged()) {
           int body = line.indexOf("BODY[]");
           messages.add(
-              line.substring(0, body).replaceAll(" ?\\\\Recent ?", "")
+              line.substring(0, body).replaceAll(" \\\\Recent|\\\\Recent ?", "")
                   + line.substring(body).hashCode());
         }
       }

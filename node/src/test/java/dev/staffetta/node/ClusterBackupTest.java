@@ -61,6 +61,8 @@ class ClusterBackupTest {
               .filter(node -> !node.node().store().hasReplica(0))
               .findAny()
               .orElseThrow();
+      TestNode.await(without.directory().addDomain(TestNode.DOMAIN));
+      without.addAccount(TestNode.ALICE, TestNode.PASSWORD);
       try (ImapClient imap = new ImapClient(without.port(ListenerService.IMAP), TIMEOUT)) {
         imap.login(TestNode.ALICE, TestNode.PASSWORD);
         imap.append("INBOX", "()", RealisticMail.message(new Random(1), 1_500_000));

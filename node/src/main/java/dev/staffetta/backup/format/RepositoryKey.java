@@ -8,7 +8,8 @@ import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.KeysetHandle;
 import com.google.crypto.tink.RegistryConfiguration;
 import com.google.crypto.tink.TinkProtoKeysetFormat;
-import com.google.crypto.tink.aead.AeadConfig;
+import com.google.crypto.tink.aead.AeadWrapper;
+import com.google.crypto.tink.aead.AesGcmKeyManager;
 import com.google.crypto.tink.aead.AesGcmParameters;
 import com.google.crypto.tink.subtle.AesGcmJce;
 import com.google.crypto.tink.subtle.Hkdf;
@@ -49,7 +50,7 @@ final class RepositoryKey {
     new SecureRandom().nextBytes(salt);
     String derivation = secret.isStrongKey() ? HKDF : ARGON2;
     try {
-      AeadConfig.register();
+      registerAesGcm();
       KeysetHandle keyset =
           KeysetHandle.generateNew(
               AesGcmParameters.builder()
@@ -90,7 +91,7 @@ final class RepositoryKey {
           || !Set.of(ARGON2, HKDF).contains(derivation)) {
         throw new DamagedBackupException(FILE, "fails its checksum");
       }
-      AeadConfig.register();
+      registerAesGcm();
       return new RepositoryKey(
           TinkProtoKeysetFormat.parseEncryptedKeyset(
               wrapped, derive(derivation, secret, salt), CONTEXT));
@@ -135,6 +136,12 @@ final class RepositoryKey {
     byte[] key = new byte[KEY_BYTES];
     argon2.generateBytes(secret.bytes(), key);
     return new AesGcmJce(key);
+  }
+
+  /** Registering all of Tink's ciphers would slow down the start of every command. */
+  private static void registerAesGcm() throws GeneralSecurityException {
+    AeadWrapper.register();
+    AesGcmKeyManager.register(true);
   }
 
   private static long checksum(byte[] salt, byte[] wrapped) {

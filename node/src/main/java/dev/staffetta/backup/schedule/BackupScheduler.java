@@ -88,7 +88,9 @@ public final class BackupScheduler implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
-    Uninterruptibles.awaitTerminationUninterruptibly(threads, Duration.ofSeconds(2));
+    if (!Uninterruptibles.awaitTerminationUninterruptibly(threads, Duration.ofSeconds(2))) {
+      LOG.info("The scheduled backup is still stopping");
+    }
   }
 
   /** The latest scheduled time that is not after {@code now}. */
