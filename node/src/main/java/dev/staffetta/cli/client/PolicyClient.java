@@ -81,6 +81,8 @@ public final class PolicyClient {
   }
 
   /**
+   * Tells how far a rotation is.
+   *
    * @param advances whether to start a rotation, or have a waiting one look for its records
    */
   public Rotation dkimRotation(String domain, boolean advances) throws CommandFailedException {
