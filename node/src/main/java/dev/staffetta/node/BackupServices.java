@@ -11,6 +11,7 @@ import dev.staffetta.sharding.RollingUpgradeGate;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.Materializer;
 
 /**
@@ -37,6 +38,7 @@ final class BackupServices {
             settings,
             backend.store(),
             source,
+            system.dispatchers().lookup(DispatcherSelector.blocking()),
             new RollingUpgradeGate(system)::isDone,
             Clock.systemUTC());
     steps.addClosing("backup schedule", scheduler::close);

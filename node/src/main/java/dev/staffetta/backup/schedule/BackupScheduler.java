@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.staffetta.backup.proto.BackupStatus;
 import dev.staffetta.backup.source.BackupSource;
 import dev.staffetta.backup.source.BackupStatusStore;
+import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.config.BackupSettings;
 import dev.staffetta.config.Settings;
@@ -18,6 +19,8 @@ import java.time.LocalTime;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,6 +44,7 @@ public final class BackupScheduler implements AutoCloseable {
   private final BackupStatusStore status;
   private final ScheduledBackup backup;
   private final BooleanSupplier isUpgraded;
+  private final Executor blocking;
   private final Clock clock;
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(
@@ -58,12 +62,14 @@ public final class BackupScheduler implements AutoCloseable {
       Settings settings,
       Store store,
       BackupSource source,
+      Executor blocking,
       BooleanSupplier isUpgraded,
       Clock clock) {
     this.settings = settings.backup();
     this.status = new BackupStatusStore(store);
-    this.backup = new ScheduledBackup(settings, source);
+    this.backup = new ScheduledBackup(settings, new UninterruptedSource(source, blocking));
     this.isUpgraded = isUpgraded;
+    this.blocking = blocking;
     this.clock = clock;
   }
 
@@ -106,7 +112,7 @@ public final class BackupScheduler implements AutoCloseable {
       if (running.isPresent() && !running.get().lease().renew()) {
         running.get().task().cancel(true);
       }
-      BackupStatus known = status.peek();
+      BackupStatus known = Blocking.await(CompletableFuture.supplyAsync(status::peek, blocking));
       lastSuccessMillis = known.getLastSuccessMillis();
       if (running.isEmpty() && settings.destination().isPresent() && isUpgraded.getAsBoolean()) {
         ScheduleLease lease =

@@ -1,0 +1,38 @@
+package dev.staffetta.backup.schedule;
+
+import dev.staffetta.backup.proto.ClusterDescription;
+import dev.staffetta.backup.proto.ContentsReply;
+import dev.staffetta.backup.proto.ContentsRequest;
+import dev.staffetta.backup.proto.RecordsReply;
+import dev.staffetta.backup.proto.RecordsRequest;
+import dev.staffetta.backup.source.BackupSource;
+import dev.staffetta.backup.source.Blocking;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Reads the store on other threads. A backup's own threads are interrupted when it fails or stops,
+ * and an interrupt closes the file that the thread is reading, which the store shares.
+ */
+record UninterruptedSource(BackupSource source, Executor threads) implements BackupSource {
+  @Override
+  public ClusterDescription describe() {
+    return source.describe();
+  }
+
+  @Override
+  public RecordsReply records(RecordsRequest request) {
+    return Blocking.await(CompletableFuture.supplyAsync(() -> source.records(request), threads));
+  }
+
+  @Override
+  public ContentsReply contents(ContentsRequest request) {
+    return Blocking.await(CompletableFuture.supplyAsync(() -> source.contents(request), threads));
+  }
+
+  @Override
+  public void recordSuccess(Instant started) {
+    source.recordSuccess(started);
+  }
+}
