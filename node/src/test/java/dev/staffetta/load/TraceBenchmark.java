@@ -7,7 +7,6 @@ import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.math.Stats;
 import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.ListenerService;
-import dev.staffetta.model.AccountId;
 import dev.staffetta.node.NodeStartException;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TraceBenchmark {
   private static final int CONNECTIONS = 20;
-  private static final int DEFAULT_SECONDS = 64;
+  private static final int DEFAULT_SECONDS = 60;
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final int WARM_UP_PAIRS = 12;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -80,8 +79,7 @@ public final class TraceBenchmark {
   private static TestNode start(Path data, String settings) throws NodeStartException {
     TestNode node = TestNode.start(data, settings);
     for (int i = 0; i < CONNECTIONS; i++) {
-      TestNode.await(
-          node.directory().importAccount(new AccountId(address(i)), "{PLAIN}" + TestNode.PASSWORD));
+      node.addAccount(address(i), TestNode.PASSWORD);
     }
     return node;
   }
