@@ -28,17 +28,21 @@ public final class TenantNodeFixture implements BeforeAllCallback {
   /** Mail for this address stays in the queue. */
   public static final String DEFERRED = "later@remote.example";
 
-  private final String name;
+  private final boolean isShared;
   private Running running;
 
   /** The node that most tests share. */
   public TenantNodeFixture() {
-    this("staffetta-tenants");
+    this(true);
   }
 
-  /** A node that only the tests which use this name share. */
-  public TenantNodeFixture(String name) {
-    this.name = name;
+  private TenantNodeFixture(boolean isShared) {
+    this.isShared = isShared;
+  }
+
+  /** A node for one test class, which stops after it. */
+  public static TenantNodeFixture unshared() {
+    return new TenantNodeFixture(false);
   }
 
   private record Running(Path data, ZoneServer dns, SmtpSink sink, TestNode node, WebClient web)
@@ -54,6 +58,7 @@ public final class TenantNodeFixture implements BeforeAllCallback {
                 data,
                 """
                 staffetta.admin.https = true
+                staffetta.domains.check-interval = 0
                 staffetta.accounts.passwords { memory = 8 MiB, passes = 1 }
                 staffetta.relay.dns.servers = ["%s"]
                 staffetta.relay.routes."remote.example" { host = "127.0.0.1", port = %d }
@@ -78,10 +83,10 @@ public final class TenantNodeFixture implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
     running =
-        context
-            .getRoot()
+        (isShared ? context.getRoot() : context)
             .getStore(ExtensionContext.Namespace.create(TenantNodeFixture.class))
-            .getOrComputeIfAbsent(name, Running::start, Running.class);
+            .getOrComputeIfAbsent(
+                isShared ? "staffetta-tenants" : "staffetta-tenant", Running::start, Running.class);
   }
 
   public TestNode node() {

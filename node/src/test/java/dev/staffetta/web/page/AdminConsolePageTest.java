@@ -19,8 +19,7 @@ import org.openqa.selenium.WebElement;
 /** The admin console as an operator and a domain's administrator use it. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
 class AdminConsolePageTest {
-  @RegisterExtension
-  static final TenantNodeFixture NODE = new TenantNodeFixture("staffetta-console");
+  @RegisterExtension static final TenantNodeFixture NODE = TenantNodeFixture.unshared();
 
   private static Browser browser;
 
