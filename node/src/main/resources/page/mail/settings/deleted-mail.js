@@ -49,6 +49,12 @@ async function load(items, after) {
   change({deletedMail: {items: [...items, ...page.items], next: page.next, retentionSeconds: page.retentionSeconds}});
 }
 
+/** The card is low on the page, so its list would open out of sight. */
+async function show() {
+  await load([], null);
+  requestAnimationFrame(() => document.querySelector('.deleted-mail')?.scrollIntoView());
+}
+
 /** @param {Selection} selection */
 async function restore(selection) {
   const total = {messages: 0, folders: 0, overQuota: 0};
@@ -128,6 +134,6 @@ export const closeDeletedMail = () => change({deletedMail: undefined});
 
 /** The settings card. The list is loaded only on request. */
 export const deletedMailView = () => html`<section class="card deleted-mail" aria-busy=${Boolean(state.isRestoring)}>
-  <div class="line"><h2 class="grow">${t('deletedMail')}</h2><button @click=${() => run(() => load([], null))}>${t('deletedMailShow')}</button></div>
+  <div class="line"><h2 class="grow">${t('deletedMail')}</h2><button @click=${() => run(show)}>${t('deletedMailShow')}</button></div>
   <p class="soft">${state.deletedMail ? retentionText(state.deletedMail.retentionSeconds) : t('deletedMailText')}</p>
   ${state.deletedMail ? listView(state.deletedMail) : ''}</section>`;
