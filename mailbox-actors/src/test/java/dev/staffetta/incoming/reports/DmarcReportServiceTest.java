@@ -130,6 +130,7 @@ class DmarcReportServiceTest {
           .atMost(RunningMailSystem.timeout())
           .until(() -> !await(running.mail().reports().received("example.com")).isEmpty());
       ReceivedDmarcReport report = await(running.mail().reports().received("example.com")).get(0);
+      assertThat(await(running.mail().reports().reportedDomains())).containsExactly("example.com");
       assertThat(report.sender()).isEqualTo("far.example");
       assertThat(report.rows())
           .extracting(row -> row.mail().client(), DmarcReportRow::count)

@@ -1,0 +1,43 @@
+package dev.staffetta.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.node.TestNode;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class TenantListsTest {
+  @RegisterExtension static final TenantNodeFixture NODE = new TenantNodeFixture();
+
+  @Test
+  void anAdministratorPagesThroughTheirDomainsAndNoOther() {
+    for (String domain : List.of("page1.example", "page2.example", "page3.example")) {
+      NODE.root()
+          .ok(
+              "POST /v1/accounts/import?make-domains=true",
+              "a@%1$s,%2$s\nb@%1$s,%2$s".formatted(domain, TestNode.PASSWORD));
+    }
+    ApiClient tenant =
+        NODE.root().issue("{'name':'pager','domains':['page1.example','page3.example']}");
+
+    for (int limit = 1; limit <= 4; limit++) {
+      List<String> listed = new ArrayList<>();
+      Optional<String> cursor = Optional.of("");
+      while (cursor.isPresent()) {
+        HttpResponse<String> page =
+            tenant.send("GET /v1/accounts?limit=" + limit + "&after=" + cursor.get(), "");
+        listed.addAll(List.of(AdminJson.read(page.body(), String[].class)));
+        cursor = page.headers().firstValue(DirectoryListRoute.NEXT_CURSOR);
+      }
+      assertThat(listed)
+          .containsExactly(
+              "a@page1.example", "b@page1.example", "a@page3.example", "b@page3.example");
+    }
+    assertThat(tenant.ok("GET /v1/accounts?prefix=a@page2")).isEmpty();
+    assertThat(tenant.ok("GET /v1/domains?prefix=page")).hasSize(2);
+  }
+}
