@@ -26,7 +26,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   private static final String NOTE = "declared-password";
 
   /** Of the schemes that are quick to compute, those that have a salt. */
-  private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*");
+  private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*|(\\{[^}]*})?\\$.*");
 
   private final CredentialStore credentials;
   private final AccountNoteStore notes;

@@ -12,9 +12,11 @@ import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.NodeStartException;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.web.WebClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,10 +133,11 @@ class IdentityCommandsTest {
   }
 
   @Test
-  void aRenamedAccountKeepsItsUidsAndSendsAsItsAliasDomain() throws IOException {
+  void aRenamedAccountKeepsItsUidsAndSendsAsItsAliasDomain() throws Exception {
     apply("domains: {two.example: {accounts: {dora: {password: secret}}}, three.example: {}}");
     run(0, "domain", "alias", "add", "tre.example", "three.example");
     run(0, "domain", "dkim", "tre.example", "--algorithm", "ed25519");
+    List<String> jmapIds = jmapIds("dora@two.example");
     String appended;
     try (ImapClient imap = imap("dora@two.example", "secret")) {
       appended =
@@ -148,6 +151,8 @@ class IdentityCommandsTest {
     assertThat(run(1, "account", "quota", "dora@two.example")).contains("there is no account");
     assertThat(run(0, "account", "list", "three.example"))
         .isEqualToIgnoringNewLines("dee@three.example");
+
+    assertThat(jmapIds("dee@three.example")).isEqualTo(jmapIds);
 
     try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SUBMISSION), TIMEOUT)) {
       smtp.login("dee@three.example", "secret");
@@ -182,6 +187,48 @@ class IdentityCommandsTest {
     imap("eve@four.example", "secret").close();
   }
 
+  @Test
+  void aDomainAdministratorCannotEscapeTheOperatorsSuspension() throws IOException {
+    apply(
+        "domains: {five.example: {accounts: {fay: {password: secret, suspended: true}}}, six.example: {}}");
+    String token =
+        AdminJson.read(
+                run(0, "token", "create", "five", "--domain", "five.example", "--json"),
+                JsonNode.class)
+            .required("token")
+            .asText();
+
+    assertThat(runAs(token, 1, "account", "resume", "fay@five.example"))
+        .contains("only the operator");
+    assertThat(runAs(token, 1, "account", "suspend", "fay@five.example"))
+        .contains("only the operator");
+    assertThat(runAs(token, 1, "account", "remove", "fay@five.example"))
+        .contains("only an operator");
+    assertThat(runAs(token, 1, "account", "rename", "fay@five.example", "fay@six.example"))
+        .contains("not an administrator of six.example");
+    assertThat(runAs(token, 1, "domain", "resume", "five.example")).contains("operator");
+    runAs(token, 0, "account", "rename", "fay@five.example", "free@five.example");
+    assertThatThrownBy(() -> imap("free@five.example", "secret"))
+        .hasMessageContaining("[CONTACTADMIN]");
+  }
+
+  /** The account's JMAP id, and the id of its first identity. */
+  private List<String> jmapIds(String address) throws IOException, InterruptedException {
+    WebClient client =
+        WebClient.of(node, data.resolve("node"), HttpClient.Version.HTTP_1_1).as(address, "secret");
+    JsonNode session = WebClient.json(client.send(client.request("/jmap/session")));
+    String account = session.path("accounts").fieldNames().next();
+    String request =
+        "{'using':['urn:ietf:params:jmap:core','urn:ietf:params:jmap:submission'],'methodCalls':[['Identity/get',{'accountId':'"
+            + account
+            + "'},'0']]}";
+    JsonNode identity =
+        WebClient.json(client.jmap(request.replace('\'', '"'))).at("/methodResponses/0/1/list/0");
+    assertThat(List.of(session.path("username").asText(), identity.path("email").asText()))
+        .containsOnly(address);
+    return List.of(account, identity.path("id").asText());
+  }
+
   private ImapClient imap(String user, String password) throws IOException {
     ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT);
     try {
@@ -206,6 +253,10 @@ class IdentityCommandsTest {
   }
 
   private String run(int exitCode, String... words) {
+    return runAs(node.node().token(), exitCode, words);
+  }
+
+  private String runAs(String token, int exitCode, String... words) {
     out.getBuffer().setLength(0);
     CommandLine command = Staffetta.commandLine();
     command.setOut(new PrintWriter(out, true));
@@ -214,8 +265,7 @@ class IdentityCommandsTest {
         command.execute(
             Stream.concat(
                     Stream.of(words),
-                    Stream.of(
-                        "--url", node.node().adminUrl().toString(), "--token", node.node().token()))
+                    Stream.of("--url", node.node().adminUrl().toString(), "--token", token))
                 .toArray(String[]::new));
     assertThat(result).as(out.toString()).isEqualTo(exitCode);
     return out.toString();
