@@ -222,7 +222,7 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
 
   @Override
   public CompletionStage<Boolean> isSuspended(AccountId account) {
-    return CompletableFuture.completedStage(false);
+    return CompletableFuture.completedStage(mail.suspended.contains(account));
   }
 
   @Override

@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.Materializer;
@@ -55,6 +56,9 @@ public final class MemoryMailSystem {
   public static final String CODE = "123456";
 
   final TreeSet<String> domains = new TreeSet<>();
+
+  /** The accounts that the directory reports as suspended. */
+  public final Set<AccountId> suspended = ConcurrentHashMap.newKeySet();
 
   /** By address. */
   final TreeMap<String, MemoryAccount> accounts = new TreeMap<>();

@@ -89,6 +89,19 @@ final class DirectSubmissionTest {
     assertThat(fixture.inbox(fixture.bob)).hasSize(1);
   }
 
+  /** A scheduled submission comes this way when it falls due, without any session. */
+  @Test
+  void aSuspendedAccountIsRejectedForGood() {
+    fixture.mail.suspended.add(fixture.alice);
+
+    refused(
+        DirectSubmission.RejectionReason.SENDER,
+        "alice@example.com",
+        "bob@example.com",
+        "From: alice@example.com\n\n");
+    assertThat(fixture.inbox(fixture.bob)).isEmpty();
+  }
+
   @Test
   void nobodySendsInAnothersName() {
     String own = "From: alice@example.com\n\n";
