@@ -33,7 +33,7 @@ final class FaultRoundRunner implements AutoCloseable {
       List.of(
           "staffetta.store.raft.retain-bytes = 9M",
           "staffetta.store.volumes.size-bytes = 4M",
-          "staffetta.mailboxes.undelete.retention = 0",
+          "staffetta.mailboxes.undelete.retention = 10s",
           "staffetta.store.contents.grace = 45s",
           "staffetta.store.contents.sweep-interval = 2s");
 
