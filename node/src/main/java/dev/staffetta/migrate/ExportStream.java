@@ -13,8 +13,8 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -55,7 +55,7 @@ public final class ExportStream {
         .thenCombine(
             quotas.quota(account),
             (tree, quota) -> {
-              SortedSet<String> names = new TreeSet<>(tree.subscriptions());
+              NavigableSet<String> names = new TreeSet<>(tree.subscriptions());
               tree.folders().keySet().stream()
                   .filter(name -> tree.mailbox(name).isPresent())
                   .forEach(names::add);

@@ -58,6 +58,12 @@ final class OddMail {
               ? folder
               : MailSnapshot.quoted(prefix + ModifiedUtf7.encode(folder).replace("/", delimiter));
       imap.command("CREATE " + name);
+      if (!imap.command("STATUS " + name + " (MESSAGES)").tagged().startsWith("OK")) {
+        // Cyrus allows fewer characters in names.
+        System.out.println("the server refuses the folder " + name);
+        name = prefix + "Folder" + FOLDERS.indexOf(folder);
+        imap.ok("CREATE " + name);
+      }
       int kept = folder.equals("INBOX") ? count - (FOLDERS.size() - 1) * (count / 12) : count / 12;
       imap.append(name, "\\Deleted", "Subject: gone\r\n\r\n".getBytes(UTF_8));
       for (int i = 0; i < kept; i++) {

@@ -2,24 +2,25 @@ package dev.staffetta.migrate.source;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.google.common.collect.Lists;
 import dev.staffetta.migrate.source.MailSource.Item;
 import dev.staffetta.migrate.source.MailSource.ItemSink;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
- * Fetches messages with one pipelined command each, so that they arrive in order and an error
- * concerns one of them. A message over which the server drops the connection twice is skipped.
+ * Fetches messages in the order given, since a message that is overtaken cannot keep its UID.
+ *
+ * <p>One command asks for many messages. Commands are not pipelined: Dovecot answers those out of
+ * order. After any irregularity the next message is fetched alone, so that an error concerns only
+ * it. A message over which the server drops the connection twice is skipped.
  */
 final class ImapMessageReader implements MailSource.ItemReader {
-  private static final int PIPELINE_DEPTH = 32;
+  private static final int MESSAGES_PER_COMMAND = 256;
 
   /** Gives the session in which the folder is open. */
   interface Sessions {
@@ -31,90 +32,88 @@ final class ImapMessageReader implements MailSource.ItemReader {
 
   private final Sessions sessions;
 
+  /** Becomes 1 if the server names a message's UID only after its content. */
+  private int maxCount = MESSAGES_PER_COMMAND;
+
   ImapMessageReader(Sessions sessions) {
     this.sessions = sessions;
   }
 
   @Override
   public void read(List<Item> items, boolean headerOnly, ItemSink sink) throws IOException {
-    Deque<Item> todo = new ArrayDeque<>(items);
     ImapSourceSession session = sessions.get(false);
     boolean isRetry = false;
-    while (!todo.isEmpty()) {
-      Map<String, Item> pending = new LinkedHashMap<>();
+    int count = maxCount;
+    for (int next = 0; next < items.size(); ) {
+      Deque<Item> pending = ascending(items, next, count);
+      int asked = pending.size();
+      Optional<String> failure;
       try {
-        fetch(session, todo, pending, isRetry ? 1 : Integer.MAX_VALUE, headerOnly, sink);
+        failure = Optional.of(fetch(session, pending, headerOnly, sink)).filter(text -> asked == 1);
         isRetry = false;
       } catch (IOException lost) {
-        Lists.reverse(List.copyOf(pending.values())).forEach(todo::addFirst);
         session = sessions.get(true);
-        if (isRetry && !pending.isEmpty()) {
-          sink.skip(todo.remove(), SourceText.reason(lost));
-        }
-        isRetry = !isRetry;
+        failure = isRetry ? Optional.of(SourceText.reason(lost)) : Optional.empty();
+        isRetry = !isRetry && !pending.isEmpty();
       } catch (RuntimeException sinkFailed) {
         // The session has responses pending; the next command on it notices and reconnects.
         session.close();
         throw sinkFailed;
       }
+      count = pending.isEmpty() ? Math.min(2 * count, maxCount) : 1;
+      if (failure.isPresent() && !pending.isEmpty()) {
+        sink.skip(pending.remove(), failure.get());
+      }
+      next += asked - pending.size();
     }
   }
 
-  /**
-   * @param pending by tag, the messages that were requested and have not arrived
-   */
-  private static void fetch(
-      ImapSourceSession session,
-      Deque<Item> todo,
-      Map<String, Item> pending,
-      int limit,
-      boolean headerOnly,
-      ItemSink sink)
-      throws IOException {
-    int sent = 0;
-    int unanswered = 0;
-    while (unanswered > 0 || (sent < limit && !todo.isEmpty())) {
-      for (; unanswered < PIPELINE_DEPTH && sent < limit && !todo.isEmpty(); sent++, unanswered++) {
-        String tag =
-            session.send(
-                "UID FETCH "
-                    + todo.element().original().uid()
-                    + (headerOnly ? " (UID BODY.PEEK[HEADER])" : " (UID BODY.PEEK[])"));
-        pending.put(tag, todo.remove());
+  private static Deque<Item> ascending(List<Item> items, int from, int count) {
+    Deque<Item> some = new ArrayDeque<>();
+    for (Item item : items.subList(from, Math.min(items.size(), from + count))) {
+      if (!some.isEmpty() && item.original().uid() < some.getLast().original().uid()) {
+        break;
       }
-      String response = session.read((before, content) -> deliver(pending, before, content, sink));
+      some.add(item);
+    }
+    return some;
+  }
+
+  /** Takes the messages that arrive in order out of {@code pending}; returns why others did not. */
+  private String fetch(
+      ImapSourceSession session, Deque<Item> pending, boolean headerOnly, ItemSink sink)
+      throws IOException {
+    String section = headerOnly ? "[HEADER]" : "[]";
+    String uids =
+        pending.stream()
+            .map(item -> Long.toString(item.original().uid()))
+            .collect(Collectors.joining(","));
+    boolean isSingle = pending.size() == 1;
+    ImapSourceSession.BodyHandler bodies =
+        (before, content) -> {
+          long uid = SourceText.uid(before.get(3).get("UID").text());
+          maxCount = uid == 0 ? 1 : maxCount;
+          if (!pending.isEmpty()
+              && (uid == 0 ? isSingle : uid == pending.element().original().uid())) {
+            sink.accept(pending.element(), content);
+            pending.remove();
+          } else {
+            content.writeTo(OutputStream.nullOutputStream());
+          }
+        };
+    String tag = session.send("UID FETCH " + uids + " (UID BODY.PEEK" + section + ")");
+    while (true) {
+      String response = session.read(bodies);
       ImapValue value = ImapValue.parse(response);
-      ImapValue body = value.get(3).get(headerOnly ? "BODY[HEADER]" : "BODY[]");
-      if (!response.startsWith("*")) {
-        unanswered--;
-        Item missing = pending.remove(value.get(0).text());
-        if (missing != null) {
-          sink.skip(
-              missing,
-              value.get(1).is("OK")
-                  ? "the server no longer has it"
-                  : "the server cannot read it: " + ImapSourceSession.textOf(response));
-        }
-      } else if (!body.isAtom()) {
-        deliver(pending, value, out -> out.write(body.text().getBytes(ISO_8859_1)), sink);
+      if (value.get(0).is(tag)) {
+        return value.get(1).is("OK")
+            ? "the server no longer has it"
+            : "the server cannot read it: " + ImapSourceSession.textOf(response);
       }
-    }
-  }
-
-  /** The UID may follow the literal; then it is the oldest request that is answered. */
-  private static void deliver(
-      Map<String, Item> pending, ImapValue response, MailSource.Content content, ItemSink sink)
-      throws IOException {
-    long uid = SourceText.uid(response.get(3).get("UID").text());
-    Optional<Map.Entry<String, Item>> request =
-        pending.entrySet().stream()
-            .filter(entry -> uid == 0 || entry.getValue().original().uid() == uid)
-            .findFirst();
-    if (request.isEmpty()) {
-      content.writeTo(OutputStream.nullOutputStream());
-    } else {
-      sink.accept(request.get().getValue(), content);
-      pending.remove(request.get().getKey());
+      ImapValue quoted = value.get(3).get("BODY" + section);
+      if (!quoted.isAtom()) {
+        bodies.accept(value, out -> out.write(quoted.text().getBytes(ISO_8859_1)));
+      }
     }
   }
 }
