@@ -37,6 +37,8 @@ public final class SplitDelivery implements RouteResolver {
   private final RecipientVerifier verifier;
 
   /**
+   * Wraps the routes of a node.
+   *
    * @param routes finds all other routes
    */
   public SplitDelivery(

@@ -47,6 +47,8 @@ public record MessageInfo(
   }
 
   /**
+   * The same as the ports have it.
+   *
    * @throws IllegalArgumentException if a value could not be sent to a mail client
    */
   public MessageOriginal toOriginal() {

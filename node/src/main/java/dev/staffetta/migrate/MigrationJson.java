@@ -29,6 +29,8 @@ public final class MigrationJson {
   }
 
   /**
+   * Reads a value.
+   *
    * @throws IllegalArgumentException if it is not JSON of that type
    */
   public static <T> T read(byte[] json, Class<T> type) {

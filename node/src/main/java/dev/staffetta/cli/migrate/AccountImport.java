@@ -33,6 +33,8 @@ public final class AccountImport {
   private MigrationClient client;
 
   /**
+   * Prepares the import.
+   *
    * @param client is used until it fails; then {@code nodes} is asked for another
    */
   public AccountImport(

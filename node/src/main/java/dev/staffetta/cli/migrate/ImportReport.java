@@ -45,6 +45,8 @@ public final class ImportReport {
   private volatile double fractionDone;
 
   /**
+   * An empty report.
+   *
    * @param printer takes each error and notice at once
    */
   public ImportReport(String account, Consumer<String> printer) {

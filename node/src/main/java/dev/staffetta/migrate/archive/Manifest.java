@@ -12,6 +12,8 @@ public record Manifest(List<Entry> folders) {
   public static final String FILE = "staffetta-folders.json";
 
   /**
+   * One folder.
+   *
    * @param path of the folder's directory or file below the export, with {@code /} between names
    */
   public record Entry(String path, FolderInfo folder) {
