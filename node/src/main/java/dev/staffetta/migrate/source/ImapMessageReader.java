@@ -25,6 +25,8 @@ final class ImapMessageReader implements MailSource.ItemReader {
   /** Gives the session in which the folder is open. */
   interface Sessions {
     /**
+     * Returns it.
+     *
      * @param isLost whether the last one failed, so that a new one is needed
      */
     ImapSourceSession get(boolean isLost) throws IOException;

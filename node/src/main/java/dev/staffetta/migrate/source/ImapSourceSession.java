@@ -32,6 +32,8 @@ final class ImapSourceSession implements Closeable {
   /** Takes the literal of a {@code BODY[]} item, and must read all of it. */
   interface BodyHandler {
     /**
+     * Takes one message.
+     *
      * @param before the response up to the literal
      */
     void accept(ImapValue before, MailSource.Content content) throws IOException;
