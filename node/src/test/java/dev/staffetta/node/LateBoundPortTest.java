@@ -1,5 +1,6 @@
 package dev.staffetta.node;
 
+import dev.staffetta.ports.DirectoryListing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -38,10 +39,15 @@ class LateBoundPortTest {
 
   /** Any other answer could not be given before the port is there. */
   @ParameterizedTest
-  @ValueSource(classes = {Directory.class, QueueAdmin.class})
-  void itsPortsAnswerByStagesOnly(Class<?> port) {
+  @ValueSource(classes = {Directory.class, DirectoryListing.class, QueueAdmin.class})
+  void itsPortsAnswerByStagesOrBySuchAPort(Class<?> port) {
     assertThat(Stream.of(port.getMethods()).filter(m -> !Modifier.isStatic(m.getModifiers())))
         .extracting(Method::getReturnType)
-        .containsOnly(CompletionStage.class);
+        .contains(CompletionStage.class).isSubsetOf(CompletionStage.class, DirectoryListing.class);
+  }
+
+  @Test
+  void aPortWithinThePortRefusesTooUntilItIsBound() {
+    assertThat(new LateBoundPort<>(Directory.class).port().listing().totals()).isCompletedExceptionally();
   }
 }

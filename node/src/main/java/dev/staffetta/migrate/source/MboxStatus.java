@@ -28,7 +28,7 @@ final class MboxStatus {
   private static final Pattern SEPARATOR =
       Pattern.compile(
           "From +(?:\"[^\"]*\")?\\S* +[A-Za-z]{3},? ([A-Za-z]{3}) +(\\d\\d?) +(\\d\\d?):(\\d\\d)(?::(\\d\\d))?"
-              + "(?: +([+-]\\d{4})| +[A-Z]{2,5})* +(\\d{4})(?: +([+-]\\d{4}))?(?: .*)?");
+              + "(?: +([+-]\\d{4})| +[A-Z]{2,5})*+ +(\\d{4})(?: +([+-]\\d{4}))?(?: .*)?");
 
   private static final List<String> MONTHS =
       List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
