@@ -67,9 +67,9 @@ final class MemoryDeliveryService implements DeliveryService {
           Set<MemoryAccount> accounts = new LinkedHashSet<>();
           for (MailAddress recipient : envelope.recipients()) {
             switch (classify(recipient)) {
-              case LOCAL, FULL -> accounts.addAll(accountsOf(recipient));
+              case LOCAL, FULL, SUSPENDED -> accounts.addAll(accountsOf(recipient));
               case UNKNOWN -> throw new Refusal(Refusal.Code.NONEXISTENT, "nobody is " + recipient);
-              case REMOTE, RETURN -> {
+              case REMOTE, RETURN, UNVERIFIED -> {
                 if (!relaying) {
                   throw new Refusal(Refusal.Code.UNAVAILABLE, "no way to " + recipient);
                 }
