@@ -1,12 +1,12 @@
 package dev.staffetta.node;
 
-import dev.staffetta.ports.DirectoryListing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import java.lang.reflect.Method;
@@ -43,11 +43,13 @@ class LateBoundPortTest {
   void itsPortsAnswerByStagesOrBySuchAPort(Class<?> port) {
     assertThat(Stream.of(port.getMethods()).filter(m -> !Modifier.isStatic(m.getModifiers())))
         .extracting(Method::getReturnType)
-        .contains(CompletionStage.class).isSubsetOf(CompletionStage.class, DirectoryListing.class);
+        .contains(CompletionStage.class)
+        .isSubsetOf(CompletionStage.class, DirectoryListing.class);
   }
 
   @Test
   void aPortWithinThePortRefusesTooUntilItIsBound() {
-    assertThat(new LateBoundPort<>(Directory.class).port().listing().totals()).isCompletedExceptionally();
+    assertThat(new LateBoundPort<>(Directory.class).port().listing().totals())
+        .isCompletedExceptionally();
   }
 }
