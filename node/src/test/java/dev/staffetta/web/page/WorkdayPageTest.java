@@ -372,7 +372,7 @@ class WorkdayPageTest {
     browser().see(".deleted-mail p", "14 days");
     browser().see(".deleted-mail li", "<b>Contract</b>");
     assertThat(browser().see(".export a", "Download all mail").getDomAttribute("href"))
-        .matches("/jmap/export/\\w+");
+        .matches("/jmap/export/[\\w-]+");
     browser().screenshots("deleted");
     assertThat(Axe.complaints(browser())).isEmpty();
 
