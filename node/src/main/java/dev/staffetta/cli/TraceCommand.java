@@ -105,7 +105,9 @@ final class TraceCommand implements Callable<Integer> {
     List<QueueMessage> outbound = page.messages();
     PrintWriter out = spec.commandLine().getOut();
     TraceSearch found =
-        isJson && !outbound.isEmpty() ? TraceSearch.NONE : searchIfSupported(client, query);
+        isJson && !outbound.isEmpty()
+            ? TraceSearch.NONE
+            : searchIfSupported(client, query, !outbound.isEmpty());
     if (isJson && !outbound.isEmpty()) {
       out.println(AdminJson.write(outbound));
     } else {
@@ -132,10 +134,20 @@ final class TraceCommand implements Callable<Integer> {
   }
 
   /** A node of the previous release can trace only outbound mail. */
-  private TraceSearch searchIfSupported(AdminClient client, Map<String, String> query) {
+  private TraceSearch searchIfSupported(
+      AdminClient client, Map<String, String> query, boolean isOutbound)
+      throws CommandFailedException {
     try {
       return TraceSearch.run(client.policy(), query, limit);
     } catch (CommandFailedException e) {
+      if (!isOutbound) {
+        throw new CommandFailedException(
+            "no record of "
+                + message.orElseThrow()
+                + " in outbound mail, and inbound mail was not searched: "
+                + e.getMessage(),
+            e);
+      }
       spec.commandLine().getErr().println("inbound mail was not searched: " + e.getMessage());
       return TraceSearch.NONE;
     }
