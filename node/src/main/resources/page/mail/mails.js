@@ -106,6 +106,11 @@ export async function refreshList(/** @type {number} */ first, /** @type {number
   const pages = new Set([Math.floor(first / PAGE), Math.floor(Math.max(0, last) / PAGE)]);
   const {key} = state.list;
   asked.clear();
+  if (!key || key !== keyOf()) {
+    // The list is not on screen, as in the settings, so its query is unknown. It is loaded again when it is opened.
+    change({list: {...UNKNOWN}});
+    return;
+  }
   await Promise.all([...pages].map(load));
   if (state.list?.key === key) {
     state.list.rows = state.list.rows.map((/** @type {Row} */ row, /** @type {number} */ index) => (pages.has(Math.floor(index / PAGE)) ? row : undefined));
