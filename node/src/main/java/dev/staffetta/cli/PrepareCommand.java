@@ -5,6 +5,8 @@ import dev.staffetta.cli.local.LocalNodeSettings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.node.Node;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -41,6 +43,7 @@ final class PrepareCommand implements Callable<Integer> {
         admin.accounts().add(ProtocolWarmUp.ACCOUNT, ProtocolWarmUp.PASSWORD);
         admin.status();
         new ProtocolWarmUp(node.listeners()).run();
+        backUp(node, directory);
       } finally {
         node.stop();
       }
@@ -48,6 +51,21 @@ final class PrepareCommand implements Callable<Integer> {
       delete(directory);
     }
     return Staffetta.DONE;
+  }
+
+  /** Most of a small incremental backup's time would otherwise go into loading classes. */
+  private static void backUp(Node node, Path directory) {
+    PrintWriter discarded = new PrintWriter(Writer.nullWriter());
+    Staffetta.commandLine()
+        .setOut(discarded)
+        .setErr(discarded)
+        .execute(
+            "backup",
+            "create",
+            directory.resolve("backup").toString(),
+            "--key-file=" + directory.resolve("backup.key"),
+            "--url=" + node.adminUrl(),
+            "--token=" + node.token());
   }
 
   private static void delete(Path directory) throws IOException {
