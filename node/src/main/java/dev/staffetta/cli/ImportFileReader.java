@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
@@ -41,34 +42,38 @@ final class ImportFileReader {
    */
   static BufferedReader open(Path file, Optional<Charset> encoding, String format)
       throws IOException, CommandFailedException {
-    requireReadable(file, encoding, format);
     byte[] beginning;
     try (InputStream bytes = Files.newInputStream(file)) {
       beginning = bytes.readNBytes(SNIFF_LENGTH);
     }
-    return Files.newBufferedReader(file, encoding.orElse(encodingOf(beginning)));
+    Charset charset = encoding.orElse(encodingOf(beginning));
+    requireReadable(file, charset, format);
+    return Files.newBufferedReader(file, charset);
   }
 
-  private static void requireReadable(Path file, Optional<Charset> encoding, String format)
+  /** Streams the file, which may be larger than the heap. */
+  private static void requireReadable(Path file, Charset charset, String format)
       throws IOException, CommandFailedException {
-    byte[] all = Files.readAllBytes(file);
-    Charset charset = encoding.orElse(encodingOf(all));
     CharsetDecoder decoder = charset.newDecoder();
-    ByteBuffer bytes = ByteBuffer.wrap(all);
+    ByteBuffer bytes = ByteBuffer.allocate(SNIFF_LENGTH);
     CharBuffer text = CharBuffer.allocate(SNIFF_LENGTH);
     long line = 1;
-    while (true) {
-      CoderResult result = decoder.decode(bytes, text, true);
-      line += text.flip().chars().filter(letter -> letter == '\n').count();
-      text.clear();
-      if (result.isUnderflow()) {
-        return;
-      }
-      if (result.isError()) {
-        throw new CommandFailedException(
-            ("%s:%d: not valid %s; save the file as %s, or specify its encoding, such"
-                    + " as --encoding windows-1252")
-                .formatted(file, line, charset, format));
+    try (ReadableByteChannel input = Files.newByteChannel(file)) {
+      while (true) {
+        boolean isEnd = input.read(bytes) < 0;
+        CoderResult result = decoder.decode(bytes.flip(), text, isEnd);
+        bytes.compact();
+        line += text.flip().chars().filter(letter -> letter == '\n').count();
+        text.clear();
+        if (result.isError()) {
+          throw new CommandFailedException(
+              ("%s:%d: not valid %s; save the file as %s, or specify its encoding, such"
+                      + " as --encoding windows-1252")
+                  .formatted(file, line, charset, format));
+        }
+        if (isEnd && result.isUnderflow()) {
+          return;
+        }
       }
     }
   }
