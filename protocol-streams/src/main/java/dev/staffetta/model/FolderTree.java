@@ -94,6 +94,19 @@ public record FolderTree(SortedMap<String, Folder> folders, SortedSet<String> su
     return Optional.ofNullable(folders.get(nameOf(name))).flatMap(Folder::mailbox);
   }
 
+  /** The nearest mailbox above a name, which need not exist itself. */
+  public Optional<MailboxId> nearestParent(String name) {
+    for (int end = name.lastIndexOf(DELIMITER);
+        end > 0;
+        end = name.lastIndexOf(DELIMITER, end - 1)) {
+      Optional<MailboxId> parent = mailbox(name.substring(0, end));
+      if (parent.isPresent()) {
+        return parent;
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Whether a name has inferiors. */
   public boolean hasChildren(String name) {
     String prefix = nameOf(name) + DELIMITER;

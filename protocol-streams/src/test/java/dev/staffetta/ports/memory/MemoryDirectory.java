@@ -116,8 +116,10 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
                   .forEach(mailbox -> mailbox.tell(new MailboxEvent.Deleted()));
               mail.accounts.remove(account.address());
               dropTargets(account);
+              mail.sharing().forget(account);
             })
-        .thenAccept(done -> mail.sessions.end(account, means -> true));
+        .thenAccept(done -> mail.sessions.end(account, means -> true))
+        .thenRun(mail.sharing()::notifyListeners);
   }
 
   private void dropTargets(AccountId account) {

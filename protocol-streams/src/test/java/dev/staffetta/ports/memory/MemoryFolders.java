@@ -47,7 +47,9 @@ final class MemoryFolders implements Folders {
           MemoryAccount owner = mail.account(account);
           String canonical = free(owner, name);
           addParents(owner, canonical);
-          return owner.addFolder(canonical, use);
+          MailboxId created = owner.addFolder(canonical, use);
+          mail.sharing().inherit(tree(owner), canonical, created);
+          return created;
         });
   }
 

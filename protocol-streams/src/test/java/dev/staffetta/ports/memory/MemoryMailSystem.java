@@ -75,6 +75,7 @@ public final class MemoryMailSystem {
   private final PortFaultInjector faults = new PortFaultInjector();
   private final MemoryMailboxes mailboxes = new MemoryMailboxes(this);
   private final MemorySpool spool = new MemorySpool(this);
+  private final MemorySharing sharing = new MemorySharing(this);
   private final MemoryDeliveryService deliveries = new MemoryDeliveryService(this);
   private final List<MemoryMailboxSubscription> told = new ArrayList<>();
   private volatile int chunkSize = 1024;
@@ -122,6 +123,10 @@ public final class MemoryMailSystem {
   /** Mails over all mailboxes; remembers what it is told, so one is enough. */
   public EmailIndex mails(Materializer materializer) {
     return new MemoryEmailIndex(this, materializer);
+  }
+
+  public MemorySharing sharing() {
+    return sharing;
   }
 
   public ContentStore contents() {

@@ -1,0 +1,61 @@
+package dev.staffetta.model;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * All that one account has granted to another. An account has all rights on itself.
+ *
+ * @param folders the grants of single folders by {@link MailboxId#number}, none of them empty. They
+ *     add to the team grant. A number may be that of a deleted folder
+ */
+public record Access(
+    AccountId owner, AccountId user, Optional<TeamGrant> team, Map<Long, Rights> folders) {
+  public Access {
+    folders = Map.copyOf(folders);
+  }
+
+  /** A user's access to their own account. */
+  public static Access own(AccountId user) {
+    return none(user, user);
+  }
+
+  /** Nothing is granted. */
+  public static Access none(AccountId owner, AccountId user) {
+    return new Access(owner, user, Optional.empty(), Map.of());
+  }
+
+  public boolean isOwn() {
+    return owner.equals(user);
+  }
+
+  /** Whether the user may do nothing with the owner's account. */
+  public boolean isEmpty() {
+    return !isOwn() && team.isEmpty() && folders.isEmpty();
+  }
+
+  /** The effective rights on a folder; none if it is not the owner's. */
+  public Rights rightsOn(MailboxId folder) {
+    return folder.account().equals(owner)
+        ? accountRights().plus(folderGrant(folder.number()))
+        : Rights.NONE;
+  }
+
+  /**
+   * The rights on every folder. They also apply to the top level of the folder tree, and to names
+   * without a mailbox.
+   */
+  public Rights accountRights() {
+    return isOwn() ? Rights.ALL : team.map(TeamGrant::rights).orElse(Rights.NONE);
+  }
+
+  /** What is granted on this very folder, without the team grant. */
+  public Rights folderGrant(long number) {
+    return folders.getOrDefault(number, Rights.NONE);
+  }
+
+  /** Whether the user may send with the owner's addresses. */
+  public boolean maySendAs() {
+    return isOwn() || team.filter(TeamGrant::maySendAs).isPresent();
+  }
+}

@@ -1,0 +1,21 @@
+package dev.staffetta.model;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Tells a user that their rights on a folder have changed (RFC 9670 3).
+ *
+ * @param id unique for the user; the {@link ShareNotifications#state} that its creation led to
+ * @param changedBy empty: an administrator
+ * @param folder the owner's INBOX if a team grant has changed
+ * @param name of the folder at that time
+ */
+public record ShareNotification(
+    long id,
+    Instant created,
+    Optional<AccountId> changedBy,
+    MailboxId folder,
+    String name,
+    Rights oldRights,
+    Rights newRights) {}

@@ -1,0 +1,116 @@
+package dev.staffetta.ports;
+
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.ShareNotifications;
+import dev.staffetta.model.TeamGrant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * The grants by which accounts reach other accounts' folders, and send as them.
+ *
+ * <p>A grant is in force only while both accounts exist, neither is suspended, and their domains
+ * may share. A change takes effect at once on the node that made it, and on all others within five
+ * seconds. A folder made by {@link Folders#create} starts with the grants of its nearest existing
+ * parent (RFC 4314 4). The ids in all results carry current addresses.
+ */
+public interface Sharing {
+  /** The most accounts that one account shares with. */
+  int MAX_GRANTEES = 200;
+
+  /** The most accounts that share with one account. */
+  int MAX_OWNERS = 200;
+
+  /** The most grants of single folders that one account has made, over all grantees. */
+  int MAX_FOLDER_GRANTS = 10_000;
+
+  /**
+   * What a user may do with an account now. It is cached, so ask for every command and do not keep
+   * the answer. For the user's own account it is complete on return.
+   *
+   * @param owner only its key counts; may be made from a client's input
+   * @return an empty access, with {@code owner} as given, both if nothing is granted and if there
+   *     is no such account
+   */
+  CompletionStage<Access> access(AccountId user, AccountId owner);
+
+  /**
+   * The user's access to other accounts, none of it empty, ordered by the owner's address. It is
+   * cached like {@link #access}, and costs a user without grants no quorum round trip.
+   */
+  CompletionStage<List<Access>> sharedWith(AccountId user);
+
+  /**
+   * What an account has granted to accounts that still exist, in force or not, ordered by the
+   * grantee's address. It shows all acknowledged changes. The caller checks who may see it.
+   */
+  CompletionStage<List<Access>> grantsBy(AccountId owner);
+
+  /** As {@link #grantsBy}, for the grants to an account, ordered by the owner's address. */
+  CompletionStage<List<Access>> grantsTo(AccountId user);
+
+  /**
+   * Changes a grant of one folder atomically, and notifies the grantee. Refused with NOPERM unless
+   * the actor has {@link Rights#ADMINISTER} on the folder; with NONEXISTENT if the folder does not
+   * exist, or if rights are added for an account that the owner may not share with; with CANNOT if
+   * the grantee is the owner; with LIMIT; and with UNAVAILABLE during a rolling upgrade.
+   *
+   * @param change from the folder's grant, without any team grant, to the new one; {@link
+   *     Rights#NONE} removes it. May be called more than once
+   */
+  CompletionStage<Void> changeRights(
+      AccountId actor, MailboxId folder, AccountId grantee, UnaryOperator<Rights> change);
+
+  /**
+   * Sets a team grant, for an administrator. Refused like {@link #changeRights}, but with NOPERM if
+   * the domains may not share.
+   *
+   * @return whether anything changed
+   */
+  CompletionStage<Boolean> share(AccountId owner, AccountId grantee, TeamGrant grant);
+
+  /**
+   * Removes the team grant and all folder grants to an account, for an administrator.
+   *
+   * @return whether there were any
+   */
+  CompletionStage<Boolean> unshare(AccountId owner, AccountId grantee);
+
+  /**
+   * The account with exactly this address, if {@code account} may share with it, or is it. An
+   * account in any other domain is not found, just like one that does not exist.
+   */
+  CompletionStage<Optional<AccountId>> findPrincipal(AccountId account, MailAddress address);
+
+  /** As {@link #findPrincipal}, by the key of an id, which may be made from a client's input. */
+  CompletionStage<Optional<AccountId>> principal(AccountId account, AccountId wanted);
+
+  /**
+   * The accounts of the user's own domain whose address begins with a prefix, ascending.
+   *
+   * @param limit from 1 to {@link DirectoryListing#MAX_LIMIT}
+   */
+  CompletionStage<List<AccountId>> principals(AccountId user, String prefix, int limit);
+
+  CompletionStage<ShareNotifications> notifications(AccountId user);
+
+  /** Removes notifications; unknown ids are ignored. */
+  CompletionStage<Void> dismiss(AccountId user, Set<Long> ids);
+
+  /**
+   * Calls a listener within five seconds of any change to the user's {@link #sharedWith}, {@link
+   * #grantsBy} or {@link #notifications}, when those give the new answer. It may be called without
+   * a change. Only a loss of access is certain to be reported while nodes fail.
+   *
+   * @param changed called from any thread; must not block
+   * @return ends the subscription
+   */
+  Runnable subscribe(AccountId user, Runnable changed);
+}
