@@ -24,6 +24,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -117,7 +118,12 @@ public final class Mailbox
   @Override
   protected MailboxContext decisionContext(long lastChange) {
     return new MailboxContext(
-        limits, existence.newUidValidity(), existence.epoch(), subscribers, context.getSelf());
+        limits,
+        existence.newUidValidity(),
+        existence.epoch(),
+        subscribers,
+        context.getSelf(),
+        Instant.now());
   }
 
   @Override

@@ -46,6 +46,11 @@ public sealed interface MailboxChange
     return Optional.empty();
   }
 
+  /** The same change, with this save date on the messages that it adds (RFC 8514 3). */
+  default MailboxChange savedAt(Instant time) {
+    return this;
+  }
+
   /** By how many octets its messages are more than before. */
   default long sizeDeltaInBytes() {
     return 0;
@@ -74,6 +79,10 @@ public sealed interface MailboxChange
   /** That a message refers to its content. */
   static ContentReference reference(Message message) {
     return new ContentReference(message.content(), message.uid());
+  }
+
+  private static List<Message> withSaveDate(List<Message> messages, Instant time) {
+    return messages.stream().map(message -> message.savedAt(time)).toList();
   }
 
   /** The mailbox is there, and empty. */
@@ -121,6 +130,11 @@ public sealed interface MailboxChange
     }
 
     @Override
+    public MailboxChange savedAt(Instant time) {
+      return new Appended(message.savedAt(time), contents);
+    }
+
+    @Override
     public MailboxState applyTo(MailboxState state) {
       return state
           .appended(List.of(message), message.modseq())
@@ -161,6 +175,12 @@ public sealed interface MailboxChange
       implements MailboxChange {
     public Copied {
       messages = List.copyOf(messages);
+    }
+
+    @Override
+    public MailboxChange savedAt(Instant time) {
+      return new Copied(
+          operation, isMove, source, sourceModseq, modseq, withSaveDate(messages, time));
     }
 
     @Override
@@ -214,6 +234,18 @@ public sealed interface MailboxChange
       messages = List.copyOf(messages);
       contents = List.copyOf(contents);
       records = List.copyOf(records);
+    }
+
+    @Override
+    public MailboxChange savedAt(Instant time) {
+      return new Imported(
+          imports,
+          uidNext,
+          modseq,
+          withSaveDate(messages, time),
+          contents,
+          records,
+          deletedBatches);
     }
 
     static Imported counters(ImportState imports, long uidNext, long modseq) {

@@ -57,6 +57,7 @@ final class MailboxChangeCodec {
         .setInternalDate(message.internalDate().getEpochSecond())
         .setContentHigh(message.content().high())
         .setContentLow(message.content().low())
+        .setSaveDate(message.hasOwnSaveDate() ? message.saveDate().getEpochSecond() : 0)
         .build();
   }
 
@@ -68,7 +69,9 @@ final class MailboxChangeCodec {
         modseq,
         message.getSize(),
         Instant.ofEpochSecond(message.getInternalDate()),
-        new ContentId(message.getContentHigh(), message.getContentLow()));
+        new ContentId(message.getContentHigh(), message.getContentLow()),
+        Instant.ofEpochSecond(
+            message.getSaveDate() == 0 ? message.getInternalDate() : message.getSaveDate()));
   }
 
   static MailboxProto.Created created(MailboxChange.Created change) {

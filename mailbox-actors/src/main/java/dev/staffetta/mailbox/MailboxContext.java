@@ -1,5 +1,6 @@
 package dev.staffetta.mailbox;
 
+import java.time.Instant;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -9,10 +10,12 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param epoch when the store was last rolled back, in seconds since 1970; 0: never
  * @param subscribers to be asked only
  * @param mailbox its actor
+ * @param now the save date of messages that are added
  */
 record MailboxContext(
     MailboxLimits limits,
     long newUidValidity,
     long epoch,
     MailboxSubscribers subscribers,
-    ActorRef<MailboxCommand> mailbox) {}
+    ActorRef<MailboxCommand> mailbox,
+    Instant now) {}

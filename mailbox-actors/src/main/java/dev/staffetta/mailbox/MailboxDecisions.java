@@ -40,7 +40,7 @@ final class MailboxDecisions {
         ImportDecisions.decide(open, now -> command.decide(now, context.limits()));
     boolean isNew = open.stage() != state.stage();
     boolean isRenewed = state.epoch() < context.epoch() && context.newUidValidity() > 0;
-    if (!(isNew || isRenewed) || decision.changes().isEmpty()) {
+    if (decision.changes().isEmpty()) {
       return decision;
     }
     List<MailboxChange> changes = new ArrayList<>();
@@ -50,7 +50,7 @@ final class MailboxDecisions {
     if (isRenewed) {
       changes.add(new MailboxChange.Renewed(context.epoch(), open.uidValidity(), open.uidNext()));
     }
-    changes.addAll(decision.changes());
+    decision.changes().forEach(change -> changes.add(change.savedAt(context.now())));
     return new CommandDecision<>(changes, decision.answer());
   }
 

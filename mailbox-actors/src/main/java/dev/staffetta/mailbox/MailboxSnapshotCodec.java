@@ -150,6 +150,8 @@ final class MailboxSnapshotCodec {
     long uid = 0;
     long modseq = 0;
     long date = 0;
+    long saveDate = 0;
+    boolean hasSaveDates = false;
     for (int i = 0; i < count; i++) {
       Message message = messages.apply(i);
       result
@@ -157,11 +159,17 @@ final class MailboxSnapshotCodec {
           .addFlags(message.flags())
           .addModseqSteps(message.modseq() - modseq)
           .addSizes(message.size())
-          .addDateSteps(message.internalDate().getEpochSecond() - date);
+          .addDateSteps(message.internalDate().getEpochSecond() - date)
+          .addSaveDateSteps(message.saveDate().getEpochSecond() - saveDate);
       contents.putLong(message.content().high()).putLong(message.content().low());
       uid = message.uid();
       modseq = message.modseq();
       date = message.internalDate().getEpochSecond();
+      saveDate = message.saveDate().getEpochSecond();
+      hasSaveDates |= message.hasOwnSaveDate();
+    }
+    if (!hasSaveDates) {
+      result.clearSaveDateSteps();
     }
     KeywordCodec.sets(
             IntStream.range(0, count).mapToObj(i -> messages.apply(i).keywords()).toList())
@@ -178,10 +186,13 @@ final class MailboxSnapshotCodec {
     long uid = 0;
     long modseq = 0;
     long date = 0;
+    long saveDate = 0;
     for (int i = 0; i < segment.getUidStepsCount(); i++) {
       uid += segment.getUidSteps(i);
       modseq += segment.getModseqSteps(i);
       date += segment.getDateSteps(i);
+      saveDate =
+          segment.getSaveDateStepsCount() == 0 ? date : saveDate + segment.getSaveDateSteps(i);
       messages.add(
           new Message(
               uid,
@@ -190,7 +201,8 @@ final class MailboxSnapshotCodec {
               modseq,
               segment.getSizes(i),
               Instant.ofEpochSecond(date),
-              new ContentId(contents.getLong(), contents.getLong())));
+              new ContentId(contents.getLong(), contents.getLong()),
+              Instant.ofEpochSecond(saveDate)));
     }
     return messages;
   }

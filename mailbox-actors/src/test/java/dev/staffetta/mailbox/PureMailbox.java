@@ -5,6 +5,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.sharding.CommandDecision;
 import dev.staffetta.sharding.EntityReply;
 import java.io.NotSerializableException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,13 +13,17 @@ import org.apache.pekko.util.ByteString;
 
 /** A mailbox without an actor: decides, writes to a list of bytes, and can be started again. */
 final class PureMailbox {
+  /** The save date of every message. */
+  static final Instant NOW = Instant.parse("2026-03-04T05:06:07Z");
+
   private static final MailboxContext CONTEXT =
       new MailboxContext(
           new MailboxLimits(10_000, 1000, 7, 9),
           0,
           0,
           new MailboxSubscribers(),
-          StubActorRef.ref());
+          StubActorRef.ref(),
+          NOW);
 
   private final MailboxSerializer serializer = new MailboxSerializer();
   private final MailboxId id;

@@ -1,6 +1,7 @@
 package dev.staffetta.model;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /**
  * The minimal metadata of one message in a mailbox: a row of a {@link MessageTable}.
@@ -11,6 +12,8 @@ import java.time.Instant;
  * @param size of the content, in bytes
  * @param internalDate when it was received, to the second (RFC 9051 2.3.3)
  * @param content the bytes
+ * @param saveDate when it was put into this mailbox, to the second (RFC 8514 3); the internal date
+ *     if that was not recorded
  */
 public record Message(
     long uid,
@@ -19,8 +22,21 @@ public record Message(
     long modseq,
     long size,
     Instant internalDate,
-    ContentId content)
+    ContentId content,
+    Instant saveDate)
     implements MessageRow {
+  /** A message whose save date is not known. */
+  public Message(
+      long uid,
+      long flags,
+      Keywords keywords,
+      long modseq,
+      long size,
+      Instant internalDate,
+      ContentId content) {
+    this(uid, flags, keywords, modseq, size, internalDate, content, internalDate);
+  }
+
   /** A message without keywords. */
   public Message(
       long uid, long flags, long modseq, long size, Instant internalDate, ContentId content) {
@@ -35,6 +51,31 @@ public record Message(
   /** This row with other flags, changed at {@code newModseq}. */
   public Message withFlags(FlagSet newFlags, long newModseq) {
     return new Message(
-        uid, newFlags.system(), newFlags.keywords(), newModseq, size, internalDate, content);
+        uid,
+        newFlags.system(),
+        newFlags.keywords(),
+        newModseq,
+        size,
+        internalDate,
+        content,
+        saveDate);
+  }
+
+  /** This row, put into its mailbox at {@code time}. */
+  public Message savedAt(Instant time) {
+    return new Message(
+        uid,
+        flags,
+        keywords,
+        modseq,
+        size,
+        internalDate,
+        content,
+        time.truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  /** Whether the save date differs from the internal date. Only then is it stored. */
+  public boolean hasOwnSaveDate() {
+    return !saveDate.equals(internalDate);
   }
 }

@@ -65,4 +65,9 @@ public final class MessageCursor implements MessageRow {
   public ContentId content() {
     return segment.content(index);
   }
+
+  @Override
+  public Instant saveDate() {
+    return segment.saveDate(index);
+  }
 }

@@ -17,4 +17,6 @@ public interface MessageRow {
   Instant internalDate();
 
   ContentId content();
+
+  Instant saveDate();
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Up to {@link #CAPACITY} neighbouring messages of a {@link MessageTable} in columns: 56 bytes a
- * message, and 4 more where any of them has keywords.
+ * message, 4 more where any of them has keywords, and 4 more where any has a save date of its own.
  *
  * <p>Immutable; a table that changes shares all segments that did not. So two tables of one mailbox
  * differ just where their segments are not the same object, and whoever stores segments need write
@@ -32,7 +32,8 @@ public final class MessageSegment {
           new long[0],
           new long[0],
           new long[0],
-          new long[0]);
+          new long[0],
+          new int[0]);
 
   private final long[] uids;
   private final long[] flags;
@@ -45,6 +46,9 @@ public final class MessageSegment {
 
   private final long[] contents;
 
+  /** In seconds since 1970, unsigned. 0, or no element at all: the internal date. */
+  private final int[] saveDates;
+
   private MessageSegment(
       long[] uids,
       long[] flags,
@@ -52,7 +56,8 @@ public final class MessageSegment {
       long[] modseqs,
       long[] sizes,
       long[] dates,
-      long[] contents) {
+      long[] contents,
+      int[] saveDates) {
     this.uids = uids;
     this.flags = flags;
     this.keywords = keywords;
@@ -60,6 +65,7 @@ public final class MessageSegment {
     this.sizes = sizes;
     this.dates = dates;
     this.contents = contents;
+    this.saveDates = saveDates;
   }
 
   /** The segment of these messages, 1 to {@link #CAPACITY}, ascending by UID. */
@@ -89,7 +95,10 @@ public final class MessageSegment {
             Arrays.copyOf(modseqs, n),
             Arrays.copyOf(sizes, n),
             Arrays.copyOf(dates, n),
-            Arrays.copyOf(contents, 2 * n));
+            Arrays.copyOf(contents, 2 * n),
+            messages.stream().anyMatch(Message::hasOwnSaveDate)
+                ? Arrays.copyOf(saveDates, n)
+                : saveDates);
     for (int i = size; i < n; i++) {
       result.set(i, messages.get(i - size));
     }
@@ -114,6 +123,9 @@ public final class MessageSegment {
         Math.max(FIRST_DATE, Math.min(message.internalDate().getEpochSecond(), LAST_DATE));
     contents[2 * index] = message.content().high();
     contents[2 * index + 1] = message.content().low();
+    if (message.hasOwnSaveDate()) {
+      saveDates[index] = (int) message.saveDate().getEpochSecond();
+    }
   }
 
   /** Messages in it, at least 1. */
@@ -130,7 +142,8 @@ public final class MessageSegment {
         modseqs[index],
         sizes[index],
         internalDate(index),
-        content(index));
+        content(index),
+        saveDate(index));
   }
 
   /** The UID at {@code index}. */
@@ -165,6 +178,12 @@ public final class MessageSegment {
 
   Instant internalDate(int index) {
     return Instant.ofEpochSecond(dates[index]);
+  }
+
+  Instant saveDate(int index) {
+    return index < saveDates.length && saveDates[index] != 0
+        ? Instant.ofEpochSecond(Integer.toUnsignedLong(saveDates[index]))
+        : internalDate(index);
   }
 
   ContentId content(int index) {
@@ -226,6 +245,6 @@ public final class MessageSegment {
         hasKeywords(rows)
             ? KeywordColumn.of(uids.length, i -> changed.getOrDefault(i, keywords(i)))
             : keywords;
-    return new MessageSegment(uids, f, k, m, sizes, dates, contents);
+    return new MessageSegment(uids, f, k, m, sizes, dates, contents, saveDates);
   }
 }

@@ -71,7 +71,7 @@ final class ContentFetchResponder {
     this.missing = missing;
     this.undecodable = undecodable;
     this.items = PreparedFetchItem.of(request.items());
-    this.table = new FetchAttributeWriter(request.recent());
+    this.table = new FetchAttributeWriter(request.recent(), request.isUidOnly());
     this.streamed = new ContentStreamer(contents, request.account());
     this.needsSummaries = items.stream().anyMatch(PreparedFetchItem::needsSummary);
     this.sections = items.stream().flatMap(item -> item.shown().stream()).toList();

@@ -29,6 +29,7 @@ final class FetchAttributeWriter {
   private static final int MAX_CACHED_FLAG_LIST_LENGTH = 1000;
 
   private final RecentMessages recent;
+  private final boolean isUidOnly;
   private final Map<FlagSet, byte[]> flagLists = new ConcurrentHashMap<>();
   private final Map<FlagSet, byte[]> recentFlagLists = new ConcurrentHashMap<>();
 
@@ -54,8 +55,18 @@ final class FetchAttributeWriter {
     }
   }
 
-  FetchAttributeWriter(RecentMessages recent) {
+  FetchAttributeWriter(RecentMessages recent, boolean isUidOnly) {
     this.recent = recent;
+    this.isUidOnly = isUidOnly;
+  }
+
+  /** Writes what precedes the items: FETCH by sequence number, or UIDFETCH (RFC 9586 3.3). */
+  void writeStart(ImapResponseWriter out, int sequenceNumber, MessageRow message) {
+    if (isUidOnly) {
+      out.ascii("* ").number(message.uid()).ascii(" UIDFETCH (");
+    } else {
+      out.ascii("* ").number(sequenceNumber).ascii(" FETCH (");
+    }
   }
 
   /** Writes the value of an item, which must be {@link FetchItem#isFromTable}. */
@@ -67,6 +78,7 @@ final class FetchAttributeWriter {
       case MODSEQ -> out.ascii("(").number(message.modseq()).ascii(")");
       case EMAILID -> out.ascii("(").ascii(ImapObjectIds.of(message.content())).ascii(")");
       case INTERNALDATE -> writeDateTime(out, message.internalDate());
+      case SAVEDATE -> writeDateTime(out, message.saveDate());
       default ->
           throw new IllegalArgumentException(item + " is not available from the message table");
     }

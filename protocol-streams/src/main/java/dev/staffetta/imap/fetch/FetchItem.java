@@ -26,6 +26,8 @@ public sealed interface FetchItem {
     EMAILID("EMAILID", true, false),
     /** RFC 8474 5.2. */
     THREADID("THREADID", false, false),
+    /** RFC 8514 4.2. */
+    SAVEDATE("SAVEDATE", true, false),
     /** RFC 8970 3.1. */
     PREVIEW("PREVIEW", false, false),
     ENVELOPE("ENVELOPE", false, false),

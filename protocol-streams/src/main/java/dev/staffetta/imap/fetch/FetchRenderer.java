@@ -62,14 +62,18 @@ public final class FetchRenderer {
    * @param items of the table only; none of {@link FetchItem.Attribute#ENVELOPE} and the like
    */
   public static ByteString response(
-      int sequenceNumber, Message message, List<FetchItem.Attribute> items, RecentMessages recent) {
+      int sequenceNumber,
+      Message message,
+      List<FetchItem.Attribute> items,
+      RecentMessages recent,
+      boolean isUidOnly) {
     ImapResponseWriter out = new ImapResponseWriter(128);
     writeTableResponse(
         out,
         sequenceNumber,
         message,
         PreparedFetchItem.of(items),
-        new FetchAttributeWriter(recent));
+        new FetchAttributeWriter(recent, isUidOnly));
     return ByteString.fromArrayUnsafe(out.take());
   }
 
@@ -79,7 +83,7 @@ public final class FetchRenderer {
       MessageRow message,
       List<PreparedFetchItem> items,
       FetchAttributeWriter table) {
-    out.ascii("* ").number(sequenceNumber).ascii(" FETCH (");
+    table.writeStart(out, sequenceNumber, message);
     for (int i = 0; i < items.size(); i++) {
       PreparedFetchItem item = items.get(i);
       out.ascii(item.label());
@@ -100,7 +104,7 @@ public final class FetchRenderer {
     TableResponses(FetchRequest request) {
       this.request = request;
       this.items = PreparedFetchItem.of(request.items());
-      this.table = new FetchAttributeWriter(request.recent());
+      this.table = new FetchAttributeWriter(request.recent(), request.isUidOnly());
       this.message = new MessageCursor(request.table());
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
  * @param items in the order of the answer; a UID FETCH names {@link FetchItem.Attribute#UID}
  * @param recent which messages show \Recent
  * @param isRev2 whether the client speaks IMAP4rev2
+ * @param isUidOnly whether the responses are UIDFETCH (RFC 9586 3.3)
  */
 public record FetchRequest(
     AccountId account,
@@ -23,11 +24,23 @@ public record FetchRequest(
     List<Integer> sequenceNumbers,
     List<FetchItem> items,
     RecentMessages recent,
-    boolean isRev2) {
+    boolean isRev2,
+    boolean isUidOnly) {
   public FetchRequest {
     items = List.copyOf(items);
     if (items.isEmpty()) {
       throw new IllegalArgumentException("FETCH requires at least one item");
     }
+  }
+
+  /** A request of a client that uses sequence numbers. */
+  public FetchRequest(
+      AccountId account,
+      MessageTable table,
+      List<Integer> sequenceNumbers,
+      List<FetchItem> items,
+      RecentMessages recent,
+      boolean isRev2) {
+    this(account, table, sequenceNumbers, items, recent, isRev2, false);
   }
 }

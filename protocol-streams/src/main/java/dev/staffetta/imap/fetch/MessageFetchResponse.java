@@ -140,7 +140,7 @@ final class MessageFetchResponse {
       return false;
     }
     Iterator<ByteString> next = ahead.iterator();
-    pieces.out().ascii("* ").number(sequenceNumber).ascii(" FETCH (");
+    table.writeStart(pieces.out(), sequenceNumber, message);
     for (ResolvedItem part : parts) {
       pieces.out().ascii(part.requested.label());
       if (part.requested.shown().isEmpty()) {

@@ -45,7 +45,8 @@ final class CondstoreParser {
       uids = Optional.of(knownSet(reader));
       reader.take(' ');
     }
-    if (reader.take('(')) {
+    boolean hasSequenceNumbers = reader.take('(');
+    if (hasSequenceNumbers) {
       // Which numbers have which UIDs only spares the server some of the answer.
       long numbers = size(knownSet(reader));
       reader.space();
@@ -55,7 +56,7 @@ final class CondstoreParser {
       reader.expect(')');
     }
     reader.expect(')');
-    return new SelectParameters.QresyncState(uidValidity, modseq, uids);
+    return new SelectParameters.QresyncState(uidValidity, modseq, uids, hasSequenceNumbers);
   }
 
   private static SequenceSet knownSet(ImapTokenizer reader) throws ImapSyntaxException {

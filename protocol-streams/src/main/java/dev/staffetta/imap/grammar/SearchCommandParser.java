@@ -97,7 +97,8 @@ final class SearchCommandParser {
   /** A key that has no others in it, after its name was read. */
   static SearchKey simpleKey(String name, ImapTokenizer reader) throws ImapSyntaxException {
     return switch (name) {
-      case "ALL" -> SearchKey.ALL;
+      // Every mailbox has save dates (RFC 8514 4.3).
+      case "ALL", "SAVEDATESUPPORTED" -> SearchKey.ALL;
       case "ANSWERED" -> SearchKey.ANSWERED;
       case "DELETED" -> SearchKey.DELETED;
       case "DRAFT" -> SearchKey.DRAFT;
@@ -132,6 +133,10 @@ final class SearchCommandParser {
       case "SMALLER" -> new SearchKey.Smaller(reader.number());
       case "BEFORE", "ON", "SINCE" ->
           new SearchKey.InternalDate(DateComparison.valueOf(name), ImapDateParser.date(reader));
+      case "SAVEDBEFORE", "SAVEDON", "SAVEDSINCE" ->
+          new SearchKey.SaveDate(
+              DateComparison.valueOf(name.substring("SAVED".length())),
+              ImapDateParser.date(reader));
       case "OLDER", "YOUNGER" -> new SearchKey.Age(name.equals("OLDER"), reader.number32(1));
       case "SENTBEFORE", "SENTON", "SENTSINCE" ->
           new SearchKey.SentDate(

@@ -18,6 +18,8 @@ public record SelectParameters(boolean condstore, Optional<QresyncState> known) 
    *
    * @param modseq all changes up to this one
    * @param uids of messages that it knows; empty: any
+   * @param hasSequenceNumbers whether it also said which sequence numbers have which UIDs
    */
-  public record QresyncState(long uidValidity, long modseq, Optional<SequenceSet> uids) {}
+  public record QresyncState(
+      long uidValidity, long modseq, Optional<SequenceSet> uids, boolean hasSequenceNumbers) {}
 }

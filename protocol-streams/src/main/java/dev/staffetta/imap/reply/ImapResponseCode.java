@@ -32,6 +32,7 @@ public record ImapResponseCode(String text) {
   public static final ImapResponseCode TOOBIG = new ImapResponseCode("TOOBIG");
   public static final ImapResponseCode TOOFEW = new ImapResponseCode("TOOFEW");
   public static final ImapResponseCode TRYCREATE = new ImapResponseCode("TRYCREATE");
+  public static final ImapResponseCode UIDREQUIRED = new ImapResponseCode("UIDREQUIRED");
   public static final ImapResponseCode UNAVAILABLE = new ImapResponseCode("UNAVAILABLE");
   public static final ImapResponseCode UNKNOWN_CTE = new ImapResponseCode("UNKNOWN-CTE");
   public static final ImapResponseCode USEATTR = new ImapResponseCode("USEATTR");

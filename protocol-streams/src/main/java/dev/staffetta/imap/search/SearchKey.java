@@ -208,6 +208,14 @@ public sealed interface SearchKey {
     }
   }
 
+  /** {@code SAVEDBEFORE}, {@code SAVEDON}, {@code SAVEDSINCE} (RFC 8514 4.3), in UTC. */
+  record SaveDate(DateComparison when, LocalDate day) implements SearchKey {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.saveDate(this);
+    }
+  }
+
   /**
    * {@code OLDER n} and {@code YOUNGER n} (RFC 5032): received so many seconds ago or longer, or no
    * longer.
@@ -311,6 +319,8 @@ public sealed interface SearchKey {
     R smaller(Smaller key);
 
     R internalDate(InternalDate key);
+
+    R saveDate(SaveDate key);
 
     R age(Age key);
 

@@ -241,6 +241,13 @@ final class SearchPlan {
     }
 
     @Override
+    public CompiledSearchTerm saveDate(SearchKey.SaveDate key) {
+      return ofTable(
+          message ->
+              key.when().holds(LocalDate.ofInstant(message.saveDate(), ZoneOffset.UTC), key.day()));
+    }
+
+    @Override
     public CompiledSearchTerm age(SearchKey.Age key) {
       Instant then = request.now().minusSeconds(key.seconds());
       return ofTable(

@@ -115,7 +115,7 @@ final class FetchHandler {
     if (flagsChange && !items.contains(Attribute.FLAGS)) {
       items.add(0, Attribute.FLAGS);
     }
-    if (command.byUid() && !items.contains(Attribute.UID)) {
+    if (command.byUid() && !turn.state().isUidOnly() && !items.contains(Attribute.UID)) {
       items.add(0, Attribute.UID);
     }
     boolean tellsModseq =
@@ -151,7 +151,8 @@ final class FetchHandler {
                 SequenceNumberList.of(uids, table),
                 items,
                 selection.recent(),
-                turn.state().isRev2())));
+                turn.state().isRev2(),
+                turn.state().isUidOnly())));
     turn.ask(new ImapEffect.AwaitConsumed(ticket), (t, taken) -> taken(t, table, taken));
   }
 

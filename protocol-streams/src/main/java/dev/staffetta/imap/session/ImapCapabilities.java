@@ -57,6 +57,8 @@ final class ImapCapabilities {
           "QUOTA",
           "QUOTA=RES-STORAGE",
           "REPLACE",
+          "SAVEDATE",
+          "UIDONLY",
           "UTF8=ACCEPT");
 
   private ImapCapabilities() {}

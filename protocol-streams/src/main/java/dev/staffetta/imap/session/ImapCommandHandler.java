@@ -31,6 +31,8 @@ final class ImapCommandHandler implements ImapCommandVisitor {
       turn.bad("Log in first");
     } else if (command instanceof ImapCommand.Selected && state.selection().isEmpty()) {
       turn.bad(state.isAuthenticated() ? "Select a mailbox first" : "Log in first");
+    } else if (state.isUidOnly() && UidOnlyCheck.usesSequenceNumbers(command)) {
+      UidOnlyCheck.reject(turn);
     } else {
       command.accept(new ImapCommandHandler(turn));
     }

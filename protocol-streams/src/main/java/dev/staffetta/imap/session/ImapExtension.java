@@ -14,6 +14,8 @@ enum ImapExtension {
   QRESYNC("QRESYNC"),
   /** Strings are in UTF-8, those of mailboxes' names too (RFC 6855 3). */
   UTF8("UTF8=ACCEPT"),
+  /** Sequence numbers are neither accepted nor sent (RFC 9586 3). */
+  UIDONLY("UIDONLY"),
   /** All that differs from IMAP4rev1 (RFC 9051 E). */
   IMAP4REV2("IMAP4rev2");
 

@@ -92,6 +92,11 @@ public record ImapState(
     return hasEnabled(ImapExtension.IMAP4REV2);
   }
 
+  /** Whether messages are named by UID only (RFC 9586 3). */
+  boolean isUidOnly() {
+    return hasEnabled(ImapExtension.UIDONLY);
+  }
+
   /** Whether the client takes UTF-8 in strings (RFC 9051 4.3, RFC 6855 3). */
   boolean acceptsUtf8() {
     return isRev2() || hasEnabled(ImapExtension.UTF8);

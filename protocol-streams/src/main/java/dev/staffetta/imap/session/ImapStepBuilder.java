@@ -259,7 +259,7 @@ public final class ImapStepBuilder
       return;
     }
     boolean withUid = state().underWay().map(ImapState.RunningCommand::byUid).orElse(false);
-    boolean byVanished = state().hasEnabled(ImapExtension.QRESYNC);
+    boolean byVanished = state().hasEnabled(ImapExtension.QRESYNC) || state().isUidOnly();
     send(
         MailboxUpdates.of(
             selection(),
@@ -267,7 +267,8 @@ public final class ImapStepBuilder
                 expunges,
                 withUid || state().includesUidInUpdates(),
                 state().hasEnabled(ImapExtension.CONDSTORE),
-                byVanished),
+                byVanished,
+                state().isUidOnly()),
             flagsOf));
   }
 

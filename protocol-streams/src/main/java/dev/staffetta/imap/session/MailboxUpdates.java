@@ -38,12 +38,17 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
    * @param withUid whether FETCH names the UID too, as in a UID command (RFC 3501 6.4.8)
    * @param withModseq whether FETCH names the modseq too (RFC 7162 3.1)
    * @param byVanished whether expunges are told by UID (RFC 7162 3.2.10)
+   * @param isUidOnly whether UIDFETCH takes the place of FETCH (RFC 9586 3.6)
    */
   record UpdateOptions(
-      ExpungePolicy expunges, boolean withUid, boolean withModseq, boolean byVanished) {
+      ExpungePolicy expunges,
+      boolean withUid,
+      boolean withModseq,
+      boolean byVanished,
+      boolean isUidOnly) {
     private List<Attribute> items() {
       List<Attribute> items = new ArrayList<>(List.of(Attribute.FLAGS));
-      if (withUid) {
+      if (withUid && !isUidOnly) {
         items.add(0, Attribute.UID);
       }
       if (withModseq) {
@@ -95,7 +100,7 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
             return expungeLine(expunged, i - first.size());
           }
           if (i < fetches + changed.length) {
-            return fetchLine(next, told.uid(changed[i - fetches]), items);
+            return fetchLine(next, told.uid(changed[i - fetches]), items, manner.isUidOnly());
           }
           return last.get(i - fetches - changed.length);
         };
@@ -136,9 +141,12 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
    * The modseqs of messages whose flags the client knows without being told, after its own silent
    * STORE (RFC 7162 3.1.3).
    */
-  static MailboxUpdates modseqs(SelectedMailbox selection, UidSet uids, boolean withUid) {
+  static MailboxUpdates modseqs(
+      SelectedMailbox selection, UidSet uids, boolean withUid, boolean isUidOnly) {
     List<Attribute> items =
-        withUid ? List.of(Attribute.UID, Attribute.MODSEQ) : List.of(Attribute.MODSEQ);
+        withUid && !isUidOnly
+            ? List.of(Attribute.UID, Attribute.MODSEQ)
+            : List.of(Attribute.MODSEQ);
     MessageTable told = selection.told();
     List<Message> rows =
         selection.current().messages().stream(uids)
@@ -149,13 +157,15 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
     SelectedMailbox after =
         selection.withReported(told.withFlags(rows), selection.toldKeywords(), false);
     Iterable<ByteString> lines =
-        () -> rows.stream().map(row -> fetchLine(after, row.uid(), items)).iterator();
+        () -> rows.stream().map(row -> fetchLine(after, row.uid(), items, isUidOnly)).iterator();
     return new MailboxUpdates(after, lines, rows.size());
   }
 
-  private static ByteString fetchLine(SelectedMailbox after, long uid, List<Attribute> items) {
+  private static ByteString fetchLine(
+      SelectedMailbox after, long uid, List<Attribute> items, boolean isUidOnly) {
     int number = after.told().sequenceNumber(uid);
-    return FetchRenderer.response(number, after.told().get(number), items, after.recent());
+    return FetchRenderer.response(
+        number, after.told().get(number), items, after.recent(), isUidOnly);
   }
 
   /** New keywords (RFC 3501 7.2.6), which come before flags that use them. */

@@ -20,6 +20,7 @@ import java.util.List;
 final class QresyncHandler {
   private static final List<Attribute> ITEMS =
       List.of(Attribute.UID, Attribute.FLAGS, Attribute.MODSEQ);
+  private static final List<Attribute> UIDFETCH_ITEMS = List.of(Attribute.FLAGS, Attribute.MODSEQ);
 
   private QresyncHandler() {}
 
@@ -34,6 +35,7 @@ final class QresyncHandler {
     sendVanished(turn, uids);
     MessageTable messages = view.messages();
     UidSet changed = changedSince(messages, messages.existing(uids.uids(messages)), known.modseq());
+    boolean isUidOnly = turn.state().isUidOnly();
     turn.emit(
         new ImapReply.Lines(
             () ->
@@ -43,8 +45,9 @@ final class QresyncHandler {
                             FetchRenderer.response(
                                 messages.sequenceNumber(message.uid()),
                                 message,
-                                ITEMS,
-                                selection.recent()))
+                                isUidOnly ? UIDFETCH_ITEMS : ITEMS,
+                                selection.recent(),
+                                isUidOnly))
                     .iterator()));
   }
 

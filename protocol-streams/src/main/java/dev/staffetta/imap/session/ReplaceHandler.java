@@ -35,6 +35,10 @@ final class ReplaceHandler {
       refuse.accept(turn, t -> t.bad("Select a mailbox first"));
       return;
     }
+    if (!replaced.byUid() && turn.state().isUidOnly()) {
+      refuse.accept(turn, UidOnlyCheck::reject);
+      return;
+    }
     SelectedMailbox selection = turn.selection();
     MessageTable told = selection.told();
     boolean isStar = replaced.number() == SequenceSet.STAR;

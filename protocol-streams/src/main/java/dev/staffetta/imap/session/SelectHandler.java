@@ -66,7 +66,7 @@ final class SelectHandler {
       // RFC 9051 E: neither is told any more.
       turn.send("* " + selection.recent().count(messages) + " RECENT");
       int unseen = messages.firstWithout(SystemFlags.SEEN);
-      if (unseen > 0) {
+      if (unseen > 0 && !turn.state().isUidOnly()) {
         turn.send("* OK [UNSEEN " + unseen + "] First unseen message");
       }
     }

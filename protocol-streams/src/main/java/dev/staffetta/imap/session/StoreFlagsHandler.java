@@ -59,7 +59,8 @@ final class StoreFlagsHandler {
       turn.select(turn.selection().withAssumedFlags(changed, command.mode(), command.flags()));
       if (turn.state().hasEnabled(ImapExtension.CONDSTORE)) {
         boolean withUid = command.byUid() || turn.state().includesUidInUpdates();
-        turn.send(MailboxUpdates.modseqs(turn.selection(), changed, withUid));
+        turn.send(
+            MailboxUpdates.modseqs(turn.selection(), changed, withUid, turn.state().isUidOnly()));
       }
     } else {
       turn.sendUpdates(changed);

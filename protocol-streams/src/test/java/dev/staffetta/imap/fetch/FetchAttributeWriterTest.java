@@ -43,6 +43,6 @@ class FetchAttributeWriterTest {
   }
 
   private static String response(RecentMessages recent, Attribute... items) {
-    return FetchRenderer.response(23, MESSAGE, List.of(items), recent).utf8String();
+    return FetchRenderer.response(23, MESSAGE, List.of(items), recent, false).utf8String();
   }
 }

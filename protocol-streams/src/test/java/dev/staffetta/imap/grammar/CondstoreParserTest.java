@@ -34,7 +34,8 @@ class CondstoreParserTest {
                 new SelectParameters(
                     true,
                     Optional.of(
-                        new SelectParameters.QresyncState(7, 90, SequenceSet.parse("1:3,9"))))));
+                        new SelectParameters.QresyncState(
+                            7, 90, SequenceSet.parse("1:3,9"), true)))));
     assertThat(command("EXAMINE x (QRESYNC (7 90 (1,2 3,4)))"))
         .isEqualTo(
             new ImapCommand.Select(
@@ -42,7 +43,8 @@ class CondstoreParserTest {
                 Access.READ_ONLY,
                 new SelectParameters(
                     false,
-                    Optional.of(new SelectParameters.QresyncState(7, 90, Optional.empty())))));
+                    Optional.of(
+                        new SelectParameters.QresyncState(7, 90, Optional.empty(), true)))));
     assertThat(command("UID FETCH 1 MODSEQ (CHANGEDSINCE 5 VANISHED)"))
         .isEqualTo(
             new ImapCommand.Fetch(

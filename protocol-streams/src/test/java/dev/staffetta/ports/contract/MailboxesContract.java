@@ -23,6 +23,8 @@ import dev.staffetta.ports.Mailboxes.Expunged;
 import dev.staffetta.ports.Mailboxes.Stored;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -251,6 +253,24 @@ public interface MailboxesContract extends PortsUnderTest {
     assertThat(uids(inbox)).containsExactly(uids[4]);
     // Promise 4: the last one's UID does not come again.
     assertThat(append(inbox, "x")).isGreaterThan(uids[5]);
+  }
+
+  @Test
+  default void appendCopyAndMoveSetTheSaveDate() {
+    AccountId account = newAccount();
+    MailboxId inbox = MailboxId.inboxOf(account);
+    MailboxId trash = folder(account, "Trash");
+    Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    UidSet uids = UidSet.of(append(inbox, "one"));
+    assertThat(view(inbox).messages().get(1).saveDate()).isBetween(start, Instant.now());
+
+    await(mailboxes().copy(inbox, uids, trash, ContentId.random()));
+    await(mailboxes().move(inbox, uids, trash, ContentId.random()));
+
+    assertThat(view(trash).messages().stream())
+        .hasSize(2)
+        .allSatisfy(row -> assertThat(row.internalDate()).isEqualTo(RECEIVED))
+        .allSatisfy(row -> assertThat(row.saveDate()).isBetween(start, Instant.now()));
   }
 
   @Test

@@ -17,6 +17,7 @@ import dev.staffetta.ports.Mailboxes.Access;
 import dev.staffetta.ports.Mailboxes.Appended;
 import dev.staffetta.ports.Mailboxes.Copied;
 import dev.staffetta.ports.Mailboxes.Stored;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -90,13 +91,14 @@ final class MemoryMailbox {
     for (Message row : rows) {
       added.add(
           new Message(
-              uid++,
-              row.flags(),
-              row.keywords(),
-              modseq,
-              row.size(),
-              row.internalDate(),
-              row.content()));
+                  uid++,
+                  row.flags(),
+                  row.keywords(),
+                  modseq,
+                  row.size(),
+                  row.internalDate(),
+                  row.content())
+              .savedAt(Instant.now()));
     }
     change(view.messages().append(added), uid, modseq, added, List.of(), UidSet.EMPTY);
     if (subscriptions.stream().anyMatch(s -> s.access == Access.READ_WRITE)) {

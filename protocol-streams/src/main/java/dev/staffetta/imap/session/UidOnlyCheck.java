@@ -1,0 +1,46 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.grammar.ImapCommand;
+import dev.staffetta.imap.grammar.SelectParameters;
+import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.imap.search.SearchKey;
+
+/** Finds the commands that are forbidden after ENABLE UIDONLY (RFC 9586 3). */
+final class UidOnlyCheck {
+  private UidOnlyCheck() {}
+
+  /** Whether a command names sequence numbers, or would be answered with them. */
+  static boolean usesSequenceNumbers(ImapCommand command) {
+    if (command instanceof ImapCommand.Search search) {
+      return !search.byUid() || hasSequenceSet(search.key());
+    }
+    if (command instanceof ImapCommand.Sort sort) {
+      return !sort.byUid() || hasSequenceSet(sort.key());
+    }
+    if (command instanceof ImapCommand.Threads threads) {
+      return !threads.byUid() || hasSequenceSet(threads.key());
+    }
+    if (command instanceof ImapCommand.SearchMailboxes mailboxes) {
+      return hasSequenceSet(mailboxes.search().key());
+    }
+    if (command instanceof ImapCommand.Select select) {
+      return select
+          .parameters()
+          .known()
+          .filter(SelectParameters.QresyncState::hasSequenceNumbers)
+          .isPresent();
+    }
+    return (command instanceof ImapCommand.Fetch fetch && !fetch.byUid())
+        || (command instanceof ImapCommand.Store store && !store.byUid())
+        || (command instanceof ImapCommand.Copy copy && !copy.byUid())
+        || (command instanceof ImapCommand.Move move && !move.byUid());
+  }
+
+  static void reject(ImapStepBuilder turn) {
+    turn.bad(ImapResponseCode.UIDREQUIRED, "Sequence numbers are not allowed after ENABLE UIDONLY");
+  }
+
+  private static boolean hasSequenceSet(SearchKey key) {
+    return SearchKey.leafKeys(key).stream().anyMatch(SearchKey.Numbers.class::isInstance);
+  }
+}
