@@ -36,6 +36,7 @@ public interface AccountNoteStore {
           "rules",
           "search",
           "sending-limits",
+          SharedSubscriptions.NOTE_NAME,
           "submissions");
 
   /** The largest note, in bytes. */
