@@ -47,6 +47,7 @@ import dev.staffetta.relay.route.RouteResolver;
 import dev.staffetta.relay.tlsrpt.TlsCountingTransport;
 import dev.staffetta.relay.tlsrpt.TlsReporter;
 import dev.staffetta.relay.tlsrpt.TlsResultCollector;
+import dev.staffetta.sharing.StoredSharing;
 import dev.staffetta.smtp.client.MailTransport;
 import dev.staffetta.smtp.client.SmtpTransport;
 import dev.staffetta.store.Store;
@@ -195,6 +196,18 @@ public final class MailSystem implements AutoCloseable {
 
   public Folders folders() {
     return parts.folders;
+  }
+
+  /**
+   * For restores: a folder that is created here inherits no grants, as it may have been private.
+   */
+  public Folders unsharedFolders() {
+    return parts.unsharedFolders;
+  }
+
+  /** The grants between accounts. */
+  public StoredSharing sharing() {
+    return parts.sharing;
   }
 
   /** Those of people, who teach by what they do with their mail. */

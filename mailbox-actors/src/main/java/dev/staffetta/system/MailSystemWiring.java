@@ -75,6 +75,7 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.sharing.StoredSharing;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import dev.staffetta.split.SplitDelivery;
 import dev.staffetta.store.Store;
@@ -118,6 +119,8 @@ final class MailSystemWiring implements AutoCloseable {
 
   final AuthenticationServices logins;
   final Folders folders;
+  final Folders unsharedFolders;
+  final StoredSharing sharing;
   final ShardedMailboxes mailboxes;
   final MailboxImports imports;
   final EmailIndex mails;
@@ -190,7 +193,7 @@ final class MailSystemWiring implements AutoCloseable {
             contents,
             settings.mailboxes().renewAfter(),
             account -> undelete().retention(account));
-    this.folders =
+    this.unsharedFolders =
         new ShardedFolders(
             shards,
             new RollingUpgradeGate(system),
@@ -211,6 +214,13 @@ final class MailSystemWiring implements AutoCloseable {
             recipients,
             new RollingUpgradeGate(system),
             (domain, names) -> undelete().afterSettingsChange(domain, names));
+    this.sharing =
+        new StoredSharing(
+            system,
+            new StoredSharing.Dependencies(
+                store, notes, unsharedFolders, addresses, domainSettings, this::listing),
+            clock);
+    this.folders = sharing.inheritingFolders();
     this.limits =
         new LimitServices(
             system,
@@ -300,7 +310,7 @@ final class MailSystemWiring implements AutoCloseable {
                 store,
                 directory,
                 domainSettings,
-                folders,
+                unsharedFolders,
                 mailboxes,
                 contents,
                 rules,

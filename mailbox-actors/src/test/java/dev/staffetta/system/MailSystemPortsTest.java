@@ -10,6 +10,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.VacationSettingsStore;
@@ -22,6 +23,7 @@ import dev.staffetta.ports.contract.FoldersContract;
 import dev.staffetta.ports.contract.LoginsContract;
 import dev.staffetta.ports.contract.MailboxesContract;
 import dev.staffetta.ports.contract.QuotasContract;
+import dev.staffetta.ports.contract.SharingContract;
 import dev.staffetta.ports.contract.SieveAndVacationContract;
 import java.nio.file.Path;
 import org.apache.pekko.stream.Materializer;
@@ -42,6 +44,7 @@ class MailSystemPortsTest
         MailboxesContract,
         EmailIndexContract,
         QuotasContract,
+        SharingContract,
         SieveAndVacationContract {
   private RunningMailSystem running;
 
@@ -123,5 +126,10 @@ class MailSystemPortsTest
   @Override
   public Materializer materializer() {
     return Materializer.matFromSystem(running.system());
+  }
+
+  @Override
+  public Sharing sharing() {
+    return running.mail().sharing();
   }
 }

@@ -54,6 +54,7 @@ class LayersTest {
     "dev.staffetta.sharding..",
     "dev.staffetta.placement..",
     "dev.staffetta.undelete..",
+    "dev.staffetta.sharing..",
     "dev.staffetta.limits..",
     "dev.staffetta.trace..",
     "dev.staffetta.split..",

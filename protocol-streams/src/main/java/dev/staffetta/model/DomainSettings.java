@@ -139,6 +139,13 @@ public record DomainSettings(Map<String, String> values) {
           OPERATOR,
           "Server that gets the mail for addresses that do not exist here. Default: it is refused.");
 
+  public static final DomainSetting<String> SHARING_GROUP =
+      define(
+          "sharing-group",
+          SettingType.TEXT,
+          OPERATOR,
+          "Domains with the same group name can share mailboxes with each other. Default: only within the domain.");
+
   public static final DomainSetting<Suspension> SUSPENSION =
       define(
           "suspension",

@@ -37,6 +37,8 @@ public interface AccountNoteStore {
           "search",
           "sending-limits",
           SharedSubscriptions.NOTE_NAME,
+          "share-notifications",
+          "sharing",
           "submissions");
 
   /** The largest note, in bytes. */

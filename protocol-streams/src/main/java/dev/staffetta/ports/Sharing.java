@@ -19,11 +19,11 @@ import java.util.function.UnaryOperator;
  * <p>A grant is in force only while both accounts exist, neither is suspended, and their domains
  * may share. A change takes effect at once on the node that made it, and on all others within five
  * seconds. A folder made by {@link Folders#create} starts with the grants of its nearest existing
- * parent (RFC 4314 4). The ids in all results carry current addresses.
+ * parent (RFC 4314 4). The ids in all results but notifications carry current addresses.
  */
 public interface Sharing {
   /** The most accounts that one account shares with. */
-  int MAX_GRANTEES = 200;
+  int MAX_GRANTEES = 1000;
 
   /** The most accounts that share with one account. */
   int MAX_OWNERS = 200;
@@ -49,7 +49,8 @@ public interface Sharing {
 
   /**
    * What an account has granted to accounts that still exist, in force or not, ordered by the
-   * grantee's address. It shows all acknowledged changes. The caller checks who may see it.
+   * grantee's address. An account without grants pays no quorum round trip. The caller checks who
+   * may see it.
    */
   CompletionStage<List<Access>> grantsBy(AccountId owner);
 

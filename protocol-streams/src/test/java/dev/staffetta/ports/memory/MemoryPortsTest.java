@@ -10,6 +10,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.VacationSettingsStore;
@@ -22,6 +23,7 @@ import dev.staffetta.ports.contract.FoldersContract;
 import dev.staffetta.ports.contract.LoginsContract;
 import dev.staffetta.ports.contract.MailboxesContract;
 import dev.staffetta.ports.contract.QuotasContract;
+import dev.staffetta.ports.contract.SharingContract;
 import dev.staffetta.ports.contract.SieveAndVacationContract;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,6 +44,7 @@ class MemoryPortsTest
         DeliveryServiceContract,
         DirectoryContract,
         QuotasContract,
+        SharingContract,
         SieveAndVacationContract {
   private static final ExecutorService THREADS = Executors.newFixedThreadPool(4);
   private static final MemoryMailSystem MAIL = new MemoryMailSystem(THREADS);
@@ -131,5 +134,10 @@ class MemoryPortsTest
   @Override
   public Materializer materializer() {
     return SystemMaterializer.get(system).materializer();
+  }
+
+  @Override
+  public Sharing sharing() {
+    return MAIL.sharing();
   }
 }

@@ -1,0 +1,150 @@
+package dev.staffetta.sharing;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Decides which stored grants are in force. What it reads is at most two seconds old, and it keeps
+ * an answer for one more. Thread-safe.
+ */
+final class AccessResolver {
+  private static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+  /** An answer weighs one, and one more for each of its folders. */
+  private static final int MAX_WEIGHT = 200_000;
+
+  private record Pair(AccountId owner, AccountId user) {}
+
+  private record Answer(Optional<Access> access, long askedNanos) {}
+
+  /** A grant between two accounts that exist. */
+  private record Grant(Access access, boolean isSuspended) {}
+
+  private final SharingNoteStore notes;
+  private final Principals principals;
+  private final ChangeFeed changes;
+  private final Cache<Pair, Answer> answers =
+      CacheBuilder.newBuilder()
+          .maximumWeight(MAX_WEIGHT)
+          .<Pair, Answer>weigher(
+              (pair, answer) -> 1 + answer.access().map(it -> it.folders().size()).orElse(0))
+          .expireAfterWrite(MAX_AGE)
+          .build();
+
+  AccessResolver(SharingNoteStore notes, Principals principals, ChangeFeed changes) {
+    this.notes = notes;
+    this.principals = principals;
+    this.changes = changes;
+  }
+
+  /** See {@link dev.staffetta.ports.Sharing#access}. */
+  CompletionStage<Access> access(AccountId user, AccountId owner) {
+    return user.equals(owner)
+        ? CompletableFuture.completedStage(Access.own(user))
+        : inForce(owner, user).thenApply(found -> found.orElseGet(() -> Access.none(owner, user)));
+  }
+
+  /** See {@link dev.staffetta.ports.Sharing#sharedWith}. */
+  CompletionStage<List<Access>> sharedWith(AccountId user) {
+    return notes
+        .cached(user)
+        .thenCompose(note -> Stages.map(note.owners(), owner -> inForce(owner, user)))
+        .thenApply(all -> sorted(all, Access::owner));
+  }
+
+  /** See {@link dev.staffetta.ports.Sharing#grantsTo}. */
+  CompletionStage<List<Access>> grantsTo(AccountId user) {
+    return notes
+        .cached(user)
+        .thenCompose(note -> Stages.map(note.owners(), owner -> inForceOrNot(owner, user)))
+        .thenApply(all -> sorted(all, Access::owner));
+  }
+
+  /** See {@link dev.staffetta.ports.Sharing#grantsBy}. */
+  CompletionStage<List<Access>> grantsBy(AccountId owner) {
+    return notes
+        .cached(owner)
+        .thenCompose(note -> Stages.map(note.grantees(), user -> inForceOrNot(owner, user)))
+        .thenApply(all -> sorted(all, Access::user));
+  }
+
+  private CompletionStage<Optional<Access>> inForce(AccountId owner, AccountId user) {
+    Pair pair = new Pair(owner, user);
+    long now = System.nanoTime();
+    Answer known = answers.getIfPresent(pair);
+    if (known != null
+        && now - known.askedNanos() < MAX_AGE.toNanos()
+        && !changes.hasChangedSince(owner, known.askedNanos())
+        && !changes.hasChangedSince(user, known.askedNanos())) {
+      return CompletableFuture.completedStage(known.access());
+    }
+    return stored(owner, user)
+        .thenCompose(
+            found -> {
+              Optional<Access> access =
+                  found.filter(grant -> !grant.isSuspended()).map(Grant::access);
+              return access.isEmpty()
+                  ? CompletableFuture.completedStage(access)
+                  : principals
+                      .mayShare(access.get().owner(), access.get().user())
+                      .thenApply(isAllowed -> access.filter(any -> isAllowed));
+            })
+        .thenApply(
+            access -> {
+              // Only owners with a grant are kept, since a client can name any number of others.
+              access.ifPresent(any -> answers.put(pair, new Answer(access, now)));
+              return access;
+            });
+  }
+
+  private CompletionStage<Optional<Access>> inForceOrNot(AccountId owner, AccountId user) {
+    return stored(owner, user).thenApply(found -> found.map(Grant::access));
+  }
+
+  /** An account that is not in the user's index is not looked at, so nothing tells of it. */
+  private CompletionStage<Optional<Grant>> stored(AccountId owner, AccountId user) {
+    return notes
+        .cached(user)
+        .thenCompose(
+            usersNote ->
+                usersNote.stampOf(owner).isEmpty()
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : notes
+                        .cached(owner)
+                        .thenCompose(note -> located(note.grantTo(owner, user, usersNote))));
+  }
+
+  private CompletionStage<Optional<Grant>> located(Access grant) {
+    if (grant.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return principals
+        .locate(grant.owner())
+        .thenCombine(
+            principals.locate(grant.user()),
+            (owner, user) -> owner.flatMap(from -> user.map(to -> between(from, to, grant))));
+  }
+
+  private static Grant between(LocatedAccount owner, LocatedAccount user, Access grant) {
+    return new Grant(
+        new Access(owner.account(), user.account(), grant.team(), grant.folders()),
+        owner.isSuspended() || user.isSuspended());
+  }
+
+  private static List<Access> sorted(List<Optional<Access>> all, Function<Access, AccountId> by) {
+    return all.stream()
+        .flatMap(Optional::stream)
+        .sorted(Comparator.comparing(by.andThen(AccountId::address)))
+        .toList();
+  }
+}

@@ -1,0 +1,129 @@
+package dev.staffetta.sharing;
+
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Tells subscribers when a user's access has changed. Announcements are passed on at once. The
+ * access of users who have taken part in sharing is also polled, which covers lost announcements,
+ * suspensions, removals, renames and domain settings. Thread-safe.
+ */
+final class AccessWatcher {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final AccessResolver resolver;
+  private final SharingNoteStore notes;
+  private final Map<AccountId, Watch> watches = new ConcurrentHashMap<>();
+  private final Set<Watch> polled = ConcurrentHashMap.newKeySet();
+
+  AccessWatcher(AccessResolver resolver, SharingNoteStore notes) {
+    this.resolver = resolver;
+    this.notes = notes;
+  }
+
+  void start(ActorSystem<?> system, ChangeFeed changes) {
+    changes.listen(
+        account -> Optional.ofNullable(watches.get(account)).ifPresent(Watch::announced));
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            INTERVAL, INTERVAL, () -> polled.forEach(Watch::poll), system.executionContext());
+  }
+
+  /** See {@link dev.staffetta.ports.Sharing#subscribe}. */
+  Runnable subscribe(AccountId user, Runnable changed) {
+    Runnable listener = changed::run; // Distinct even if one listener subscribes twice.
+    Watch watch =
+        watches.compute(
+            user,
+            (key, before) -> {
+              Watch current = before == null ? new Watch(user) : before;
+              current.listeners.add(listener);
+              return current;
+            });
+    notes
+        .cached(user)
+        .whenComplete(
+            (note, failure) -> {
+              if (failure != null || note.exists()) {
+                polled.add(watch);
+              }
+            });
+    return () ->
+        watches.computeIfPresent(
+            user,
+            (key, current) -> {
+              current.listeners.remove(listener);
+              return current.listeners.isEmpty() ? null : current;
+            });
+  }
+
+  /** The subscribers of one user. */
+  private final class Watch {
+    private final AccountId user;
+    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+
+    /** Empty at first, since a subscriber may have seen something else. Guarded by this. */
+    private Optional<List<Seen>> last = Optional.empty();
+
+    private boolean isPolling;
+
+    Watch(AccountId user) {
+      this.user = user;
+    }
+
+    void announced() {
+      synchronized (this) {
+        // Subscribers now read an access that may come and go between two polls.
+        last = Optional.empty();
+      }
+      polled.add(this);
+      listeners.forEach(Runnable::run);
+    }
+
+    void poll() {
+      if (listeners.isEmpty()) {
+        polled.remove(this);
+      } else if (begin()) {
+        resolver
+            .sharedWith(user)
+            .thenApply(all -> Optional.of(all.stream().map(Seen::new).toList()))
+            .exceptionally(unknown -> Optional.empty())
+            .thenAccept(
+                now -> {
+                  if (finish(now)) {
+                    listeners.forEach(Runnable::run);
+                  }
+                });
+      }
+    }
+
+    private synchronized boolean begin() {
+      boolean wasIdle = !isPolling;
+      isPolling = true;
+      return wasIdle;
+    }
+
+    /** Whether the access has changed, or cannot be told. */
+    private synchronized boolean finish(Optional<List<Seen>> now) {
+      boolean hasChanged = now.isEmpty() || !now.equals(last);
+      last = now;
+      isPolling = false;
+      return hasChanged;
+    }
+  }
+
+  /** Differs after a rename of the owner too, which an {@link Access} does not. */
+  private record Seen(Access access, String address) {
+    Seen(Access access) {
+      this(access, access.owner().address());
+    }
+  }
+}

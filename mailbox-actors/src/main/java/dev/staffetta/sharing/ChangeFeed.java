@@ -1,0 +1,71 @@
+package dev.staffetta.sharing;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.model.AccountId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.pubsub.Topic;
+
+/**
+ * Tells all nodes which accounts' sharing has just changed, so that they need not wait for their
+ * caches to expire. An announcement can be lost; no revocation depends on one. Thread-safe.
+ */
+final class ChangeFeed {
+  /** Longer than any cache entry lives. */
+  private static final Duration MEMORY = Duration.ofMinutes(1);
+
+  private static final int MAX_ENTRIES = 100_000;
+
+  private final Cache<AccountId, Long> changedAtNanos =
+      CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).expireAfterWrite(MEMORY).build();
+  private final List<Consumer<AccountId>> listeners = new CopyOnWriteArrayList<>();
+  private final ActorRef<Topic.Command<SharingChanged>> topic;
+
+  ChangeFeed(ActorSystem<?> system) {
+    topic =
+        system.systemActorOf(
+            Topic.create(SharingChanged.class, "sharing"), "sharing", Props.empty());
+    topic.tell(
+        Topic.subscribe(
+            system.systemActorOf(
+                Behaviors.<SharingChanged>receiveMessage(
+                    changed -> {
+                      record(changed.account());
+                      listeners.forEach(listener -> listener.accept(changed.account()));
+                      return Behaviors.same();
+                    }),
+                "sharing-subscriber",
+                Props.empty())));
+  }
+
+  /** This node's caches know of the change when this returns. */
+  void announce(AccountId account) {
+    record(account);
+    topic.tell(Topic.publish(new SharingChanged(account)));
+  }
+
+  /** Adds a listener, which must not block. */
+  void listen(Consumer<AccountId> listener) {
+    listeners.add(listener);
+  }
+
+  boolean hasChangedRecently(AccountId account) {
+    return changedAtNanos.getIfPresent(account) != null;
+  }
+
+  boolean hasChangedSince(AccountId account, long nanos) {
+    Long changedAt = changedAtNanos.getIfPresent(account);
+    return changedAt != null && changedAt - nanos >= 0;
+  }
+
+  private void record(AccountId account) {
+    changedAtNanos.asMap().compute(account, (key, before) -> System.nanoTime());
+  }
+}

@@ -1,0 +1,137 @@
+package dev.staffetta.sharing;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.Folders;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link Folders} whose new folders inherit their parent's grants (RFC 4314 4), and whose deleted
+ * folders lose theirs. Both follow the change of the folder. A crash in between leaves a folder
+ * without grants, or grants of a number that is never used again.
+ */
+record FolderGrants(Folders folders, SharingNoteStore notes, ChangeFeed changes)
+    implements Folders {
+  private static final Logger log = LoggerFactory.getLogger(FolderGrants.class);
+
+  @Override
+  public CompletionStage<MailboxId> create(
+      AccountId account, String name, Optional<SpecialUse> use) {
+    return folders
+        .create(account, name, use)
+        .thenCompose(
+            created ->
+                (name.indexOf(DELIMITER) < 0
+                        ? Stages.done()
+                        : ifShared(account, note -> inherit(note, name, created)))
+                    .thenApply(done -> created));
+  }
+
+  @Override
+  public CompletionStage<Void> delete(AccountId account, String name) {
+    return folders.delete(account, name).thenCompose(done -> dropDeleted(account));
+  }
+
+  @Override
+  public CompletionStage<Boolean> destroy(
+      AccountId account, String name, Optional<MailboxId> mailbox, boolean withMessages) {
+    return folders
+        .destroy(account, name, mailbox, withMessages)
+        .thenCompose(isGone -> dropDeleted(account).thenApply(done -> isGone));
+  }
+
+  @Override
+  public CompletionStage<FolderTree> tree(AccountId account) {
+    return folders.tree(account);
+  }
+
+  @Override
+  public CompletionStage<Void> rename(AccountId account, String from, String to) {
+    return folders.rename(account, from, to);
+  }
+
+  @Override
+  public CompletionStage<Void> swapNames(AccountId account, String one, String other) {
+    return folders.swapNames(account, one, other);
+  }
+
+  @Override
+  public CompletionStage<Void> setUseAndSortOrder(
+      AccountId account, String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
+    return folders.setUseAndSortOrder(account, name, use, sortOrder);
+  }
+
+  @Override
+  public CompletionStage<Void> subscribe(AccountId account, String name) {
+    return folders.subscribe(account, name);
+  }
+
+  @Override
+  public CompletionStage<Void> unsubscribe(AccountId account, String name) {
+    return folders.unsubscribe(account, name);
+  }
+
+  private CompletionStage<Void> inherit(SharingNote known, String name, MailboxId created) {
+    AccountId owner = created.account();
+    return folders
+        .tree(owner)
+        .thenApply(tree -> tree.nearestParent(name).map(MailboxId::number))
+        .thenCompose(
+            parent ->
+                parent.filter(known.sharedFolders()::contains).isEmpty()
+                    ? Stages.done()
+                    : notes
+                        .change(
+                            owner,
+                            note ->
+                                GrantWriter.withinLimits(
+                                    note.withInherited(parent.get(), created.number())))
+                        .thenAccept(
+                            changed -> announce(changed.after().granteesOf(created.number()))));
+  }
+
+  private CompletionStage<Void> dropDeleted(AccountId owner) {
+    // The tree is read after the note, so a folder that only the note has is not a new one.
+    return ifShared(
+        owner, known -> folders.tree(owner).thenCompose(tree -> drop(owner, known, tree)));
+  }
+
+  private CompletionStage<Void> drop(AccountId owner, SharingNote known, FolderTree tree) {
+    Set<Long> deleted = new HashSet<>(known.sharedFolders());
+    tree.folders()
+        .values()
+        .forEach(folder -> folder.mailbox().ifPresent(id -> deleted.remove(id.number())));
+    return deleted.isEmpty()
+        ? Stages.done()
+        : notes
+            .change(owner, note -> note.withoutFolders(deleted))
+            .thenAccept(changed -> deleted.forEach(one -> announce(known.granteesOf(one))));
+  }
+
+  /** The folder has been changed already, so a failure here does not fail the command. */
+  private CompletionStage<Void> ifShared(
+      AccountId owner, Function<SharingNote, CompletionStage<Void>> update) {
+    return notes
+        .cached(owner)
+        .thenCompose(note -> note.folderGrantCount() == 0 ? Stages.done() : update.apply(note))
+        .exceptionally(
+            failure -> {
+              log.warn("Cannot update the folder grants of {}: {}", owner, failure.toString());
+              return null;
+            });
+  }
+
+  private void announce(List<AccountId> grantees) {
+    grantees.forEach(changes::announce);
+  }
+}

@@ -1,0 +1,213 @@
+package dev.staffetta.sharing;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.TeamGrant;
+import dev.staffetta.sharing.proto.SharingProto;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * What one account stores of sharing: the grants that it has made, and an index of the accounts
+ * that may have made grants to it. Immutable.
+ *
+ * <p>The note is erased with its account, whose key may then be used again. A grant names the
+ * incarnation of its grantee's note, so it never passes to the next account with that key.
+ */
+public final class SharingNote {
+  /** The name of the account note. */
+  public static final String NAME = "sharing";
+
+  static final SharingNote ABSENT = new SharingNote(SharingProto.Note.getDefaultInstance());
+
+  private final SharingProto.Note stored;
+
+  private SharingNote(SharingProto.Note stored) {
+    this.stored = stored;
+  }
+
+  public static SharingNote parse(Optional<ByteString> note) {
+    try {
+      return note.isEmpty()
+          ? ABSENT
+          : new SharingNote(SharingProto.Note.parseFrom(note.get().asByteBuffer()));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot read an account's grants", e);
+    }
+  }
+
+  /** Tells accounts with the same key apart; 0: the account has never taken part in sharing. */
+  public long incarnation() {
+    return stored.getIncarnation();
+  }
+
+  /** The accounts that this one has made grants to, with their first addresses. */
+  public List<AccountId> grantees() {
+    return stored.getGrantsMap().keySet().stream().map(AccountId::ofKey).toList();
+  }
+
+  /** The accounts that may have made grants to this one, with their first addresses. */
+  public List<AccountId> owners() {
+    return stored.getOwnersMap().keySet().stream().map(AccountId::ofKey).toList();
+  }
+
+  /** What this note's account, the owner, has granted to the account of another note. */
+  public Access grantTo(AccountId owner, AccountId user, SharingNote usersNote) {
+    SharingProto.Grant grant = stored.getGrantsMap().get(user.key());
+    if (grant == null || grant.getIncarnation() != usersNote.incarnation()) {
+      return Access.none(owner, user);
+    }
+    Map<Long, Rights> folders = new HashMap<>();
+    grant.getFoldersMap().forEach((number, bits) -> folders.put(number, new Rights(bits)));
+    SharingProto.Team team = grant.getTeam();
+    return new Access(
+        owner,
+        user,
+        grant.hasTeam()
+            ? Optional.of(new TeamGrant(team.getIsReadOnly(), team.getMaySendAs()))
+            : Optional.empty(),
+        folders);
+  }
+
+  boolean exists() {
+    return incarnation() != 0;
+  }
+
+  int sizeInBytes() {
+    return stored.getSerializedSize();
+  }
+
+  Optional<ByteString> toBytes() {
+    return exists()
+        ? Optional.of(ByteString.fromArrayUnsafe(stored.toByteArray()))
+        : Optional.empty();
+  }
+
+  /** Differs after each {@link #withOwner} of this owner; empty: it is not in the index. */
+  Optional<Long> stampOf(AccountId owner) {
+    return Optional.ofNullable(stored.getOwnersMap().get(owner.key()));
+  }
+
+  boolean hasGrantee(AccountId user) {
+    return stored.containsGrants(user.key());
+  }
+
+  /** The numbers of all folders that have grants of their own. */
+  Set<Long> sharedFolders() {
+    return stored.getGrantsMap().values().stream()
+        .flatMap(grant -> grant.getFoldersMap().keySet().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /** The accounts with a grant on one folder. */
+  List<AccountId> granteesOf(long folder) {
+    return stored.getGrantsMap().entrySet().stream()
+        .filter(grant -> grant.getValue().containsFolders(folder))
+        .map(grant -> AccountId.ofKey(grant.getKey()))
+        .toList();
+  }
+
+  int folderGrantCount() {
+    return stored.getGrantsMap().values().stream()
+        .mapToInt(SharingProto.Grant::getFoldersCount)
+        .sum();
+  }
+
+  /** With an incarnation. */
+  SharingNote created() {
+    return exists() ? this : of(stored.toBuilder().setIncarnation(random()));
+  }
+
+  SharingNote withOwner(AccountId owner) {
+    return of(created().stored.toBuilder().putOwners(owner.key(), random()));
+  }
+
+  SharingNote withoutOwner(AccountId owner) {
+    return of(stored.toBuilder().removeOwners(owner.key()));
+  }
+
+  /** With a grant in place of the one to the same key; an empty one removes that. */
+  SharingNote withGrant(Access access, SharingNote usersNote) {
+    if (access.isEmpty()) {
+      return withoutGrantees(List.of(access.user()));
+    }
+    SharingProto.Grant.Builder grant =
+        SharingProto.Grant.newBuilder().setIncarnation(usersNote.incarnation());
+    access
+        .team()
+        .ifPresent(
+            team ->
+                grant
+                    .getTeamBuilder()
+                    .setIsReadOnly(team.isReadOnly())
+                    .setMaySendAs(team.maySendAs()));
+    access.folders().forEach((number, rights) -> grant.putFolders(number, rights.bits()));
+    return of(stored.toBuilder().putGrants(access.user().key(), grant.build()));
+  }
+
+  SharingNote withoutGrantees(Collection<AccountId> users) {
+    SharingProto.Note.Builder result = stored.toBuilder();
+    users.forEach(user -> result.removeGrants(user.key()));
+    return of(result);
+  }
+
+  /** With a folder's grants copied to a new folder, except where that has its own. */
+  SharingNote withInherited(long parent, long child) {
+    SharingProto.Note.Builder result = stored.toBuilder();
+    stored
+        .getGrantsMap()
+        .forEach(
+            (key, grant) -> {
+              if (grant.containsFolders(parent) && !grant.containsFolders(child)) {
+                result.putGrants(
+                    key,
+                    grant.toBuilder().putFolders(child, grant.getFoldersOrThrow(parent)).build());
+              }
+            });
+    return of(result);
+  }
+
+  SharingNote withoutFolders(Set<Long> numbers) {
+    SharingProto.Note.Builder result = stored.toBuilder();
+    stored
+        .getGrantsMap()
+        .forEach(
+            (key, grant) -> {
+              SharingProto.Grant.Builder rest = grant.toBuilder();
+              numbers.forEach(rest::removeFolders);
+              if (rest.hasTeam() || rest.getFoldersCount() > 0) {
+                result.putGrants(key, rest.build());
+              } else {
+                result.removeGrants(key);
+              }
+            });
+    return of(result);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof SharingNote that && stored.equals(that.stored);
+  }
+
+  @Override
+  public int hashCode() {
+    return stored.hashCode();
+  }
+
+  private static SharingNote of(SharingProto.Note.Builder note) {
+    return new SharingNote(note.build());
+  }
+
+  private static long random() {
+    return ThreadLocalRandom.current().nextLong() | 1;
+  }
+}

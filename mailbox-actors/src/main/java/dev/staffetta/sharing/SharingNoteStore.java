@@ -1,0 +1,141 @@
+package dev.staffetta.sharing;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.staffetta.account.Account;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.RecentRead;
+import dev.staffetta.store.keys.StoreKeys;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reads, caches and changes {@link SharingNote}s. Thread-safe.
+ *
+ * <p>A note that exists is never older than {@link RecentRead#MAX_AGE}. That there is none is
+ * believed without asking a quorum, because being wrong about it can only deny access.
+ */
+final class SharingNoteStore {
+  /** How long a node without a replica remembers that an account has no note. */
+  private static final Duration REMOTE_ABSENCE_AGE = Duration.ofSeconds(30);
+
+  private static final Duration LOCAL_ABSENCE_AGE = Duration.ofSeconds(1);
+  private static final long MAX_STORED_BYTES = 4L << 20;
+  private static final int ENTRY_OVERHEAD_BYTES = 64;
+
+  private record Entry(SharingNote note, long asOfNanos, Duration maxAge) {}
+
+  /** A note before and after a change. */
+  record Changed(SharingNote before, SharingNote after) {}
+
+  private final Store store;
+  private final AccountNoteStore notes;
+  private final ChangeFeed changes;
+  private final Cache<AccountId, Entry> cache =
+      CacheBuilder.newBuilder()
+          .maximumWeight(MAX_STORED_BYTES)
+          .<AccountId, Entry>weigher(
+              (account, entry) -> ENTRY_OVERHEAD_BYTES + entry.note().sizeInBytes())
+          .expireAfterWrite(REMOTE_ABSENCE_AGE)
+          .build();
+
+  SharingNoteStore(Store store, AccountNoteStore notes, ChangeFeed changes) {
+    this.store = store;
+    this.notes = notes;
+    this.changes = changes;
+  }
+
+  CompletionStage<SharingNote> cached(AccountId account) {
+    Entry known = cache.getIfPresent(account);
+    if (known != null
+        && System.nanoTime() - known.asOfNanos() < known.maxAge().toNanos()
+        && !changes.hasChangedSince(account, known.asOfNanos())) {
+      return CompletableFuture.completedStage(known.note());
+    }
+    long asked = System.nanoTime();
+    return isAbsentFromReplica(account)
+        .thenCompose(
+            isAbsent ->
+                isAbsent
+                    ? CompletableFuture.completedStage(
+                        new Entry(SharingNote.ABSENT, asked, LOCAL_ABSENCE_AGE))
+                    : recent(account))
+        .thenApply(
+            entry -> {
+              cache.put(account, entry);
+              return entry.note();
+            });
+  }
+
+  /** With all acknowledged changes. */
+  CompletionStage<SharingNote> current(AccountId account) {
+    return notes.read(account, SharingNote.NAME).thenApply(SharingNote::parse);
+  }
+
+  /** Changes a note atomically, and announces that, also if the outcome is unknown. */
+  CompletionStage<Changed> change(AccountId account, UnaryOperator<SharingNote> change) {
+    return notes
+        .change(
+            account,
+            SharingNote.NAME,
+            stored -> {
+              SharingNote before = SharingNote.parse(stored);
+              SharingNote after = change.apply(before);
+              return new AccountNoteStore.Change<>(
+                  after.equals(before) ? stored : after.toBytes(),
+                  Optional.empty(),
+                  new Changed(before, after));
+            })
+        .whenComplete((changed, failure) -> changes.announce(account));
+  }
+
+  /** A replica that lacks the account itself, such as one that is being rebuilt, cannot tell. */
+  private CompletionStage<Boolean> isAbsentFromReplica(AccountId account) {
+    int partition = store.partitionOf(account.key());
+    if (!store.hasReplica(partition) || changes.hasChangedRecently(account)) {
+      return CompletableFuture.completedStage(false);
+    }
+    byte[] entity = StoreKeys.highest(Account.TYPE.name() + "|" + account.key());
+    return store
+        .read(
+            partition,
+            replica -> replica.get(key(account)).isEmpty() && replica.get(entity).isPresent())
+        .exceptionally(unreadable -> false);
+  }
+
+  private CompletionStage<Entry> recent(AccountId account) {
+    return store
+        .readRecent(
+            store.partitionOf(account.key()),
+            replica -> SharingNote.parse(replica.get(key(account)).map(ByteString::fromArray)))
+        .thenCompose(
+            found ->
+                found
+                    .filter(read -> !changes.hasChangedSince(account, read.asOfNanos()))
+                    .map(read -> new Entry(read.value(), read.asOfNanos(), RecentRead.MAX_AGE))
+                    .map(CompletableFuture::completedStage)
+                    .orElseGet(() -> atLeader(account)));
+  }
+
+  private CompletionStage<Entry> atLeader(AccountId account) {
+    long asked = System.nanoTime();
+    boolean hasReplica = store.hasReplica(store.partitionOf(account.key()));
+    return current(account)
+        .thenApply(
+            note ->
+                new Entry(
+                    note,
+                    asked,
+                    note.exists() || hasReplica ? RecentRead.MAX_AGE : REMOTE_ABSENCE_AGE));
+  }
+
+  private static byte[] key(AccountId account) {
+    return StoreKeys.note(account.key(), SharingNote.NAME);
+  }
+}

@@ -1,0 +1,315 @@
+package dev.staffetta.sharing;
+
+import dev.staffetta.account.auth.AccountLocator;
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.ShareNotification;
+import dev.staffetta.model.ShareNotifications;
+import dev.staffetta.model.TeamGrant;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.DirectoryListing;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Sharing;
+import dev.staffetta.sharding.RollingUpgradeGate;
+import dev.staffetta.store.Store;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@link Sharing} over account notes. A node has one. Thread-safe. */
+public final class StoredSharing implements Sharing {
+  private static final Logger log = LoggerFactory.getLogger(StoredSharing.class);
+
+  private final Folders folders;
+  private final Supplier<DirectoryListing> listing;
+  private final Clock clock;
+  private final RollingUpgradeGate upgrade;
+  private final ChangeFeed changes;
+  private final SharingNoteStore notes;
+  private final Principals principals;
+  private final AccessResolver resolver;
+  private final AccessWatcher watcher;
+  private final GrantWriter writer;
+  private final NotificationStore notifications;
+
+  /**
+   * What sharing is built on.
+   *
+   * @param listing of the directory, which is constructed later
+   */
+  public record Dependencies(
+      Store store,
+      AccountNoteStore notes,
+      Folders folders,
+      AccountLocator accounts,
+      DomainSettingsStore domainSettings,
+      Supplier<DirectoryListing> listing) {}
+
+  public StoredSharing(ActorSystem<?> system, Dependencies with, Clock clock) {
+    this.folders = with.folders();
+    this.listing = with.listing();
+    this.clock = clock;
+    this.upgrade = new RollingUpgradeGate(system);
+    this.changes = new ChangeFeed(system);
+    this.notes = new SharingNoteStore(with.store(), with.notes(), changes);
+    this.principals = new Principals(with.accounts(), with.domainSettings());
+    this.resolver = new AccessResolver(notes, principals, changes);
+    this.watcher = new AccessWatcher(resolver, notes);
+    this.writer = new GrantWriter(notes, new GranteeIndex(notes, principals), principals, folders);
+    this.notifications = new NotificationStore(with.notes(), changes);
+    watcher.start(system, changes);
+  }
+
+  /** The folders, with grants that follow their creation and deletion. */
+  public Folders inheritingFolders() {
+    return new FolderGrants(folders, notes, changes);
+  }
+
+  @Override
+  public CompletionStage<Access> access(AccountId user, AccountId owner) {
+    return resolver.access(user, owner);
+  }
+
+  @Override
+  public CompletionStage<List<Access>> sharedWith(AccountId user) {
+    return resolver.sharedWith(user);
+  }
+
+  @Override
+  public CompletionStage<List<Access>> grantsBy(AccountId owner) {
+    return resolver.grantsBy(owner);
+  }
+
+  @Override
+  public CompletionStage<List<Access>> grantsTo(AccountId user) {
+    return resolver.grantsTo(user);
+  }
+
+  @Override
+  public CompletionStage<Void> changeRights(
+      AccountId actor, MailboxId folder, AccountId grantee, UnaryOperator<Rights> change) {
+    return access(actor, folder.account())
+        .thenAccept(access -> requireAdminister(access, folder))
+        .thenCompose(allowed -> folders.tree(folder.account()))
+        .thenAccept(
+            tree -> {
+              if (!names(tree).containsKey(folder.number())) {
+                throw new Refusal(Refusal.Code.NONEXISTENT, "there is no such folder");
+              }
+            })
+        .thenCompose(exists -> notes.cached(actor))
+        .thenCompose(
+            actorsNote ->
+                write(
+                    Optional.of(actor),
+                    folder.account(),
+                    owner ->
+                        new GrantWriter.Request(
+                            owner,
+                            grantee,
+                            grant -> withRights(grant, folder.number(), change),
+                            // A revoked grantee must not use the cache to grant itself rights.
+                            note ->
+                                requireAdminister(note.grantTo(owner, actor, actorsNote), folder),
+                            Principals.noAccount(grantee))))
+        .thenAccept(changed -> {});
+  }
+
+  @Override
+  public CompletionStage<Boolean> share(AccountId owner, AccountId grantee, TeamGrant team) {
+    return administer(
+        owner,
+        grantee,
+        grant -> new Access(grant.owner(), grant.user(), Optional.of(team), grant.folders()));
+  }
+
+  @Override
+  public CompletionStage<Boolean> unshare(AccountId owner, AccountId grantee) {
+    return administer(owner, grantee, grant -> Access.none(grant.owner(), grant.user()));
+  }
+
+  /** Adds a grant from a backup, unless the owner has granted anything to that account already. */
+  public CompletionStage<Boolean> restore(Access saved) {
+    return administer(saved.owner(), saved.user(), grant -> grant.isEmpty() ? saved : grant);
+  }
+
+  /** See {@link SharingNote#incarnation}. */
+  public CompletionStage<Long> incarnation(AccountId account) {
+    return notes.current(account).thenApply(SharingNote::incarnation);
+  }
+
+  @Override
+  public CompletionStage<Optional<AccountId>> findPrincipal(
+      AccountId account, MailAddress address) {
+    return principals.find(account, address);
+  }
+
+  @Override
+  public CompletionStage<Optional<AccountId>> principal(AccountId account, AccountId wanted) {
+    return principals.findByKey(account, wanted);
+  }
+
+  @Override
+  public CompletionStage<List<AccountId>> principals(AccountId user, String prefix, int limit) {
+    if (prefix.indexOf('\0') >= 0) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    DirectoryListing.Query query = DirectoryListing.Query.ALL.withPrefix(prefix).withLimit(limit);
+    return require(user)
+        .thenCompose(current -> listing.get().accounts(query.withDomain(current.domain())))
+        .thenApply(DirectoryListing.Page::items);
+  }
+
+  @Override
+  public CompletionStage<ShareNotifications> notifications(AccountId user) {
+    return notes
+        .cached(user)
+        .thenCompose(
+            note ->
+                note.exists()
+                    ? notifications.read(user)
+                    : CompletableFuture.completedStage(ShareNotifications.NONE));
+  }
+
+  @Override
+  public CompletionStage<Void> dismiss(AccountId user, Set<Long> ids) {
+    return notifications.change(user, all -> all.minus(ids));
+  }
+
+  @Override
+  public Runnable subscribe(AccountId user, Runnable changed) {
+    return watcher.subscribe(user, changed);
+  }
+
+  private CompletionStage<Boolean> administer(
+      AccountId account, AccountId grantee, UnaryOperator<Access> edit) {
+    return write(
+        Optional.empty(),
+        account,
+        owner ->
+            new GrantWriter.Request(
+                owner,
+                grantee,
+                edit,
+                note -> {},
+                new Refusal(
+                    Refusal.Code.NOPERM,
+                    "%s and %s are in different domains; the operator can allow that by giving both domains the same %s"
+                        .formatted(owner, grantee, DomainSettings.SHARING_GROUP.name()))));
+  }
+
+  private CompletionStage<Boolean> write(
+      Optional<AccountId> actor,
+      AccountId account,
+      Function<AccountId, GrantWriter.Request> requestOf) {
+    return upgrade
+        .orRefuse(() -> require(account))
+        .thenApply(requestOf)
+        .thenCompose(
+            request -> {
+              if (request.owner().equals(request.grantee())) {
+                throw new Refusal(
+                    Refusal.Code.CANNOT, request.owner() + " always has all rights on itself");
+              }
+              return writer.write(request);
+            })
+        .thenCompose(
+            result ->
+                result.before().equals(result.after())
+                    ? CompletableFuture.completedStage(false)
+                    : report(actor, result).thenApply(reported -> true));
+  }
+
+  /** The grant is written by now, so a notification that fails is only logged. */
+  private CompletionStage<Void> report(Optional<AccountId> actor, GrantWriter.Result result) {
+    Access after = result.after();
+    log.info(
+        "Grant of {} to {} changed by {}: {}",
+        after.owner(),
+        after.user(),
+        actor.map(AccountId::address).orElse("an administrator"),
+        after.isEmpty()
+            ? "no access"
+            : "all folders '%s', send-as %s, %d single folders"
+                .formatted(after.accountRights(), after.maySendAs(), after.folders().size()));
+    return folders
+        .tree(after.owner())
+        .thenCompose(
+            tree -> notifications.change(after.user(), all -> notified(all, actor, result, tree)))
+        .exceptionally(
+            failure -> {
+              log.warn("Cannot notify {} of a grant: {}", after.user(), failure.toString());
+              return null;
+            });
+  }
+
+  /** A changed team grant is reported once, for INBOX. */
+  private ShareNotifications notified(
+      ShareNotifications all,
+      Optional<AccountId> actor,
+      GrantWriter.Result change,
+      FolderTree tree) {
+    ShareNotifications result = all;
+    for (Map.Entry<Long, String> entry : names(tree).entrySet()) {
+      long number = entry.getKey();
+      MailboxId folder = new MailboxId(change.after().owner(), number);
+      Rights before = change.before().rightsOn(folder);
+      Rights after = change.after().rightsOn(folder);
+      boolean isNamed =
+          number == MailboxId.INBOX
+              || !change.before().folderGrant(number).equals(change.after().folderGrant(number));
+      if (isNamed && !before.equals(after)) {
+        result =
+            result.plus(
+                id ->
+                    new ShareNotification(
+                        id, clock.instant(), actor, folder, entry.getValue(), before, after));
+      }
+    }
+    return result;
+  }
+
+  private CompletionStage<AccountId> require(AccountId account) {
+    return principals
+        .locate(account)
+        .thenApply(found -> found.orElseThrow(() -> Principals.noAccount(account)).account());
+  }
+
+  private static void requireAdminister(Access access, MailboxId folder) {
+    if (!access.rightsOn(folder).has(Rights.ADMINISTER)) {
+      throw new Refusal(Refusal.Code.NOPERM, "you may not share this folder");
+    }
+  }
+
+  private static Access withRights(Access grant, long folder, UnaryOperator<Rights> change) {
+    Map<Long, Rights> folders = new HashMap<>(grant.folders());
+    folders.put(folder, change.apply(grant.folderGrant(folder)));
+    folders.values().removeIf(Rights::isEmpty);
+    return new Access(grant.owner(), grant.user(), grant.team(), folders);
+  }
+
+  private static Map<Long, String> names(FolderTree tree) {
+    Map<Long, String> names = new HashMap<>();
+    tree.folders()
+        .forEach((name, folder) -> folder.mailbox().ifPresent(id -> names.put(id.number(), name)));
+    return names;
+  }
+}
