@@ -100,6 +100,8 @@ tests:
     input_series:
       - series: 'staffetta_store_partitions_led{instance="n1"}'
         values: 6x180
+      - series: 'staffetta_store_partitions{instance="n1"}'
+        values: 9x180
     alert_rule_test:
       - eval_time: 3h
         alertname: StaffettaLeaderCountWrong
@@ -300,6 +302,8 @@ tests:
       - series: 'staffetta_store_partitions_leaderless{instance="n1"}'
         values: 0x180
       - series: 'staffetta_store_partitions_led{instance="n1"}'
+        values: 9x180
+      - series: 'staffetta_store_partitions{instance="n1"}'
         values: 9x180
       - series: 'staffetta_store_lag_follower{instance="n1"}'
         values: 500x180

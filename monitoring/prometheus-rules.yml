@@ -63,9 +63,8 @@ groups:
           summary: A partition has no leader
           description: Its mailboxes are unavailable. Run 'staffetta status'.
 
-      # Replace 9 with your value of store.partitions.
       - alert: StaffettaLeaderCountWrong
-        expr: sum(staffetta_store_partitions_led) != 9
+        expr: sum(staffetta_store_partitions_led) != max(staffetta_store_partitions)
         for: 1m
         labels:
           severity: critical

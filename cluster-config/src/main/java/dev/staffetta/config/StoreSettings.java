@@ -2,12 +2,14 @@ package dev.staffetta.config;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * Settings of the replicated store: the section {@code staffetta.store}. {@code reference.conf}
  * explains each setting and its default.
  *
- * @param partitions how many; fixed when the data directory is made
+ * @param configuredPartitions at the creation of the cluster; empty: whatever the data directory or
+ *     the cluster being joined has
  * @param replicas of each partition
  * @param selfHealAfter of downtime, after which a node's replicas are rebuilt elsewhere; zero:
  *     never
@@ -16,7 +18,7 @@ import java.time.Duration;
  * @param writeTimeout after which a write's outcome is given up as unknown
  */
 public record StoreSettings(
-    int partitions,
+    OptionalInt configuredPartitions,
     int replicas,
     Duration selfHealAfter,
     String cluster,
@@ -29,8 +31,14 @@ public record StoreSettings(
     Transfers transfers,
     Volumes volumes,
     Scrub scrub) {
+  /** Of a new cluster, unless configured otherwise. */
+  public static final int DEFAULT_PARTITIONS = 3;
+
+  public static final int MAX_PARTITIONS = 256;
+
   public StoreSettings {
-    require(partitions >= 1 && partitions <= 256, "partitions", "1 to 256", partitions);
+    configuredPartitions.ifPresent(
+        count -> require(count >= 1 && count <= MAX_PARTITIONS, "partitions", "1 to 256", count));
     require(replicas == 3 || replicas == 5, "replicas", "3 or 5", replicas);
     require(
         selfHealAfter.isZero() || selfHealAfter.toSeconds() >= 5,
@@ -39,6 +47,29 @@ public record StoreSettings(
         selfHealAfter);
     require(queueBytes >= MEBIBYTE, "queue-bytes", "at least 1M", queueBytes);
     require(writeTimeout.toMillis() >= 1_000, "write-timeout", "at least 1s", writeTimeout);
+  }
+
+  /** The number of partitions that a new cluster starts with. Splits add more. */
+  public int partitions() {
+    return configuredPartitions.orElse(DEFAULT_PARTITIONS);
+  }
+
+  /** These settings for a cluster that starts, or started, with this many partitions. */
+  public StoreSettings withPartitions(int count) {
+    return new StoreSettings(
+        OptionalInt.of(count),
+        replicas,
+        selfHealAfter,
+        cluster,
+        queueBytes,
+        writeTimeout,
+        raft,
+        levelDb,
+        contents,
+        disk,
+        transfers,
+        volumes,
+        scrub);
   }
 
   private static final long MEBIBYTE = 1 << 20;
@@ -214,8 +245,9 @@ public record StoreSettings(
     Config transfers = section.getConfig("transfers");
     Config volumes = section.getConfig("volumes");
     Config scrub = section.getConfig("scrub");
+    int partitions = section.getInt("partitions");
     return new StoreSettings(
-        section.getInt("partitions"),
+        partitions == 0 ? OptionalInt.empty() : OptionalInt.of(partitions),
         section.getInt("replicas"),
         section.getDuration("self-heal-after"),
         section.getString("cluster"),

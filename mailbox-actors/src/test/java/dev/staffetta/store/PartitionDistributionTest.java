@@ -2,16 +2,28 @@ package dev.staffetta.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
+import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.keys.PartitionHash;
 import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How many accounts the node has that has most, with the default number of partitions. */
+/** How evenly accounts spread over the nodes. */
 class PartitionDistributionTest {
   private static final int DOMAINS = 1_000;
   private static final int ACCOUNTS = 20;
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, user%d@domain%d.example",
+    "3, user%d@domain%d.example",
+    "1, u%02d@d%04d.test",
+    "3, u%02d@d%04d.test"
+  })
+  void theDefaultIsEvenOverOneAndThreeNodes(int nodes, String pattern) {
+    assertThat(mostOverMean(StoreSettings.DEFAULT_PARTITIONS, nodes, pattern))
+        .isLessThanOrEqualTo(1.15);
+  }
 
   @ParameterizedTest
   @CsvSource({
@@ -24,12 +36,11 @@ class PartitionDistributionTest {
     "3, u%02d@d%04d.test",
     "5, u%02d@d%04d.test"
   })
-  void noNodeCarriesMuchMoreThanTheMean(int nodes, String pattern) {
-    int partitions = ConfigFactory.defaultReference().getInt("staffetta.store.partitions");
-    assertThat(mostOverMean(partitions, nodes, pattern)).isLessThanOrEqualTo(1.15);
+  void ninePartitionsAreEvenOverMostSmallClusters(int nodes, String pattern) {
+    assertThat(mostOverMean(9, nodes, pattern)).isLessThanOrEqualTo(1.15);
   }
 
-  /** As docs/cluster.md says for clusters of four, for which nine does not divide well. */
+  /** For clusters of four, for which nine does not divide well. */
   @ParameterizedTest
   @CsvSource({
     "1, user%d@domain%d.example",

@@ -17,6 +17,7 @@ import dev.staffetta.cluster.PeerTls;
 import dev.staffetta.config.InvalidSettingsException;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.config.StoreSettings;
 import dev.staffetta.listen.InvalidCertificateException;
 import dev.staffetta.node.NodeDirectory;
 import dev.staffetta.node.NodeStartException;
@@ -28,6 +29,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -65,29 +67,20 @@ final class NewNodeRestore {
       throws CommandFailedException {
     Manifest manifest = repository.manifest(backup);
     SettingsRestorer files = new SettingsRestorer(manifest);
-    Settings settings =
-        config.isPresent() ? ServeCommand.settings(config) : localSettings(manifest);
+    Settings settings = config.isPresent() ? ServeCommand.settings(config) : localSettings();
     Path data = settings.node().dataDirectory().toAbsolutePath().normalize();
     requireEmpty(settings, data);
-    if (partitions.filter(wanted -> wanted != settings.store().partitions()).isPresent()) {
-      throw new CommandFailedException(
-          "the new node's settings have %d partitions; set staffetta.store.partitions = %d in %s"
-              .formatted(
-                  settings.store().partitions(),
-                  partitions.get(),
-                  config.orElse(data.resolve(LOCAL_SETTINGS))));
-    }
+    int count = partitionCount(settings, manifest);
     Path saved = data.resolve("restored-settings");
     try (NodeDirectory directory = NodeDirectory.open(settings.node().directory())) {
       requireEmpty(settings, data);
       files.installCredentials(data);
       Problems problems =
           new ClusterRestorer(repository, manifest, skipsDamaged, progress)
-              .restore(settings, PeerTls.of(settings));
+              .restore(settings, count, PeerTls.of(settings));
       if (config.isEmpty()) {
         SettingsRestorer.write(
-            data.resolve(LOCAL_SETTINGS),
-            ByteString.copyFromUtf8(localSettingsText(files, settings)));
+            data.resolve(LOCAL_SETTINGS), ByteString.copyFromUtf8(localSettingsText(files)));
       }
       files.extractTo(saved);
       // A permit that stayed would let the node found an empty cluster after losing its disk.
@@ -95,7 +88,7 @@ final class NewNodeRestore {
       return new Result(
           backup.text(),
           data.toString(),
-          settings.store().partitions(),
+          count,
           manifest.getMessages(),
           manifest.getMessageBytes(),
           saved.toString(),
@@ -129,31 +122,46 @@ final class NewNodeRestore {
         "It will send the mail that was queued, and mail clients will resynchronize.");
   }
 
-  /** Only the number of partitions matters here: the store is opened on a free port. */
-  private Settings localSettings(Manifest manifest) throws CommandFailedException {
-    Path existing = localData.resolve(LOCAL_SETTINGS);
-    int count =
-        Files.exists(existing)
-            ? ServeCommand.settings(Optional.of(existing)).store().partitions()
-            : partitions.orElse(manifest.getPartitionsCount());
+  /** That of the option, else of the new node's settings, else of the backup. */
+  private int partitionCount(Settings settings, Manifest manifest) throws CommandFailedException {
+    Path file = config.orElse(localData.resolve(LOCAL_SETTINGS));
+    OptionalInt configured =
+        (config.isEmpty() && Files.exists(file)
+                ? ServeCommand.settings(Optional.of(file))
+                : settings)
+            .store()
+            .configuredPartitions();
+    int count = partitions.orElse(configured.orElse(manifest.getPartitionsCount()));
+    if (count < 1 || count > StoreSettings.MAX_PARTITIONS) {
+      throw new CommandFailedException("--partitions must be 1 to 256, not " + count);
+    }
+    if (count != configured.orElse(count)) {
+      throw new CommandFailedException(
+          "the new node's settings have %d partitions; set staffetta.store.partitions = %d in %s"
+              .formatted(configured.getAsInt(), count, file));
+    }
+    return count;
+  }
+
+  /** The store is opened on a free port. */
+  private Settings localSettings() throws CommandFailedException {
     try {
-      return SettingsLoader.parse(
-          LocalNodeSettings.onFreePorts(localData) + "staffetta.store.partitions = " + count);
+      return SettingsLoader.parse(LocalNodeSettings.onFreePorts(localData));
     } catch (InvalidSettingsException e) {
-      throw new CommandFailedException("--partitions must be 1 to 256, not " + count, e);
+      throw new CommandFailedException(
+          "cannot restore into " + localData + ": " + e.getMessage(), e);
     }
   }
 
-  private static String localSettingsText(SettingsRestorer files, Settings settings) {
+  private static String localSettingsText(SettingsRestorer files) {
     return files.textInDataDirectory(LOCAL_SETTINGS).orElse("")
         + """
 
         # Added by 'staffetta restore'. A trial restore must not prune the real cluster's backups.
         staffetta.backup.destination = ""
         staffetta.store.cluster = ""
-        staffetta.store.partitions = %d
-        """
-            .formatted(settings.store().partitions());
+        staffetta.store.partitions = 0
+        """;
   }
 
   private static void requireEmpty(Settings settings, Path data) throws CommandFailedException {

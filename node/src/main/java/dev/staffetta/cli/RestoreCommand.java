@@ -61,7 +61,7 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--partitions",
       paramLabel = "N",
       description =
-          "The number of partitions of a new 'staffetta cluster'. With --config, set store.partitions there.")
+          "The number of partitions of the new cluster. Default: store.partitions if it is set, else that of the backup.")
   private Optional<Integer> partitions = Optional.empty();
 
   @Option(

@@ -3,6 +3,7 @@ package dev.staffetta.cluster;
 import dev.staffetta.config.ClusterSettings;
 import dev.staffetta.config.NodeAddress;
 import dev.staffetta.config.Settings;
+import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.identity.ClusterLineage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -125,7 +127,7 @@ public final class ClusterJoiner {
             version,
             Optional.empty(),
             settings.node().name(),
-            settings.store().partitions(),
+            settings.store().configuredPartitions().orElse(JoinCandidate.ANY_PARTITIONS),
             ClusterMembers.self(system));
     Callers callers = new Callers();
     return new ClusterJoiner(
@@ -142,11 +144,14 @@ public final class ClusterJoiner {
 
   /** Where a node without data belongs. */
   public sealed interface BootstrapRole {
+    /** The number of partitions at the creation of the cluster. */
+    int partitions();
+
     /** It founds a cluster. */
-    record Founder() implements BootstrapRole {}
+    record Founder(int partitions) implements BootstrapRole {}
 
     /** It becomes one more node of a cluster. */
-    record Joiner(String cluster) implements BootstrapRole {}
+    record Joiner(String cluster, int partitions) implements BootstrapRole {}
   }
 
   /** For a node without data: asks until it is known whether it founds or whom it joins. */
@@ -160,15 +165,22 @@ public final class ClusterJoiner {
               .formatted(join.welcome().join(), join.welcome().cluster(), wanted));
     }
     return step instanceof ClusterFormation.Join join
-        ? new BootstrapRole.Joiner(join.welcome().cluster())
-        : new BootstrapRole.Founder();
+        ? new BootstrapRole.Joiner(join.welcome().cluster(), join.welcome().partitions())
+        : new BootstrapRole.Founder(
+            applicant.partitions() == JoinCandidate.ANY_PARTITIONS
+                ? StoreSettings.DEFAULT_PARTITIONS
+                : applicant.partitions());
   }
 
-  /** The node has data of a cluster from now on. */
-  public void markHasData(String ofCluster) {
-    applicant = applicant.withData(ofCluster);
+  /**
+   * The node has data of a cluster from now on.
+   *
+   * @param partitions how many its store has at the time of the call
+   */
+  public void markHasData(String ofCluster, int initialPartitions, IntSupplier partitions) {
+    applicant = applicant.withData(ofCluster).withPartitions(initialPartitions);
     founding.usePermit();
-    admission.tell(new JoinRequestHandler.DataAcquired(ofCluster));
+    admission.tell(new JoinRequestHandler.DataAcquired(applicant, partitions));
   }
 
   /**
@@ -251,7 +263,7 @@ public final class ClusterJoiner {
       throws CannotJoinException, InterruptedException {
     ClusterFormation.Discovered discovered = discovered();
     Set<NodeAddress> others = others(discovered);
-    Map<NodeAddress, JoinResponse> answers = answers(others);
+    Map<NodeAddress, JoinResponse> answers = answersWithRequiredPartitions(others);
     Duration waited = Duration.ofNanos(System.nanoTime() - begin);
     ClusterFormation.Step next =
         new ClusterFormation(
@@ -285,6 +297,23 @@ public final class ClusterJoiner {
       others.addAll(callers.of(applicant.cluster()));
     }
     return others;
+  }
+
+  /** The release before admits only a node that names its number of partitions. */
+  private Map<NodeAddress, JoinResponse> answersWithRequiredPartitions(Set<NodeAddress> others)
+      throws CannotJoinException, InterruptedException {
+    Map<NodeAddress, JoinResponse> answers = answers(others);
+    Optional<Integer> required =
+        answers.values().stream()
+            .filter(JoinResponse.Refused.class::isInstance)
+            .flatMap(
+                refusal -> JoinPolicy.requiredPartitions((JoinResponse.Refused) refusal).stream())
+            .findFirst();
+    if (applicant.partitions() != JoinCandidate.ANY_PARTITIONS || required.isEmpty()) {
+      return answers;
+    }
+    applicant = applicant.withPartitions(required.get());
+    return answers(others);
   }
 
   private Map<NodeAddress, JoinResponse> answers(Set<NodeAddress> others)

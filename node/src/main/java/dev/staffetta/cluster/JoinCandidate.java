@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param version of the software, for people
  * @param cluster whose data it has; empty: none yet
  * @param node its name
- * @param partitions that its settings say
+ * @param partitions that its data was created with; without data, what its settings say, or {@link
+ *     #ANY_PARTITIONS}
  * @param address of its actors
  */
 public record JoinCandidate(
@@ -26,6 +27,12 @@ public record JoinCandidate(
    * Rises with each release that says, or writes into the store, what the one before cannot take.
    */
   public static final int PROTOCOL = 5;
+
+  /** In place of a number of partitions: the node takes the cluster's. */
+  static final int ANY_PARTITIONS = 0;
+
+  /** The first that can hold a store whose partitions have split. */
+  static final int SPLITTING_PROTOCOL = 5;
 
   /** The first that renews UIDVALIDITYs and JMAP states after a recovery. */
   static final int RENEWING_PROTOCOL = 5;
@@ -49,6 +56,10 @@ public record JoinCandidate(
   /** The same node, as it must tell others that it cannot be joined yet. */
   JoinCandidate withoutData() {
     return with(Optional.empty());
+  }
+
+  JoinCandidate withPartitions(int count) {
+    return new JoinCandidate(protocol, oldestProtocol, version, cluster, node, count, address);
   }
 
   private JoinCandidate with(Optional<String> newCluster) {

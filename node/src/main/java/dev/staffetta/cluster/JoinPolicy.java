@@ -4,18 +4,27 @@ import dev.staffetta.config.NodeAddress;
 import dev.staffetta.store.identity.ClusterLineage;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Decides whether a node may join the cluster.
  *
  * @param self the node that is asked
+ * @param partitions how many its store has now; {@code self} has the number at creation
  * @param isUp whether it is in a cluster
  * @param members of that cluster
  * @param leader of partition 0, if it is known
  */
 record JoinPolicy(
-    JoinCandidate self, boolean isUp, List<ExistingMember> members, Optional<String> leader) {
+    JoinCandidate self,
+    int partitions,
+    boolean isUp,
+    List<ExistingMember> members,
+    Optional<String> leader) {
+  private static final Pattern PARTITIONS_REFUSAL =
+      Pattern.compile("this node's store\\.partitions is \\d{1,3}; set it to ([1-9]\\d{0,2})$");
+
   /**
    * A member.
    *
@@ -62,15 +71,39 @@ record JoinPolicy(
               + " read; upgrade it first",
           false);
     }
-    if (applicant.partitions() != self.partitions()) {
-      return new JoinResponse.Refused(
-          "the cluster of %s at %s has %d partitions, this node's store.partitions is %d; set it"
-                  .formatted(self.node(), self.address(), self.partitions(), applicant.partitions())
-              + " to "
-              + self.partitions(),
-          false);
+    // A node without data does not know the cluster's number of partitions.
+    if (self.cluster().isPresent()) {
+      Optional<String> mismatch = checkPartitions(applicant);
+      if (mismatch.isPresent()) {
+        return new JoinResponse.Refused(mismatch.get(), false);
+      }
     }
     return isUp ? ofMember(applicant) : new JoinResponse.RetryLater(self.node(), self.cluster());
+  }
+
+  /** The number of partitions that a refusal asks for. The release before words it the same way. */
+  static Optional<Integer> requiredPartitions(JoinResponse.Refused refusal) {
+    return PARTITIONS_REFUSAL
+        .matcher(refusal.why())
+        .results()
+        .map(match -> Integer.valueOf(match.group(1)))
+        .findFirst();
+  }
+
+  /** Any number that the cluster has had will do, so that a split makes no setting wrong. */
+  private Optional<String> checkPartitions(JoinCandidate applicant) {
+    if (partitions > self.partitions() && applicant.protocol() < JoinCandidate.SPLITTING_PROTOCOL) {
+      return Optional.of(
+          "the cluster of %s at %s has split its partitions, which this node's release cannot read; upgrade it first"
+              .formatted(self.node(), self.address()));
+    }
+    int wanted = applicant.partitions();
+    return wanted == JoinCandidate.ANY_PARTITIONS
+            || (wanted >= self.partitions() && wanted <= partitions)
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster of %s at %s has %d partitions, this node's store.partitions is %d; set it to %d"
+                .formatted(self.node(), self.address(), partitions, wanted, partitions));
   }
 
   private JoinResponse ofMember(JoinCandidate applicant) {

@@ -1,6 +1,7 @@
 package dev.staffetta.cluster;
 
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -36,8 +37,12 @@ final class JoinRequestHandler {
   /** What it is told. */
   interface Command {}
 
-  /** The node has data of a cluster from now on. */
-  record DataAcquired(String cluster) implements Command {}
+  /**
+   * The node has data of a cluster from now on.
+   *
+   * @param partitions how many its store has at the time of the call
+   */
+  record DataAcquired(JoinCandidate self, IntSupplier partitions) implements Command {}
 
   /**
    * Starts it.
@@ -57,22 +62,29 @@ final class JoinRequestHandler {
       Callers callers) {
     return system.systemActorOf(
         Behaviors.setup(
-            context -> answering(Cluster.get(context.getSystem()), self, leader, callers)),
+            context ->
+                answering(
+                    Cluster.get(context.getSystem()), self, self::partitions, leader, callers)),
         NAME,
         Props.empty());
   }
 
   private static Behavior<Command> answering(
-      Cluster cluster, JoinCandidate self, Supplier<Optional<String>> leader, Callers callers) {
+      Cluster cluster,
+      JoinCandidate self,
+      IntSupplier partitions,
+      Supplier<Optional<String>> leader,
+      Callers callers) {
     return Behaviors.receive(Command.class)
         .onMessage(
             DataAcquired.class,
-            told -> answering(cluster, self.withData(told.cluster()), leader, callers))
+            told -> answering(cluster, told.self(), told.partitions(), leader, callers))
         .onMessage(
             JoinRequest.class,
             request -> {
               callers.add(request.applicant());
-              JoinResponse answer = rules(cluster, self, leader).decide(request.applicant());
+              JoinResponse answer =
+                  rules(cluster, self, partitions.getAsInt(), leader).decide(request.applicant());
               if (answer instanceof JoinResponse.Refused refused) {
                 tell(request.applicant(), refused);
               }
@@ -90,10 +102,11 @@ final class JoinRequestHandler {
   }
 
   private static JoinPolicy rules(
-      Cluster cluster, JoinCandidate self, Supplier<Optional<String>> leader) {
+      Cluster cluster, JoinCandidate self, int partitions, Supplier<Optional<String>> leader) {
     ClusterEvent.CurrentClusterState state = cluster.state();
     return new JoinPolicy(
         self,
+        partitions,
         self.cluster().isPresent() && cluster.selfMember().status().equals(MemberStatus.up()),
         ClusterMembers.present(state),
         leader.get());

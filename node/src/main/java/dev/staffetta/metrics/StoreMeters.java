@@ -77,6 +77,11 @@ public final class StoreMeters implements MeterBinder {
         unhealthy);
     gauge(
         registry,
+        "partitions",
+        "Partitions of the cluster, as far as this node knows",
+        all -> all.partitions().size());
+    gauge(
+        registry,
         "partitions.led",
         "Partitions that this node leads",
         all -> all.count(PartitionStatus::leads));

@@ -8,10 +8,13 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.StoreBuilder;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.link.TransportSecurity;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 
 /** Opens or creates a node's store according to its settings and its role in the cluster. */
@@ -46,7 +49,16 @@ final class StoreOpener {
 
   /** Opens what there is. */
   Store open() throws NodeStartException {
-    return open(builder());
+    OptionalInt configured = settings.store().configuredPartitions();
+    try {
+      return open(
+          builder(
+              configured.isPresent()
+                  ? configured.getAsInt()
+                  : StoreIdentity.existing(directory).partitions()));
+    } catch (IOException | StoreException e) {
+      throw new NodeStartException("cannot open the store: " + e.getMessage(), e);
+    }
   }
 
   /** Makes a new one. */
@@ -56,14 +68,15 @@ final class StoreOpener {
       throw new NodeStartException(
           "a restore was interrupted; run 'staffetta restore' again, or delete " + unfinished);
     }
+    StoreBuilder builder = builder(place.partitions());
     return place instanceof ClusterJoiner.BootstrapRole.Joiner newcomer
-        ? open(builder().cluster(newcomer.cluster()).bootstrap(false))
-        : open(builder().bootstrap(true));
+        ? open(builder.cluster(newcomer.cluster()).bootstrap(false))
+        : open(builder.bootstrap(true));
   }
 
-  private StoreBuilder builder() {
+  private StoreBuilder builder(int initialPartitions) {
     StoreBuilder builder =
-        Store.at(directory, settings.store(), readers)
+        Store.at(directory, settings.store().withPartitions(initialPartitions), readers)
             .node(settings.node().name())
             .listener(listener);
     security.ifPresent(builder::transport);

@@ -21,7 +21,7 @@ class JoinPolicyTest {
 
   private static JoinPolicy rules(boolean isUp, JoinPolicy.ExistingMember... members) {
     return new JoinPolicy(
-        node("node1", Optional.of("one"), HERE), isUp, List.of(members), Optional.of("node1"));
+        node("node1", Optional.of("one"), HERE), 8, isUp, List.of(members), Optional.of("node1"));
   }
 
   @Test
@@ -52,7 +52,7 @@ class JoinPolicyTest {
   @Test
   void aNodeOfTheReleaseBeforeStaysOutOfARecoveredCluster() {
     JoinCandidate left = node("node1", Optional.of("one@20261219T213005Z-0a1b2c3d"), HERE);
-    JoinPolicy rules = new JoinPolicy(left, true, List.of(), Optional.empty());
+    JoinPolicy rules = new JoinPolicy(left, 8, true, List.of(), Optional.empty());
     assertThat(refusal(rules, node("node2", Optional.empty(), THERE))).contains("upgrade it first");
     assertThat(rules.decide(new JoinCandidate(5, 4, "1.1", Optional.empty(), "node2", 8, THERE)))
         .isInstanceOf(Accepted.class);
@@ -64,7 +64,7 @@ class JoinPolicyTest {
     String recovered = "one@20261219T213005Z-0a1b";
     JoinCandidate old = node("node2", Optional.of("one"), THERE);
     JoinCandidate left = node("node3", Optional.of(recovered), THERE);
-    JoinPolicy ofLeft = new JoinPolicy(left, true, List.of(), Optional.empty());
+    JoinPolicy ofLeft = new JoinPolicy(left, 8, true, List.of(), Optional.empty());
     assertThat(refusal(ofLeft, old))
         .contains(
             "node2 at 127.0.0.1:20071 has old data",
@@ -78,6 +78,44 @@ class JoinPolicyTest {
     JoinCandidate applicant = new JoinCandidate(4, 3, "1.0", Optional.empty(), "node2", 16, THERE);
     assertThat(refusal(rules(true), applicant))
         .contains("has 8 partitions, this node's store.partitions is 16; set it to 8");
+  }
+
+  @Test
+  void aNodeWithoutTheSettingIsToldTheInitialNumberOfPartitions() {
+    assertThat(splitTo(11).decide(withSetting(JoinCandidate.ANY_PARTITIONS)))
+        .isInstanceOfSatisfying(
+            Accepted.class, welcome -> assertThat(welcome.partitions()).isEqualTo(8));
+  }
+
+  @Test
+  void everyNumberOfPartitionsThatTheClusterHasHadIsAccepted() {
+    assertThat(List.of(8, 9, 11))
+        .allMatch(count -> splitTo(11).decide(withSetting(count)) instanceof Accepted);
+    assertThat(refusal(splitTo(11), withSetting(7))).endsWith("is 7; set it to 11");
+    assertThat(refusal(splitTo(11), withSetting(12))).endsWith("is 12; set it to 11");
+  }
+
+  @Test
+  void aNodeOfTheReleaseBeforeStaysOutOfAClusterThatHasSplit() {
+    assertThat(refusal(splitTo(9), node("node2", Optional.empty(), THERE)))
+        .contains("upgrade it first");
+  }
+
+  @Test
+  void aNodeWithoutDataRefusesNoNumberOfPartitions() {
+    JoinPolicy empty =
+        new JoinPolicy(
+            node("node1", Optional.empty(), HERE), 8, false, List.of(), Optional.empty());
+    assertThat(empty.decide(withSetting(3))).isInstanceOf(RetryLater.class);
+  }
+
+  private static JoinPolicy splitTo(int partitions) {
+    return new JoinPolicy(
+        node("node1", Optional.of("one"), HERE), partitions, true, List.of(), Optional.empty());
+  }
+
+  private static JoinCandidate withSetting(int partitions) {
+    return new JoinCandidate(5, 4, "1.1", Optional.empty(), "node2", partitions, THERE);
   }
 
   /** This node says 4 and understands 3. */

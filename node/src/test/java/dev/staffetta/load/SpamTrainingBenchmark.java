@@ -1,6 +1,7 @@
 package dev.staffetta.load;
 
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.config.StoreSettings;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.store.keys.PartitionHash;
 import java.io.IOException;
@@ -31,7 +32,7 @@ record SpamTrainingBenchmark(
   private static final int ROUNDS = 4;
 
   /** As a node has them unless it is told otherwise. */
-  private static final int PARTITIONS = 9;
+  private static final int PARTITIONS = StoreSettings.DEFAULT_PARTITIONS;
 
   /** So many different mails come in turns; a prime, so that a reader gets all before one again. */
   private static final int VARIED = 4001;

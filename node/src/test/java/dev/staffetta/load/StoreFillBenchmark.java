@@ -217,7 +217,8 @@ final class StoreFillBenchmark {
     }
     double logged = node.metric("staffetta_store_applied_bytes_total") - before;
     print(
-        "25 MB to 100 recipients in 9 partitions",
+        "25 MB to 100 recipients in %.0f partitions"
+            .formatted(node.metric("staffetta_store_replicas")),
         "%.0f MB of log, %.1f copies",
         logged / 1e6,
         logged / message.length);

@@ -49,8 +49,11 @@ class MultiNodeFormationTest {
 
   @Test
   void everyNodeTellsTheSameTruth() throws Exception {
-    try (TestCluster cluster = TestCluster.start(data, 3, FEW_PARTITIONS)) {
+    try (TestCluster cluster = TestCluster.start(data, 3, n -> n == 1 ? FEW_PARTITIONS : "")) {
       awaitAll(cluster);
+      assertThat(cluster.nodes())
+          .extracting(node -> node.node().store().partitions())
+          .containsOnly(2);
       TestNode.await(cluster.node(2).directory().addDomain("example.com"));
       TestNode.await(
           cluster.node(3).directory().addAccount(new AccountId("bob@example.com"), "secret"));

@@ -121,5 +121,8 @@ class NodeTest {
     assertThatThrownBy(() -> TestNode.start(data, "staffetta.store.partitions = 3"))
         .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("store.partitions = 2");
+    try (TestNode withoutSetting = TestNode.start(data, "")) {
+      assertThat(withoutSetting.node().store().partitions()).isEqualTo(2);
+    }
   }
 }

@@ -61,15 +61,17 @@ public final class ClusterRestorer {
   /**
    * Restores into the directory of a node that has no store. The caller holds its lock.
    *
+   * @param partitions of the new cluster
    * @return the messages that were replaced by a notice
    */
-  public Problems restore(Settings settings, Optional<? extends TransportSecurity> security) {
+  public Problems restore(
+      Settings settings, int partitions, Optional<? extends TransportSecurity> security) {
     Path building = settings.node().directory().resolve(UNFINISHED);
     Problems problems = new Problems();
     try {
       delete(building);
       try {
-        fill(building, settings, security, problems);
+        fill(building, settings, partitions, security, problems);
         Files.move(building, building.resolveSibling("store"), StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel directory = FileChannel.open(settings.node().directory())) {
           directory.force(true);
@@ -88,11 +90,12 @@ public final class ClusterRestorer {
   private void fill(
       Path directory,
       Settings settings,
+      int partitions,
       Optional<? extends TransportSecurity> security,
       Problems problems) {
     ExecutorService readers = Executors.newFixedThreadPool(2);
     StoreBuilder builder =
-        Store.at(directory, settings.store(), readers)
+        Store.at(directory, settings.store().withPartitions(partitions), readers)
             .node(settings.node().name())
             .cluster(newCluster(settings));
     security.ifPresent(builder::transport);
