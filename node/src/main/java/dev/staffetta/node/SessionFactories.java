@@ -74,6 +74,7 @@ final class SessionFactories {
         new ImapPorts(
             new MeteredAccounts(mail.accounts(MailProtocol.IMAP), "imap", meters),
             mail.folders(),
+            mail.sharing(),
             mail.directory(),
             mail.notes(),
             mail.mailboxes(),

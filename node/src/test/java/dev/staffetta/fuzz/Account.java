@@ -118,6 +118,7 @@ final class Account {
         new ImapPorts(
             mail.accounts(),
             mail.folders(),
+            mail.sharing(),
             mail.directory(),
             ports.notes(),
             mail.mailboxes(),

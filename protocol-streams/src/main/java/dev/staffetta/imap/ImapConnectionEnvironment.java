@@ -1,6 +1,7 @@
 package dev.staffetta.imap;
 
 import dev.staffetta.config.ImapSettings;
+import dev.staffetta.imap.acl.SelectionGuard;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.search.SearchThreadResolver;
@@ -13,14 +14,17 @@ import dev.staffetta.imap.sort.MessageThreader;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
 import dev.staffetta.imap.sort.ThreadNode;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionBackchannel;
@@ -46,6 +50,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   private final MessageSorter sort;
   private final MessageThreader threads;
   private final ReplyConsumptionTracker taken;
+  private final SelectionGuard guard;
   private final Map<Long, MailboxViewTracker> followers = new HashMap<>();
   private final SessionBackchannel<SessionInput<ImapStepBuilder>> session;
 
@@ -60,6 +65,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
       ImapPorts ports,
       Materializer materializer,
       ReplyConsumptionTracker taken,
+      SelectionGuard guard,
       SessionBackchannel<SessionInput<ImapStepBuilder>> session) {
     this.settings = settings;
     this.ports = ports;
@@ -69,6 +75,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
     this.sort = new MessageSorter(search, ports.contents(), materializer);
     this.threads = new MessageThreader(search, ports.contents(), materializer);
     this.taken = taken;
+    this.guard = guard;
     this.session = session;
   }
 
@@ -80,6 +87,34 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   @Override
   public Folders folders() {
     return ports.folders();
+  }
+
+  @Override
+  public Sharing sharing() {
+    return ports.sharing();
+  }
+
+  @Override
+  public CrossAccountCopy crossAccountCopy() {
+    return new CrossAccountCopy(ports.contents(), ports.mailboxes(), materializer);
+  }
+
+  @Override
+  public void watchRights(AccountId user, MailboxId mailbox, long subscription) {
+    guard.watch(
+        user,
+        mailbox,
+        rights -> session.tell(new SelectedMailboxEvent.RightsChanged(subscription, rights)));
+  }
+
+  @Override
+  public void stopWatchingRights() {
+    guard.stop();
+  }
+
+  @Override
+  public boolean isClosed() {
+    return isClosed;
   }
 
   @Override
@@ -167,6 +202,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   /** The connection is gone. */
   void close() {
     isClosed = true;
+    guard.stop();
     message.ifPresent(Spool.Writer::discard);
     search.close();
     sort.close();

@@ -7,12 +7,14 @@ import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
 
 /** The ports that IMAP needs. */
 public record ImapPorts(
     Accounts accounts,
     Folders folders,
+    Sharing sharing,
     Quotas quotas,
     AccountNoteStore notes,
     Mailboxes mailboxes,

@@ -1,6 +1,7 @@
 package dev.staffetta.imap;
 
 import dev.staffetta.config.ImapSettings;
+import dev.staffetta.imap.acl.SelectionGuard;
 import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.framing.ImapFramer;
@@ -28,6 +29,7 @@ public final class ImapProtocol
   private final ImapPorts ports;
   private final Materializer materializer;
   private final ReplyConsumptionTracker taken = new ReplyConsumptionTracker();
+  private final SelectionGuard guard;
   private final ImapReplyRenderer renderer;
 
   /**
@@ -36,7 +38,9 @@ public final class ImapProtocol
   public ImapProtocol(ImapSettings settings, ImapPorts ports, Materializer materializer) {
     this.settings = settings;
     machine = new ImapSession(settings);
-    renderer = new ImapReplyRenderer(new FetchRenderer(ports.contents(), ports.mails()), taken);
+    guard = new SelectionGuard(ports.sharing());
+    renderer =
+        new ImapReplyRenderer(new FetchRenderer(ports.contents(), ports.mails()), taken, guard);
     this.ports = ports;
     this.materializer = materializer;
   }
@@ -93,7 +97,7 @@ public final class ImapProtocol
   @Override
   public ImapEnvironment environment(SessionBackchannel<SessionInput<ImapStepBuilder>> session) {
     ImapConnectionEnvironment surroundings =
-        new ImapConnectionEnvironment(settings, ports, materializer, taken, session);
+        new ImapConnectionEnvironment(settings, ports, materializer, taken, guard, session);
     session.hold(surroundings::close);
     return surroundings;
   }

@@ -1,8 +1,10 @@
 package dev.staffetta.imap;
 
+import dev.staffetta.imap.acl.SelectionGuard;
 import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.session.ImapEffect.FetchOutcome;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.wire.SessionOutput;
 import java.util.Iterator;
 import java.util.List;
@@ -22,10 +24,12 @@ final class ImapReplyRenderer {
 
   private final FetchRenderer fetches;
   private final ReplyConsumptionTracker taken;
+  private final SelectionGuard guard;
 
-  ImapReplyRenderer(FetchRenderer fetches, ReplyConsumptionTracker taken) {
+  ImapReplyRenderer(FetchRenderer fetches, ReplyConsumptionTracker taken, SelectionGuard guard) {
     this.fetches = fetches;
     this.taken = taken;
+    this.guard = guard;
   }
 
   SessionOutput render(ImapReply reply) {
@@ -65,6 +69,9 @@ final class ImapReplyRenderer {
         .responses(fetched.request(), missing::add, number -> isUndecodable.set(true))
         .map(
             bytes -> {
+              if (guard.isRevoked()) {
+                throw new Refusal(Refusal.Code.NOPERM, "access to the mailbox was revoked");
+              }
               isBegun.set(true);
               return bytes;
             })

@@ -102,8 +102,8 @@ public record CrossAccountCopy(
         .summariesOfExisting(from, List.of(content))
         .thenCompose(
             found ->
-                found.get(0).isEmpty()
-                    ? CompletableFuture.completedStage(false)
+                found.get(0).isEmpty() || from.equals(to)
+                    ? CompletableFuture.completedStage(found.get(0).isPresent())
                     : open(from, content, found.get(0).get())
                         .thenCompose(stored -> contents.keep(to, stored))
                         .thenApply(kept -> true));

@@ -79,6 +79,7 @@ public final class ImapFixture {
         new ImapPorts(
             new DefaultDomain(mail.accounts()),
             mail.folders(),
+            mail.sharing(),
             mail.directory(),
             notes,
             mailboxes,

@@ -108,6 +108,7 @@ class ImapHostileInputTest {
                         new ImapPorts(
                             fixture.mail.accounts(),
                             fixture.mail.folders(),
+                            fixture.mail.sharing(),
                             fixture.mail.directory(),
                             new MemoryAccountNoteStore(),
                             fixture.mail.mailboxes(),

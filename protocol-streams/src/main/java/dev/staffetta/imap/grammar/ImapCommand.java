@@ -1,6 +1,7 @@
 package dev.staffetta.imap.grammar;
 
 import dev.staffetta.imap.SequenceSet;
+import dev.staffetta.imap.acl.AclRequest;
 import dev.staffetta.imap.fetch.FetchItem;
 import dev.staffetta.imap.metadata.MetadataRequest;
 import dev.staffetta.imap.search.SearchKey;
@@ -230,6 +231,14 @@ public sealed interface ImapCommand {
     @Override
     public void accept(ImapCommandVisitor visitor) {
       visitor.metadata(this);
+    }
+  }
+
+  /** SETACL, DELETEACL, GETACL, LISTRIGHTS and MYRIGHTS (RFC 4314 3). */
+  record Acl(AclRequest request) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.acl(this);
     }
   }
 

@@ -98,6 +98,8 @@ public final class ImapCommandParser {
       case "GETQUOTAROOT" -> new ImapCommand.GetQuotaRoot(mailbox(reader));
       case "GETMETADATA" -> new ImapCommand.Metadata(MetadataCommandParser.parseGet(reader));
       case "SETMETADATA" -> new ImapCommand.Metadata(MetadataCommandParser.parseSet(reader));
+      case "SETACL", "DELETEACL", "GETACL", "LISTRIGHTS", "MYRIGHTS" ->
+          new ImapCommand.Acl(AclCommandParser.parse(name, reader));
       case "APPEND" -> throw new ImapSyntaxException("the APPEND message must be a literal");
       case "ESEARCH" -> new ImapCommand.SearchMailboxes(MultiMailboxSearch.read(reader));
       case "IDLE" -> new ImapCommand.Idle();

@@ -46,6 +46,8 @@ public interface ImapCommandVisitor {
 
   void metadata(ImapCommand.Metadata command);
 
+  void acl(ImapCommand.Acl command);
+
   void idle(ImapCommand.Idle command);
 
   void check(ImapCommand.Check command);

@@ -87,6 +87,7 @@ final class ListCommandParser {
         case "SUBSCRIBED" -> returned.add(ListRequest.ListReturnOption.SUBSCRIBED);
         case "CHILDREN" -> returned.add(ListRequest.ListReturnOption.CHILDREN);
         case "SPECIAL-USE" -> returned.add(ListRequest.ListReturnOption.SPECIAL_USE);
+        case "MYRIGHTS" -> returned.add(ListRequest.ListReturnOption.MYRIGHTS);
         case "STATUS" -> {
           reader.space();
           status.addAll(statusItems(reader));

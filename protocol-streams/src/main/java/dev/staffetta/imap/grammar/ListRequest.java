@@ -31,7 +31,9 @@ public record ListRequest(
   public enum ListReturnOption {
     SUBSCRIBED,
     CHILDREN,
-    SPECIAL_USE
+    SPECIAL_USE,
+    /** RFC 8440 3. */
+    MYRIGHTS
   }
 
   public ListRequest {

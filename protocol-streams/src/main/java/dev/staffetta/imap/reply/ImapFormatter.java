@@ -2,6 +2,7 @@ package dev.staffetta.imap.reply;
 
 import dev.staffetta.imap.grammar.MailboxNameEncoding;
 import dev.staffetta.model.SystemFlags;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +20,15 @@ public final class ImapFormatter {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
+  /** An atom, a quoted string, or beyond ASCII a literal in UTF-8; a char an octet. */
+  public static String astring(String text) {
+    if (text.matches("[A-Za-z0-9@._+-]+")) {
+      return text;
+    }
+    String octets = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    return octets.equals(text) ? quoted(text) : "{" + octets.length() + "}\r\n" + octets;
+  }
+
   /** Text for people as resp-text allows it: printable US-ASCII, everything else a {@code ?}. */
   public static String responseText(String text) {
     StringBuilder safe = new StringBuilder(text.length());
@@ -27,10 +37,10 @@ public final class ImapFormatter {
   }
 
   /** The flags a mailbox has: the system's and its keywords, in parentheses. */
-  public static String flagList(List<String> keywords, String... more) {
+  public static String flagList(List<String> keywords) {
     List<String> flags = new ArrayList<>(SystemFlags.SYSTEM_NAMES);
     flags.addAll(keywords);
-    flags.addAll(List.of(more));
+
     return "(" + String.join(" ", flags) + ")";
   }
 

@@ -1,20 +1,26 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.FlagRights;
+import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.framing.ImapFramingMode;
 import dev.staffetta.imap.grammar.AppendCommandPrefix;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.wire.PendingEffect.Continuation;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -41,9 +47,10 @@ record AppendHandler(
   /**
    * Where a message goes.
    *
+   * @param rights the user's on the mailbox
    * @param replaced what goes from the selected mailbox then
    */
-  record AppendTarget(MailboxId mailbox, Optional<Message> replaced) {}
+  record AppendTarget(MailboxId mailbox, Rights rights, Optional<Message> replaced) {}
 
   /** Internal dates are kept as seconds in 32 bits: what is outside counts as the nearest. */
   private static final Instant FIRST_DATE = Instant.EPOCH;
@@ -60,11 +67,15 @@ record AppendHandler(
     } else if (!isRight(turn, append, literal)) {
       return;
     } else if (append.replaced().isPresent()) {
-      ReplaceHandler.find(
+      RightsCheck.refreshSelection(
           turn,
-          append.replaced().get(),
-          (t, old) -> find(t, append, Optional.of(old), literal),
-          (t, refusal) -> refuse(t, literal, refusal));
+          refreshed ->
+              ReplaceHandler.find(
+                  refreshed,
+                  append.replaced().get(),
+                  (t, old) -> find(t, append, Optional.of(old), literal),
+                  (t, refusal) -> refuse(t, literal, refusal)),
+          (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
     } else {
       find(turn, append, Optional.empty(), literal);
     }
@@ -104,14 +115,18 @@ record AppendHandler(
       Optional<Message> replaced,
       ImapFrame.Literal literal) {
     turn.ask(
-        new ImapEffect.ReadFolderTree(turn.account()),
-        (t, tree) -> {
-          Optional<MailboxId> mailbox = tree.mailbox(append.mailbox());
-          if (mailbox.isPresent()) {
-            AppendTarget place = new AppendTarget(mailbox.get(), replaced);
+        ReadVisibleFolders.named(turn.account(), append.mailbox()),
+        (t, folders) -> {
+          Optional<FolderAccess> folder = folders.find(append.mailbox());
+          if (folder.isPresent() && folder.get().rights().has(Rights.INSERT)) {
+            AppendTarget place =
+                new AppendTarget(folder.get().id(), folder.get().rights(), replaced);
             start(t, append, place, MultiAppendBatch.none(t.now()), literal);
           } else {
-            refuse(t, literal, u -> u.no(ImapResponseCode.TRYCREATE, "No such mailbox"));
+            refuse(
+                t,
+                literal,
+                u -> RightsCheck.refuse(u, folder, Rights.INSERT, ImapResponseCode.TRYCREATE));
           }
         },
         (t, refusal) -> refuse(t, literal, u -> u.no(refusal)));
@@ -123,9 +138,15 @@ record AppendHandler(
       AppendTarget place,
       MultiAppendBatch before,
       ImapFrame.Literal literal) {
-    long freed = place.replaced().map(Message::size).orElse(0L);
+    AccountId owner = place.mailbox().account();
+    long freed =
+        place
+            .replaced()
+            .filter(old -> turn.selection().id().account().equals(owner))
+            .map(Message::size)
+            .orElse(0L);
     turn.ask(
-        new ImapEffect.CheckQuota(turn.account(), before.octets() + literal.size() - freed),
+        new ImapEffect.CheckQuota(owner, before.octets() + literal.size() - freed),
         (t, hasRoom) -> {
           if (hasRoom) {
             t.ask(
@@ -229,7 +250,7 @@ record AppendHandler(
     FlagSet flags = FlagSet.of(append.flags());
     Instant date = date(turn);
     turn.ask(
-        new ImapEffect.StoreContent(message, turn.account()),
+        new ImapEffect.StoreContent(message, place.mailbox().account()),
         (t, kept) -> {
           Message row =
               new Message(
@@ -242,14 +263,34 @@ record AppendHandler(
         });
   }
 
+  /** The message may have taken long to arrive, so the rights are checked again. */
   private void end(ImapStepBuilder turn) {
+    if (place.replaced().isPresent()
+        && !RightsCheck.mayChangeSelected(turn, RightsCheck.REMOVE_MESSAGES)) {
+      giveUp(turn);
+      RightsCheck.refuseChange(turn, RightsCheck.REMOVE_MESSAGES);
+    } else if (place.mailbox().account().equals(turn.account())) {
+      store(turn);
+    } else {
+      turn.ask(
+          new RightsCheck.ReadRights(turn.account(), place.mailbox(), Rights.INSERT),
+          (t, rights) -> {
+            AppendTarget now = new AppendTarget(place.mailbox(), rights, place.replaced());
+            new AppendHandler(append, now, before, message, toCome).store(t);
+          },
+          this::failed);
+    }
+  }
+
+  private void store(ImapStepBuilder turn) {
     if (before.rows().isEmpty()) {
       OptionalLong replaced =
           place.replaced().isPresent() && ReplaceHandler.isSameMailbox(turn, place.mailbox())
               ? OptionalLong.of(place.replaced().get().uid())
               : OptionalLong.empty();
+      Set<String> flags = FlagRights.permitted(place.rights(), append.flags());
       turn.ask(
-          new ImapEffect.Append(message, place.mailbox(), replaced, append.flags(), date(turn)),
+          new ImapEffect.Append(message, place.mailbox(), replaced, flags, date(turn)),
           (t, appended) -> appended(t, appended, 1),
           (t, refusal) -> failed(t, refusal));
     } else {
@@ -262,8 +303,10 @@ record AppendHandler(
       turn.no(ImapResponseCode.LIMIT, "All messages of one APPEND must arrive within 50 minutes");
       return;
     }
+    List<Message> rows =
+        all.rows().stream().map(row -> FlagRights.restrict(place.rights(), row)).toList();
     turn.ask(
-        new ImapEffect.AppendAll(place.mailbox(), all.rows()),
+        new ImapEffect.AppendAll(place.mailbox(), rows),
         (t, appended) -> appended(t, appended, all.rows().size()),
         this::failed);
   }
@@ -278,8 +321,11 @@ record AppendHandler(
 
   private void appended(ImapStepBuilder turn, Mailboxes.Appended appended, int count) {
     String uids = appended.uid() + (count > 1 ? ":" + (appended.uid() + count - 1) : "");
+    // RFC 4315 3: the UIDs would tell about a mailbox that the user may not read.
     ImapResponseCode code =
-        new ImapResponseCode("APPENDUID " + appended.uidValidity() + " " + uids);
+        place.rights().has(Rights.READ)
+            ? new ImapResponseCode("APPENDUID " + appended.uidValidity() + " " + uids)
+            : ImapResponseCode.NONE;
     if (place.replaced().isPresent()) {
       ReplaceHandler.onAppended(turn, place.mailbox(), appended, code, place.replaced().get());
       return;

@@ -2,6 +2,7 @@ package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
 import dev.staffetta.ports.Mailboxes;
 
 /** Handles EXPUNGE, UID EXPUNGE and CLOSE (RFC 3501 6.4.2, 6.4.3; RFC 4315 2.1). */
@@ -9,8 +10,8 @@ final class ExpungeHandler {
   private ExpungeHandler() {}
 
   static void begin(ImapStepBuilder turn, Mailboxes.Expunge which) {
-    if (turn.selection().isReadOnly()) {
-      turn.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only");
+    if (!RightsCheck.mayChangeSelected(turn, Rights.EXPUNGE)) {
+      RightsCheck.refuseChange(turn, Rights.EXPUNGE);
       return;
     }
     turn.ask(
@@ -26,7 +27,7 @@ final class ExpungeHandler {
 
   /** As EXPUNGE, but nothing is told, and no mailbox is selected afterwards. */
   static void close(ImapStepBuilder turn) {
-    if (turn.selection().isReadOnly()) {
+    if (!RightsCheck.mayChangeSelected(turn, Rights.EXPUNGE)) {
       closed(turn);
       return;
     }

@@ -11,6 +11,7 @@ import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
@@ -80,7 +81,8 @@ final class FetchHandler {
   private static void begin(ImapStepBuilder turn, ImapCommand.Fetch command, UidSet uids) {
     SelectedMailbox selection = turn.selection();
     boolean setsSeen =
-        !selection.isReadOnly() && command.items().stream().anyMatch(FetchItem::setsSeen);
+        RightsCheck.mayChangeSelected(turn, Rights.SEEN)
+            && command.items().stream().anyMatch(FetchItem::setsSeen);
     UidSet unseen = setsSeen ? unseen(selection, uids) : UidSet.EMPTY;
     if (unseen.isEmpty()) {
       fetch(turn, uids, items(turn, command, false));
@@ -146,7 +148,7 @@ final class FetchHandler {
         new ImapReply.FetchResponses(
             ticket,
             new FetchRequest(
-                turn.account(),
+                selection.id().account(),
                 table,
                 SequenceNumberList.of(uids, table),
                 items,

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.grammar.ImapCommandVisitor;
 import dev.staffetta.imap.reply.ImapFormatter;
@@ -34,7 +35,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
     } else if (state.isUidOnly() && UidOnlyCheck.usesSequenceNumbers(command)) {
       UidOnlyCheck.reject(turn);
     } else {
-      command.accept(new ImapCommandHandler(turn));
+      RightsCheck.refreshSelection(turn, command, t -> command.accept(new ImapCommandHandler(t)));
     }
   }
 
@@ -183,9 +184,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
 
   @Override
   public void unsubscribe(ImapCommand.Unsubscribe command) {
-    turn.ask(
-        new ImapEffect.Unsubscribe(turn.account(), command.mailbox()),
-        (t, done) -> t.ok("UNSUBSCRIBE completed"));
+    MailboxManagementHandler.unsubscribe(turn, command);
   }
 
   @Override
@@ -205,7 +204,9 @@ final class ImapCommandHandler implements ImapCommandVisitor {
 
   @Override
   public void namespace(ImapCommand.Namespace command) {
-    turn.send("* NAMESPACE ((\"\" " + ImapFormatter.quoted("" + Folders.DELIMITER) + ")) NIL NIL");
+    String delimiter = ImapFormatter.quoted("" + Folders.DELIMITER);
+    String others = ImapFormatter.quoted(OtherUsersNamespace.PREFIX);
+    turn.send("* NAMESPACE ((\"\" " + delimiter + ")) ((" + others + " " + delimiter + ")) NIL");
     turn.ok("NAMESPACE completed");
   }
 
@@ -222,6 +223,11 @@ final class ImapCommandHandler implements ImapCommandVisitor {
   @Override
   public void metadata(ImapCommand.Metadata command) {
     MetadataHandler.begin(turn, command.request());
+  }
+
+  @Override
+  public void acl(ImapCommand.Acl command) {
+    AclHandler.begin(turn, command.request());
   }
 
   @Override

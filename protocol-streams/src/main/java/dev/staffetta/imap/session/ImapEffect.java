@@ -55,7 +55,7 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     }
   }
 
-  /** Which mailboxes are there? */
+  /** Which mailboxes does the account itself have? See also {@link ReadVisibleFolders}. */
   record ReadFolderTree(AccountId account) implements ImapEffect<FolderTree> {
     @Override
     public CompletionStage<FolderTree> run(ImapEnvironment surroundings) {
@@ -181,6 +181,25 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     @Override
     public CompletionStage<OpenMailbox> run(ImapEnvironment surroundings) {
       return surroundings.open(mailbox, access, subscription);
+    }
+  }
+
+  /** Follows the rights on a shared mailbox, as {@link SelectedMailboxEvent.RightsChanged}. */
+  record WatchRights(AccountId user, MailboxId mailbox, long subscription)
+      implements ImapEffect<Done> {
+    @Override
+    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+      surroundings.watchRights(user, mailbox, subscription);
+      return CompletableFuture.completedFuture(Done.done());
+    }
+  }
+
+  /** Ends {@link WatchRights}. */
+  record StopWatchingRights() implements ImapEffect<Done> {
+    @Override
+    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+      surroundings.stopWatchingRights();
+      return CompletableFuture.completedFuture(Done.done());
     }
   }
 

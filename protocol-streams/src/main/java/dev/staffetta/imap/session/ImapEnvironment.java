@@ -4,14 +4,17 @@ import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
 import dev.staffetta.imap.sort.ThreadNode;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Quotas;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.wire.ConnectionLogin;
 import java.net.InetAddress;
@@ -27,6 +30,18 @@ public interface ImapEnvironment {
   CompletionStage<ConnectionLogin> logIn(String user, String password, InetAddress client);
 
   Folders folders();
+
+  Sharing sharing();
+
+  CrossAccountCopy crossAccountCopy();
+
+  /** Makes the user's rights on a selected mailbox of another account the session's inputs. */
+  void watchRights(AccountId user, MailboxId mailbox, long subscription);
+
+  void stopWatchingRights();
+
+  /** Whether the connection is gone; thread-safe. */
+  boolean isClosed();
 
   Quotas quotas();
 

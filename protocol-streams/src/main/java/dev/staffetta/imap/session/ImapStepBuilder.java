@@ -10,6 +10,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.PendingEffect.Continuation;
+import dev.staffetta.wire.SessionEffect;
 import dev.staffetta.wire.StepBuilder;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -62,6 +63,11 @@ public final class ImapStepBuilder
     return state().selection().orElseThrow();
   }
 
+  /** Whether a mailbox of another account is selected. */
+  boolean isSharedSelected() {
+    return state().selection().filter(s -> !s.id().account().equals(account())).isPresent();
+  }
+
   void select(SelectedMailbox selection) {
     state(state().withSelection(Optional.of(selection)));
   }
@@ -76,6 +82,9 @@ public final class ImapStepBuilder
 
   /** No mailbox is selected any more. */
   void unselect() {
+    if (isSharedSelected()) {
+      start(new ImapEffect.StopWatchingRights());
+    }
     state()
         .selection()
         .ifPresent(selection -> start(new ImapEffect.CloseMailbox(selection.open())));
@@ -156,7 +165,7 @@ public final class ImapStepBuilder
   }
 
   /** Asks a port and goes on with its answer; when there is none, the command ends with NO. */
-  <A> void ask(ImapEffect<A> effect, Continuation<ImapStepBuilder, A> then) {
+  <A> void ask(SessionEffect<ImapEnvironment, A> effect, Continuation<ImapStepBuilder, A> then) {
     ask(effect, then, ImapStepBuilder::no);
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.grammar.ListRequest;
 import dev.staffetta.imap.grammar.ListRequest.ListReturnOption;
 import dev.staffetta.imap.grammar.ListRequest.SelectionOption;
@@ -19,8 +20,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Handles LIST (RFC 3501 6.3.8), with the selection and return options of RFC 5258 and the STATUS
- * option of RFC 5819.
+ * Handles LIST (RFC 3501 6.3.8), with the selection and return options of RFC 5258, the STATUS
+ * option of RFC 5819 and the MYRIGHTS option of RFC 8440.
  */
 final class ListHandler {
   static final String TOO_LONG = "Too many mailbox names to match against a pattern this long";
@@ -34,6 +35,9 @@ final class ListHandler {
 
   /** Those of them that the patterns mean. */
   private final Set<String> matching = new HashSet<>();
+
+  /** Those that get no STATUS for lack of the r right, and so are \Noselect (RFC 5819 2). */
+  private final Set<String> unreadable = new HashSet<>();
 
   private ListHandler(ListRequest request, FolderTree tree) {
     this.request = request;
@@ -61,8 +65,8 @@ final class ListHandler {
       turn.enable(ImapExtension.CONDSTORE);
     }
     turn.ask(
-        new ImapEffect.ReadFolderTree(turn.account()),
-        (t, tree) -> new ListHandler(request, tree).list(t));
+        ReadVisibleFolders.matching(turn.account(), request.reference(), request.patterns()),
+        (t, folders) -> new ListHandler(request, folders.tree()).list(t, folders));
   }
 
   /**
@@ -81,7 +85,7 @@ final class ListHandler {
     return " (\"OLDNAME\" (" + turn.formatMailboxName(name) + "))";
   }
 
-  private void list(ImapStepBuilder turn) {
+  private void list(ImapStepBuilder turn, VisibleFolders folders) {
     if (ListPattern.isTooExpensive(patterns, candidates)) {
       turn.no(ImapResponseCode.LIMIT, TOO_LONG);
       return;
@@ -96,9 +100,13 @@ final class ListHandler {
       boolean hasSelectedInferiors =
           selects(SelectionOption.RECURSIVEMATCH) && selectedInferiors(name).findAny().isPresent();
       if (isSelected) {
+        if (!request.status().isEmpty() && tree.mailbox(name).isPresent()) {
+          (folders.readable(name).isPresent() ? selectable : unreadable).add(name);
+        }
         turn.send(line(turn, name, hasSelectedInferiors));
-        if (tree.mailbox(name).isPresent()) {
-          selectable.add(name);
+        if (request.returned().contains(ListReturnOption.MYRIGHTS)
+            && tree.mailbox(name).isPresent()) {
+          AclHandler.sendMyRights(turn, folders, name);
         }
       } else if (hasSelectedInferiors
           // RFC 5258 3.5: only for inferiors that are not listed themselves.
@@ -163,7 +171,7 @@ final class ListHandler {
     Optional<FolderTree.Folder> folder = folder(name);
     if (folder.isEmpty()) {
       attributes.add("\\NonExistent");
-    } else if (folder.get().mailbox().isEmpty()) {
+    } else if (folder.get().mailbox().isEmpty() || unreadable.contains(name)) {
       attributes.add("\\Noselect");
     }
     attributes.add(tree.hasChildren(name) ? "\\HasChildren" : "\\HasNoChildren");

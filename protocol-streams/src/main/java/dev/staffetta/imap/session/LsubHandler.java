@@ -23,8 +23,10 @@ final class LsubHandler {
     }
     ListPattern pattern = ListPattern.of(command.reference(), command.pattern());
     turn.ask(
-        new ImapEffect.ReadFolderTree(turn.account()),
-        (t, tree) -> {
+        ReadVisibleFolders.matching(
+            turn.account(), command.reference(), List.of(command.pattern())),
+        (t, folders) -> {
+          FolderTree tree = folders.tree();
           NavigableSet<String> names = ListHandler.withSuperiors(tree.subscriptions());
           if (ListPattern.isTooExpensive(List.of(pattern), names)) {
             t.no(ImapResponseCode.LIMIT, ListHandler.TOO_LONG);

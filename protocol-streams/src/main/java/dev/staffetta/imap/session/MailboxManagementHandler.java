@@ -9,8 +9,9 @@ import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.Folders;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** Handles CREATE, DELETE, RENAME and SUBSCRIBE (RFC 3501 6.3.3 to 6.3.6). */
+/** Handles CREATE, DELETE, RENAME, SUBSCRIBE and UNSUBSCRIBE (RFC 3501 6.3.3 to 6.3.7). */
 final class MailboxManagementHandler {
   /** In UTF-16 code units; names stand in every LIST, and in keys of the store. */
   private static final int MAX_NAME_LENGTH = 1000;
@@ -38,22 +39,28 @@ final class MailboxManagementHandler {
       return;
     }
     Optional<SpecialUse> use = uses.isEmpty() ? Optional.empty() : uses.get(0);
-    turn.ask(
-        new ImapEffect.CreateMailbox(turn.account(), name, use),
-        (t, mailbox) -> created(t, name, mailbox));
+    SharedFolderHandler.route(
+        turn,
+        t ->
+            t.ask(
+                new ImapEffect.CreateMailbox(t.account(), name, use),
+                (u, mailbox) -> created(u, name, mailbox)),
+        (t, folders) -> SharedFolderHandler.create(t, folders, name, use.isPresent()),
+        name);
   }
 
   /** A new name is composed; a client that wrote it otherwise is told (RFC 9051 6.3.9.7). */
-  private static void created(ImapStepBuilder turn, String name, MailboxId mailbox) {
-    ImapResponseCode id = new ImapResponseCode("MAILBOXID (" + ImapObjectIds.of(mailbox) + ")");
+  static void created(ImapStepBuilder turn, String name, MailboxId mailbox) {
+    ImapResponseCode id =
+        new ImapResponseCode("MAILBOXID (" + ImapObjectIds.of(mailbox, turn.account()) + ")");
     if (!turn.state().isRev2() || FolderTree.toNfc(name).equals(name)) {
       turn.ok(id, "CREATE completed");
       return;
     }
     turn.ask(
-        new ImapEffect.ReadFolderTree(turn.account()),
-        (t, tree) -> {
-          t.send(ListHandler.line(t, tree, name));
+        ReadVisibleFolders.named(turn.account(), name),
+        (t, folders) -> {
+          t.send(ListHandler.line(t, folders.tree(), name));
           t.ok(id, "CREATE completed");
         },
         (t, refusal) -> t.ok(id, "CREATE completed"));
@@ -70,23 +77,20 @@ final class MailboxManagementHandler {
   }
 
   static void delete(ImapStepBuilder turn, ImapCommand.Delete command) {
+    SharedFolderHandler.route(
+        turn,
+        t -> deleteOwn(t, command),
+        (t, folders) -> SharedFolderHandler.delete(t, folders, command.mailbox()),
+        command.mailbox());
+  }
+
+  private static void deleteOwn(ImapStepBuilder turn, ImapCommand.Delete command) {
     turn.ask(
         new ImapEffect.ReadFolderTree(turn.account()),
         (t, tree) ->
             t.ask(
                 new ImapEffect.DeleteMailbox(t.account(), command.mailbox()),
-                (u, done) -> {
-                  boolean wasSelected =
-                      u.state().selection().isPresent()
-                          && tree.mailbox(command.mailbox())
-                              .filter(u.selection().id()::equals)
-                              .isPresent();
-                  if (wasSelected) {
-                    // Who deletes the selected mailbox knows: other sessions get a BYE.
-                    u.unselect();
-                  }
-                  u.ok("DELETE completed");
-                },
+                (u, done) -> deleted(u, tree.mailbox(command.mailbox())),
                 (u, refusal) -> {
                   if (tree.hasChildren(command.mailbox())
                       && tree.mailbox(command.mailbox()).isEmpty()) {
@@ -97,26 +101,41 @@ final class MailboxManagementHandler {
                 }));
   }
 
+  /** The session that deletes its selected mailbox goes on; other sessions get a BYE. */
+  static void deleted(ImapStepBuilder turn, Optional<MailboxId> mailbox) {
+    if (mailbox.isPresent() && turn.state().selection().map(SelectedMailbox::id).equals(mailbox)) {
+      turn.unselect();
+    }
+    turn.ok("DELETE completed");
+  }
+
   static void rename(ImapStepBuilder turn, ImapCommand.Rename command) {
     Optional<String> wrong = wrongWith(command.to()).or(() -> wrongWithLevels(command.to()));
     if (wrong.isPresent()) {
       turn.no(ImapResponseCode.CANNOT, wrong.get());
       return;
     }
-    turn.ask(
-        new ImapEffect.RenameMailbox(turn.account(), command.from(), command.to()),
-        (t, done) -> renamed(t, command));
+    SharedFolderHandler.route(
+        turn,
+        t ->
+            t.ask(
+                new ImapEffect.RenameMailbox(t.account(), command.from(), command.to()),
+                (u, done) -> renamed(u, command)),
+        (t, folders) -> SharedFolderHandler.rename(t, folders, command),
+        command.from(),
+        command.to());
   }
 
   /** Under which name the mailbox is to be found now (RFC 9051 6.3.9.7); INBOX is still there. */
-  private static void renamed(ImapStepBuilder turn, ImapCommand.Rename command) {
+  static void renamed(ImapStepBuilder turn, ImapCommand.Rename command) {
     if (!turn.state().isRev2() || command.from().equals("INBOX")) {
       turn.ok("RENAME completed");
       return;
     }
     turn.ask(
-        new ImapEffect.ReadFolderTree(turn.account()),
-        (t, tree) -> {
+        ReadVisibleFolders.named(turn.account(), command.to()),
+        (t, folders) -> {
+          FolderTree tree = folders.tree();
           String name = tree.nameOf(command.to());
           t.send(ListHandler.line(t, tree, name) + ListHandler.oldName(t, command.from()));
           t.ok("RENAME completed");
@@ -131,9 +150,26 @@ final class MailboxManagementHandler {
       turn.no(ImapResponseCode.CANNOT, wrong.get());
       return;
     }
-    turn.ask(
-        new ImapEffect.Subscribe(turn.account(), command.mailbox()),
-        (t, done) -> t.ok("SUBSCRIBE completed"));
+    String name = command.mailbox();
+    SharedFolderHandler.route(
+        turn,
+        t ->
+            t.ask(
+                new ImapEffect.Subscribe(t.account(), name),
+                (u, done) -> u.ok("SUBSCRIBE completed")),
+        (t, folders) -> SharedFolderHandler.subscribe(t, folders, name),
+        name);
+  }
+
+  static void unsubscribe(ImapStepBuilder turn, ImapCommand.Unsubscribe command) {
+    String name = command.mailbox();
+    Consumer<ImapStepBuilder> own =
+        t ->
+            t.ask(
+                new ImapEffect.Unsubscribe(t.account(), name),
+                (u, done) -> u.ok("UNSUBSCRIBE completed"));
+    SharedFolderHandler.route(
+        turn, own, (t, folders) -> SharedFolderHandler.unsubscribe(t, folders, name, own), name);
   }
 
   /** Clients that keep mailboxes as directories refuse the whole account for one such name. */

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.fetch.FetchRenderer;
 import dev.staffetta.imap.reply.ImapFormatter;
@@ -7,6 +8,7 @@ import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -187,11 +189,13 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
     boolean isFull =
         view.keywords().size() >= Keywords.MAX_IN_MAILBOX
             && view.messages().keywords().names().size() >= Keywords.MAX_IN_MAILBOX;
-    String flags =
-        isFull
-            ? ImapFormatter.flagList(view.keywords())
-            : ImapFormatter.flagList(view.keywords(), "\\*");
-    return "* OK [PERMANENTFLAGS " + flags + "] Flags permitted";
+    List<String> flags = new ArrayList<>(SystemFlags.SYSTEM_NAMES);
+    flags.addAll(view.keywords());
+    if (!isFull) {
+      flags.add("\\*");
+    }
+    String permitted = String.join(" ", FlagRights.permitted(selection.rights(), flags));
+    return "* OK [PERMANENTFLAGS (" + permitted + ")] Flags permitted";
   }
 
   private static ByteString line(String text) {

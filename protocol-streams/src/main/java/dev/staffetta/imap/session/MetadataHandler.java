@@ -1,13 +1,17 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.FolderAccess;
+import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.imap.metadata.MetadataEntryNames;
 import dev.staffetta.imap.metadata.MetadataRequest;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.FolderTree.Folder;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.SpecialUse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,7 +34,50 @@ final class MetadataHandler {
   private MetadataHandler() {}
 
   static void begin(ImapStepBuilder turn, MetadataRequest request) {
-    turn.ask(new ImapEffect.ReadFolderTree(turn.account()), (t, tree) -> found(t, request, tree));
+    turn.ask(
+        ReadVisibleFolders.named(turn.account(), request.mailbox()),
+        (t, folders) -> {
+          if (folders.isShared(request.mailbox())) {
+            shared(t, request, folders);
+          } else {
+            found(t, request, folders.locate(request.mailbox()).orElseThrow().account().tree());
+          }
+        });
+  }
+
+  /**
+   * Another user's mailbox has only its shared entries: the private ones are its owner's. RFC 5464
+   * 3.3 lets every reader change them; here that takes w, so that a read-only grant changes
+   * nothing.
+   */
+  private static void shared(
+      ImapStepBuilder turn, MetadataRequest request, VisibleFolders folders) {
+    Rights needed =
+        Rights.LOOKUP.plus(
+            request instanceof MetadataRequest.GetMetadata ? Rights.READ : Rights.WRITE);
+    Optional<FolderAccess> folder = RightsCheck.require(turn, folders, request.mailbox(), needed);
+    if (folder.isEmpty()) {
+      return;
+    }
+    MailboxId mailbox = folder.get().id();
+    if (request instanceof MetadataRequest.GetMetadata read) {
+      turn.ask(
+          new ImapEffect.ReadAnnotations(mailbox.account()),
+          (t, all) -> {
+            Map<String, ByteString> entries = new TreeMap<>(all.of(mailbox.number()));
+            entries.keySet().removeIf(name -> !MetadataEntryNames.isShared(name));
+            tell(t, read, entries);
+          });
+    } else if (request instanceof MetadataRequest.SetMetadata change) {
+      if (change.values().keySet().stream().allMatch(MetadataEntryNames::isShared)) {
+        FolderTree owners = folders.locate(request.mailbox()).orElseThrow().account().tree();
+        change(turn, change, mailbox.account(), mailbox.number(), owners);
+      } else {
+        turn.no(
+            new ImapResponseCode("METADATA NOPRIVATE"),
+            "Private annotations are not supported on other users' mailboxes");
+      }
+    }
   }
 
   private static void found(ImapStepBuilder turn, MetadataRequest request, FolderTree tree) {
@@ -53,7 +100,7 @@ final class MetadataHandler {
             tell(t, read, entries);
           });
     } else if (request instanceof MetadataRequest.SetMetadata change) {
-      change(turn, change, number, tree);
+      change(turn, change, turn.account(), number, tree);
     }
   }
 
@@ -102,7 +149,11 @@ final class MetadataHandler {
 
   /** All values, or none (RFC 5464 4.3). */
   private static void change(
-      ImapStepBuilder turn, MetadataRequest.SetMetadata change, long number, FolderTree tree) {
+      ImapStepBuilder turn,
+      MetadataRequest.SetMetadata change,
+      AccountId owner,
+      long number,
+      FolderTree tree) {
     Map<String, Optional<ByteString>> values = new HashMap<>(change.values());
     if (values.values().stream()
         .flatMap(Optional::stream)
@@ -132,15 +183,15 @@ final class MetadataHandler {
       }
       String name = tree.nameOf(change.mailbox());
       ImapEffect<Done> arrange =
-          new ImapEffect.SetSpecialUse(
-              turn.account(), name, use, tree.folders().get(name).sortOrder());
+          new ImapEffect.SetSpecialUse(owner, name, use, tree.folders().get(name).sortOrder());
       then = t -> t.ask(arrange, (u, done) -> u.ok("SETMETADATA completed"));
     }
-    note(turn, number, values, tree, then);
+    note(turn, owner, number, values, tree, then);
   }
 
   private static void note(
       ImapStepBuilder turn,
+      AccountId owner,
       long number,
       Map<String, Optional<ByteString>> values,
       FolderTree tree,
@@ -155,7 +206,7 @@ final class MetadataHandler {
             .map(MailboxId::number)
             .collect(Collectors.toSet());
     turn.ask(
-        new ImapEffect.Annotate(turn.account(), number, values, mailboxes),
+        new ImapEffect.Annotate(owner, number, values, mailboxes),
         (t, isNoted) -> {
           if (isNoted) {
             then.accept(t);

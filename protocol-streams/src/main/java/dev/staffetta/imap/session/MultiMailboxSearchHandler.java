@@ -1,6 +1,7 @@
 package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.RecentMessages;
+import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.grammar.MultiMailboxSearch;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchRequest;
@@ -39,9 +40,9 @@ final class MultiMailboxSearchHandler {
       turn.bad("Sequence numbers and saved results apply only to the selected mailbox");
     } else {
       turn.ask(
-          new ImapEffect.ReadFolderTree(turn.account()),
-          (t, tree) -> {
-            List<NamedMailbox> mailboxes = mailboxes(t, tree, search.places());
+          ReadVisibleFolders.all(turn.account()),
+          (t, folders) -> {
+            List<NamedMailbox> mailboxes = mailboxes(t, folders, search.places());
             if (search.isSelectedOnly()) {
               selected(t, search, mailboxes);
             } else {
@@ -59,7 +60,10 @@ final class MultiMailboxSearchHandler {
   }
 
   private static List<NamedMailbox> mailboxes(
-      ImapStepBuilder turn, FolderTree tree, List<MultiMailboxSearch.MailboxSpecifier> places) {
+      ImapStepBuilder turn,
+      VisibleFolders folders,
+      List<MultiMailboxSearch.MailboxSpecifier> places) {
+    FolderTree tree = folders.tree();
     Optional<MailboxId> selected = turn.state().selection().map(SelectedMailbox::id);
     List<NamedMailbox> found = new ArrayList<>();
     List<Set<String>> names =
@@ -74,13 +78,13 @@ final class MultiMailboxSearchHandler {
                     switch (places.get(i).kind()) {
                       case SELECTED -> folder.mailbox().equals(selected);
                       // Rules deliver wherever they like (RFC 5465 6.2).
-                      case INBOXES, PERSONAL -> true;
+                      case INBOXES, PERSONAL -> !folders.isShared(name);
                       case SUBSCRIBED -> tree.subscriptions().contains(name);
                       case SUBTREE -> isWithin(name, names.get(i), Integer.MAX_VALUE);
                       case SUBTREE_ONE -> isWithin(name, names.get(i), 1);
                       case MAILBOXES -> names.get(i).contains(name);
                     };
-                if (isThere) {
+                if (isThere && folders.readable(name).isPresent()) {
                   found.add(new NamedMailbox(name, folder.mailbox().get()));
                   return;
                 }

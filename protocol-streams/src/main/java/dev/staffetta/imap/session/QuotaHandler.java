@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.ports.Quotas.Quota;
@@ -18,11 +19,15 @@ final class QuotaHandler {
   private QuotaHandler() {}
 
   static void getQuota(ImapStepBuilder turn, ImapCommand.GetQuota command) {
+    if (OtherUsersNamespace.contains(command.root())) {
+      SharedQuotaHandler.getQuota(turn, command.root());
+      return;
+    }
     turn.ask(
         new ImapEffect.ReadQuota(turn.account()),
         (t, quota) -> {
           if (quota.isLimited() && command.root().equals(ROOT)) {
-            t.send(line(quota));
+            t.send(line(ROOT, quota));
             t.ok("GETQUOTA completed");
           } else {
             t.no(ImapResponseCode.NONEXISTENT, "No such quota root");
@@ -31,21 +36,29 @@ final class QuotaHandler {
   }
 
   static void getQuotaRoot(ImapStepBuilder turn, ImapCommand.GetQuotaRoot command) {
+    SharedFolderHandler.route(
+        turn,
+        t -> ownQuotaRoot(t, command),
+        (t, folders) -> SharedQuotaHandler.getQuotaRoot(t, folders, command.mailbox()),
+        command.mailbox());
+  }
+
+  private static void ownQuotaRoot(ImapStepBuilder turn, ImapCommand.GetQuotaRoot command) {
     turn.ask(
         new ImapEffect.ReadQuota(turn.account()),
         (t, quota) -> {
           String mailbox = "* QUOTAROOT " + t.formatMailboxName(command.mailbox());
           t.send(quota.isLimited() ? mailbox + " " + ROOT : mailbox);
           if (quota.isLimited()) {
-            t.send(line(quota));
+            t.send(line(ROOT, quota));
           }
           t.ok("GETQUOTAROOT completed");
         });
   }
 
   /** What is begun of a unit counts on both sides, so that who is full is shown as full. */
-  private static String line(Quota quota) {
-    return "* QUOTA %s (STORAGE %d %d)".formatted(ROOT, units(quota.used()), units(quota.limit()));
+  static String line(String root, Quota quota) {
+    return "* QUOTA %s (STORAGE %d %d)".formatted(root, units(quota.used()), units(quota.limit()));
   }
 
   private static long units(long octets) {

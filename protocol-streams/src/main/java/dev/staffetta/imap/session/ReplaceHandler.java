@@ -42,8 +42,8 @@ final class ReplaceHandler {
     SelectedMailbox selection = turn.selection();
     MessageTable told = selection.told();
     boolean isStar = replaced.number() == SequenceSet.STAR;
-    if (selection.isReadOnly()) {
-      refuse.accept(turn, t -> t.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only"));
+    if (!RightsCheck.mayChangeSelected(turn, RightsCheck.REMOVE_MESSAGES)) {
+      refuse.accept(turn, t -> RightsCheck.refuseChange(t, RightsCheck.REMOVE_MESSAGES));
     } else if (replaced.byUid() && !isStar) {
       byUid(turn, replaced.number(), then, refuse);
     } else if (told.isEmpty() || (!isStar && replaced.number() > told.size())) {
@@ -100,7 +100,7 @@ final class ReplaceHandler {
   /**
    * The new message is there. Its UID is told before the other goes (RFC 8508 4.3).
    *
-   * @param uid as APPENDUID
+   * @param uid as APPENDUID, if the user may know it
    */
   static void onAppended(
       ImapStepBuilder turn,

@@ -66,7 +66,7 @@ final class SearchHandler {
           then.accept(
               t,
               new SearchRequest(
-                  t.account(),
+                  selection.id().account(),
                   table,
                   table.size() == numbered.size() ? table : numbered,
                   selection.recent(),

@@ -1,15 +1,19 @@
 package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.imap.acl.FolderAccess;
+import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.FolderTree;
-import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.SystemFlags;
+import dev.staffetta.ports.Mailboxes;
+import java.util.List;
 import java.util.Optional;
 
 /** Handles SELECT and EXAMINE (RFC 3501 6.3.1, 6.3.2; RFC 9051 6.3.2, 6.3.3). */
@@ -31,26 +35,41 @@ final class SelectHandler {
     if (command.parameters().condstore()) {
       turn.enable(ImapExtension.CONDSTORE);
     }
-    turn.ask(new ImapEffect.ReadFolderTree(turn.account()), (t, tree) -> found(t, command, tree));
+    turn.ask(
+        ReadVisibleFolders.named(turn.account(), command.mailbox()),
+        (t, folders) ->
+            RightsCheck.require(t, folders, command.mailbox(), Rights.READ)
+                .ifPresent(folder -> open(t, command, folders, folder)));
   }
 
-  private static void found(ImapStepBuilder turn, ImapCommand.Select command, FolderTree tree) {
-    Optional<MailboxId> mailbox = tree.mailbox(command.mailbox());
-    if (mailbox.isEmpty()) {
-      turn.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
-      return;
-    }
+  private static void open(
+      ImapStepBuilder turn,
+      ImapCommand.Select command,
+      VisibleFolders folders,
+      FolderAccess folder) {
+    Mailboxes.Access access =
+        folder.rights().hasAny(SelectedMailbox.CHANGING_RIGHTS)
+            ? command.access()
+            : Mailboxes.Access.READ_ONLY;
     long subscription = turn.newNumber();
     turn.ask(
-        new ImapEffect.OpenSelectedMailbox(mailbox.get(), command.access(), subscription),
+        new ImapEffect.OpenSelectedMailbox(folder.id(), access, subscription),
         (t, open) -> {
-          SelectedMailbox selection = SelectedMailbox.of(subscription, open, command.access());
+          SelectedMailbox selection =
+              SelectedMailbox.of(subscription, open, command.access(), folder.rights());
           if (t.state().isRev2()) {
-            t.send(ListHandler.line(t, tree, command.mailbox()));
+            t.send(listLine(t, folders.tree(), command.mailbox()));
             selection = selection.withoutRecent();
           }
           opened(t, selection, command.parameters().known());
         });
+  }
+
+  /** A mailbox can be selected without the l right, and is not in the tree then. */
+  private static String listLine(ImapStepBuilder turn, FolderTree tree, String name) {
+    return tree.mailbox(name).isPresent()
+        ? ListHandler.line(turn, tree, name)
+        : "* LIST " + ListHandler.attributes(List.of()) + turn.formatMailboxName(name);
   }
 
   private static void opened(
@@ -60,6 +79,9 @@ final class SelectHandler {
     MailboxView view = selection.current();
     MessageTable messages = view.messages();
     turn.select(selection);
+    if (turn.isSharedSelected()) {
+      turn.start(new ImapEffect.WatchRights(turn.account(), view.id(), selection.subscription()));
+    }
     turn.send("* FLAGS " + ImapFormatter.flagList(view.keywords()));
     turn.send("* " + messages.size() + " EXISTS");
     if (!turn.state().isRev2()) {
@@ -73,13 +95,13 @@ final class SelectHandler {
     turn.send("* OK [UIDVALIDITY " + view.uidValidity() + "] UIDs are valid");
     turn.send("* OK [UIDNEXT " + view.uidNext() + "] Predicted next UID");
     turn.send("* OK [HIGHESTMODSEQ " + view.highestModseq() + "] Highest modseq");
-    turn.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id()) + ")] Mailbox ID");
+    turn.send("* OK [MAILBOXID (" + ImapObjectIds.of(view.id(), turn.account()) + ")] Mailbox ID");
     turn.send(MailboxUpdates.permanentFlags(selection));
     known.ifPresent(k -> QresyncHandler.begin(turn, k));
-    if (selection.isReadOnly()) {
-      turn.okWithoutUpdates(ImapResponseCode.READ_ONLY, "EXAMINE completed");
-    } else {
-      turn.okWithoutUpdates(ImapResponseCode.READ_WRITE, "SELECT completed");
-    }
+    turn.okWithoutUpdates(
+        selection.isReadOnly() ? ImapResponseCode.READ_ONLY : ImapResponseCode.READ_WRITE,
+        selection.access() == Mailboxes.Access.READ_ONLY
+            ? "EXAMINE completed"
+            : "SELECT completed");
   }
 }

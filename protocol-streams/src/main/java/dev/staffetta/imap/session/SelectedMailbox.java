@@ -6,6 +6,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
@@ -21,6 +22,8 @@ import java.util.Set;
  *
  * @param subscription the number of its {@link ImapEffect.OpenSelectedMailbox}
  * @param open to be closed
+ * @param access as the client asked: SELECT or EXAMINE
+ * @param rights the user's, as last read
  * @param recent what is \Recent to this session; NONE for a client that knows no such flag
  * @param told the messages that the client knows, with the flags that it knows; sequence numbers
  *     are this table's
@@ -34,6 +37,7 @@ record SelectedMailbox(
     long subscription,
     OpenMailbox open,
     Mailboxes.Access access,
+    Rights rights,
     RecentMessages recent,
     MessageTable told,
     List<String> toldKeywords,
@@ -41,13 +45,18 @@ record SelectedMailbox(
     MailboxView current,
     UidSet saved,
     boolean isGone) {
+  /** Any of these makes a mailbox read-write, since all flags are shared (RFC 4314 5.2). */
+  static final Rights CHANGING_RIGHTS = Rights.of("iestw");
+
   /** A mailbox just opened, of which the client is told all. */
-  static SelectedMailbox of(long subscription, OpenMailbox open, Mailboxes.Access access) {
+  static SelectedMailbox of(
+      long subscription, OpenMailbox open, Mailboxes.Access access, Rights rights) {
     MailboxView view = open.view();
     return new SelectedMailbox(
         subscription,
         open,
         access,
+        rights,
         RecentMessages.from(open.recentFrom()),
         view.messages(),
         view.keywords(),
@@ -63,6 +72,7 @@ record SelectedMailbox(
         subscription,
         open,
         access,
+        rights,
         RecentMessages.NONE,
         told,
         toldKeywords,
@@ -82,7 +92,22 @@ record SelectedMailbox(
   }
 
   boolean isReadOnly() {
-    return access == Mailboxes.Access.READ_ONLY;
+    return access == Mailboxes.Access.READ_ONLY || !rights.hasAny(CHANGING_RIGHTS);
+  }
+
+  SelectedMailbox withRights(Rights now) {
+    return new SelectedMailbox(
+        subscription,
+        open,
+        access,
+        now,
+        recent,
+        told,
+        toldKeywords,
+        toldUpTo,
+        current,
+        saved,
+        isGone);
   }
 
   /**
@@ -95,6 +120,7 @@ record SelectedMailbox(
         subscription,
         open,
         access,
+        rights,
         recent,
         messages,
         keywords,
@@ -113,6 +139,7 @@ record SelectedMailbox(
         subscription,
         open,
         access,
+        rights,
         reportsRecent() ? new RecentMessages(recent.from(), now.recentElsewhere()) : recent,
         told,
         toldKeywords,
@@ -125,13 +152,33 @@ record SelectedMailbox(
   /** The mailbox is there no more. */
   SelectedMailbox asGone() {
     return new SelectedMailbox(
-        subscription, open, access, recent, told, toldKeywords, toldUpTo, current, saved, true);
+        subscription,
+        open,
+        access,
+        rights,
+        recent,
+        told,
+        toldKeywords,
+        toldUpTo,
+        current,
+        saved,
+        true);
   }
 
   /** A search saved these UIDs. */
   SelectedMailbox withSavedResult(UidSet uids) {
     return new SelectedMailbox(
-        subscription, open, access, recent, told, toldKeywords, toldUpTo, current, uids, isGone);
+        subscription,
+        open,
+        access,
+        rights,
+        recent,
+        told,
+        toldKeywords,
+        toldUpTo,
+        current,
+        uids,
+        isGone);
   }
 
   /** Whether the client is still to be told of expunges. */

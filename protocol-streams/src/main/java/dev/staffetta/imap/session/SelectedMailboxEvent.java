@@ -2,8 +2,10 @@ package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.SessionInput;
+import java.util.Optional;
 
 /**
  * An event from the session's selected mailbox. Unless the client is idling, it is only recorded
@@ -26,6 +28,38 @@ public sealed interface SelectedMailboxEvent extends SessionInput<ImapStepBuilde
       turn.updateSelection(subscription, selection -> selection.withView(this));
       if (turn.state().isIdling()) {
         turn.sendUpdates();
+      }
+    }
+  }
+
+  /**
+   * The user has these rights on the selected mailbox now. Without r the client is disconnected at
+   * once, and is told nothing more of the mailbox.
+   */
+  record RightsChanged(long subscription, Rights rights) implements SelectedMailboxEvent {
+    @Override
+    public void on(ImapStepBuilder turn) {
+      Optional<SelectedMailbox> before = turn.state().selection();
+      if (!turn.updateSelection(subscription, selection -> selection.withRights(rights))) {
+        return;
+      }
+      if (!rights.has(Rights.READ)) {
+        turn.bye(ImapResponseCode.NOPERM, "Access to the selected mailbox was revoked");
+      } else if (!before.orElseThrow().rights().equals(rights)) {
+        announce(turn, before.get(), turn.selection());
+      }
+    }
+
+    private static void announce(
+        ImapStepBuilder turn, SelectedMailbox before, SelectedMailbox now) {
+      String flags = MailboxUpdates.permanentFlags(now);
+      if (!flags.equals(MailboxUpdates.permanentFlags(before))) {
+        turn.send(flags);
+      }
+      if (now.isReadOnly() != before.isReadOnly()) {
+        ImapResponseCode code =
+            now.isReadOnly() ? ImapResponseCode.READ_ONLY : ImapResponseCode.READ_WRITE;
+        turn.send("* OK " + code + "Your rights have changed");
       }
     }
   }

@@ -3,11 +3,9 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.ImapObjectIds;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.grammar.StatusItem;
-import dev.staffetta.imap.reply.ImapResponseCode;
-import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
-import java.util.Optional;
+import dev.staffetta.model.Rights;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -20,19 +18,18 @@ final class StatusHandler {
     if (command.items().contains(StatusItem.HIGHESTMODSEQ)) {
       turn.enable(ImapExtension.CONDSTORE);
     }
-    turn.ask(new ImapEffect.ReadFolderTree(turn.account()), (t, tree) -> found(t, command, tree));
+    turn.ask(
+        ReadVisibleFolders.named(turn.account(), command.mailbox()),
+        (t, folders) ->
+            RightsCheck.require(t, folders, command.mailbox(), Rights.READ)
+                .ifPresent(folder -> found(t, command, folder.id())));
   }
 
-  private static void found(ImapStepBuilder turn, ImapCommand.Status command, FolderTree tree) {
-    Optional<MailboxId> mailbox = tree.mailbox(command.mailbox());
-    if (mailbox.isEmpty()) {
-      turn.no(ImapResponseCode.NONEXISTENT, "No such mailbox");
-      return;
-    }
+  private static void found(ImapStepBuilder turn, ImapCommand.Status command, MailboxId mailbox) {
     turn.ask(
-        new ImapEffect.Status(mailbox.get()),
+        new ImapEffect.Status(mailbox),
         (t, status) -> {
-          t.send(line(t, command.mailbox(), mailbox.get(), command.items(), status));
+          t.send(line(t, command.mailbox(), mailbox, command.items(), status));
           t.ok("STATUS completed");
         });
   }
@@ -70,7 +67,7 @@ final class StatusHandler {
   private static String value(
       ImapStepBuilder turn, StatusItem item, MailboxId mailbox, MailboxStatus status) {
     return item == StatusItem.MAILBOXID
-        ? "(" + ImapObjectIds.of(mailbox) + ")"
+        ? "(" + ImapObjectIds.of(mailbox, turn.account()) + ")"
         : String.valueOf(number(turn, item, status));
   }
 

@@ -1,9 +1,16 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.Keywords;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -12,9 +19,8 @@ final class StoreFlagsHandler {
   private StoreFlagsHandler() {}
 
   static void begin(ImapStepBuilder turn, ImapCommand.Store command) {
-    SelectedMailbox selection = turn.selection();
-    if (selection.isReadOnly()) {
-      turn.no(ImapResponseCode.READ_ONLY, "The mailbox is open read-only");
+    if (turn.selection().isReadOnly() || !isPermitted(turn.selection().rights(), command)) {
+      RightsCheck.refuseChange(turn, FlagRights.neededFor(command.flags()));
       return;
     }
     if (!areShort(command.flags())) {
@@ -34,16 +40,50 @@ final class StoreFlagsHandler {
                 .ifPresent(uids -> store(t, command, uids)));
   }
 
+  /** RFC 4314 4: a STORE does not fail if at least one of its flags may be changed. */
+  private static boolean isPermitted(Rights rights, ImapCommand.Store command) {
+    return rights.hasAny(
+        command.mode() == StoreMode.REPLACE
+            ? FlagRights.ALL
+            : FlagRights.neededFor(command.flags()));
+  }
+
   private static void store(ImapStepBuilder turn, ImapCommand.Store command, UidSet uids) {
     if (uids.isEmpty()) {
       turn.ok("STORE completed");
       return;
     }
+    SelectedMailbox selection = turn.selection();
+    Set<String> flags = FlagRights.permitted(selection.rights(), command.flags());
+    if (command.mode() == StoreMode.REPLACE && !selection.rights().has(FlagRights.ALL)) {
+      replacePermitted(turn, command, uids, flags);
+      return;
+    }
     turn.ask(
-        new ImapEffect.Store(
-            turn.selection().id(), uids, command.mode(), command.flags(), command.unchangedSince()),
+        new ImapEffect.Store(selection.id(), uids, command.mode(), flags, command.unchangedSince()),
         (t, stored) ->
             t.afterViewAt(stored.modseq(), u -> stored(u, command, uids, stored.modified())));
+  }
+
+  /** Removes the permitted flags that are not named and adds the named ones; all others stay. */
+  private static void replacePermitted(
+      ImapStepBuilder turn, ImapCommand.Store command, UidSet uids, Set<String> named) {
+    SelectedMailbox selection = turn.selection();
+    List<String> all = new ArrayList<>(SystemFlags.SYSTEM_NAMES);
+    all.addAll(selection.current().keywords());
+    Set<String> unnamed = FlagRights.permitted(selection.rights(), all);
+    unnamed.removeAll(named);
+    turn.ask(
+        new ImapEffect.Store(
+            selection.id(), uids, StoreMode.REMOVE, unnamed, command.unchangedSince()),
+        (t, removed) -> {
+          UidSet rest =
+              UidSet.ofAscending(uids.stream().filter(u -> !removed.modified().contains(u)));
+          t.ask(
+              new ImapEffect.Store(selection.id(), rest, StoreMode.ADD, named, Optional.empty()),
+              (u, added) ->
+                  u.afterViewAt(added.modseq(), v -> stored(v, command, uids, removed.modified())));
+        });
   }
 
   /**

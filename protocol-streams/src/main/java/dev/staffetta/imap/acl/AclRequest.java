@@ -1,0 +1,34 @@
+package dev.staffetta.imap.acl;
+
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.StoreMode;
+
+/** A command of the ACL extension (RFC 4314 3). */
+public sealed interface AclRequest {
+  String mailbox();
+
+  /** SETACL, whose rights replace the identifier's, or are added to or removed from them. */
+  record SetAcl(String mailbox, String identifier, StoreMode mode, Rights rights)
+      implements AclRequest {
+    /** What it makes of the rights that the identifier has. */
+    public Rights applyTo(Rights old) {
+      return switch (mode) {
+        case REPLACE -> rights;
+        case ADD -> old.plus(rights);
+        case REMOVE -> old.minus(rights);
+      };
+    }
+  }
+
+  /** DELETEACL. */
+  record DeleteAcl(String mailbox, String identifier) implements AclRequest {}
+
+  /** GETACL. */
+  record GetAcl(String mailbox) implements AclRequest {}
+
+  /** LISTRIGHTS. */
+  record ListRights(String mailbox, String identifier) implements AclRequest {}
+
+  /** MYRIGHTS. */
+  record MyRights(String mailbox) implements AclRequest {}
+}

@@ -1,0 +1,46 @@
+package dev.staffetta.imap.acl;
+
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.SystemFlags;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Which flags a user may change: s for \Seen, t for \Deleted, w for all others (RFC 4314 4). */
+public final class FlagRights {
+  /** The rights that allow all flags. */
+  public static final Rights ALL = Rights.of("stw");
+
+  private FlagRights() {}
+
+  /** Those of these flags that the rights allow, in their order. */
+  public static Set<String> permitted(Rights rights, Collection<String> flags) {
+    return flags.stream()
+        .filter(flag -> rights.has(neededFor(flag)))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** A message without the flags that the rights do not allow. */
+  public static Message restrict(Rights rights, Message message) {
+    return rights.has(ALL)
+        ? message
+        : message.withFlags(
+            FlagSet.of(permitted(rights, message.flagSet().allNames())), message.modseq());
+  }
+
+  /** The rights that all these flags need; for no flags, as when all are cleared, {@link #ALL}. */
+  public static Rights neededFor(Collection<String> flags) {
+    return flags.stream().map(FlagRights::neededFor).reduce(Rights::plus).orElse(ALL);
+  }
+
+  private static Rights neededFor(String flag) {
+    long bit = SystemFlags.system(flag).orElse(0);
+    if (bit == SystemFlags.SEEN) {
+      return Rights.SEEN;
+    }
+    return bit == SystemFlags.DELETED ? Rights.DELETE_MESSAGES : Rights.WRITE;
+  }
+}

@@ -1,0 +1,41 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.acl.OtherUsersNamespace;
+import dev.staffetta.imap.acl.VisibleFolders;
+import dev.staffetta.imap.acl.VisibleFoldersReader;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.wire.SessionEffect;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads the folders that a user can name: the only way from a name to another account's mailbox.
+ *
+ * @param names those that will be looked up; empty: all, with the user's subscriptions
+ */
+record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
+    implements SessionEffect<ImapEnvironment, VisibleFolders> {
+  static ReadVisibleFolders all(AccountId user) {
+    return new ReadVisibleFolders(user, Optional.empty());
+  }
+
+  /** The folders that LIST or LSUB can match with these patterns. */
+  static ReadVisibleFolders matching(AccountId user, String reference, List<String> patterns) {
+    return patterns.stream().anyMatch(pattern -> OtherUsersNamespace.mayMatch(reference + pattern))
+        ? all(user)
+        : named(user);
+  }
+
+  /** The user's own folders, and those of the accounts that these names refer to. */
+  static ReadVisibleFolders named(AccountId user, String... names) {
+    return new ReadVisibleFolders(user, Optional.of(List.of(names)));
+  }
+
+  @Override
+  public CompletionStage<VisibleFolders> run(ImapEnvironment environment) {
+    VisibleFoldersReader reader =
+        new VisibleFoldersReader(environment.folders(), environment.sharing(), environment.notes());
+    return names.isEmpty() ? reader.all(user) : reader.forNames(user, names.get());
+  }
+}

@@ -1,0 +1,54 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.acl.FlagRights;
+import dev.staffetta.imap.acl.FolderAccess;
+import dev.staffetta.imap.session.RightsCheck.ReadRights;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.CrossAccountCopy;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.wire.SessionEffect;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A COPY or MOVE into another account, or into a mailbox where not all flags may be set. It may
+ * take long, so it stops when a right is lost or the connection is gone.
+ *
+ * @param selected the source as the session knows it
+ */
+record SharedTransfer(
+    AccountId user, MailboxView selected, UidSet uids, FolderAccess to, boolean isMove)
+    implements SessionEffect<ImapEnvironment, Mailboxes.Copied> {
+  @Override
+  public CompletionStage<Mailboxes.Copied> run(ImapEnvironment environment) {
+    CrossAccountCopy copier = environment.crossAccountCopy();
+    Supplier<Stream<Message>> messages =
+        () -> selected.messages().stream(uids).map(row -> FlagRights.restrict(to.rights(), row));
+    return isMove
+        ? copier.move(selected.id(), messages, to.id(), () -> check(environment))
+        : copier.copy(selected.id(), messages, to.id(), () -> check(environment));
+  }
+
+  private CompletionStage<Rights> check(ImapEnvironment environment) {
+    if (environment.isClosed()) {
+      return CompletableFuture.failedStage(
+          new Refusal(Refusal.Code.UNAVAILABLE, "the connection is closed"));
+    }
+    Rights onSource = isMove ? Rights.READ.plus(RightsCheck.REMOVE_MESSAGES) : Rights.READ;
+    return new ReadRights(user, selected.id(), onSource)
+        .run(environment)
+        .thenCompose(rights -> new ReadRights(user, to.id(), Rights.INSERT).run(environment));
+  }
+
+  @Override
+  public String toString() {
+    return "SharedTransfer[" + selected.id() + " to " + to.id() + "]";
+  }
+}
