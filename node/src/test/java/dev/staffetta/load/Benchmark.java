@@ -169,6 +169,14 @@ public final class Benchmark implements Callable<Integer> {
   private List<Integer> domains = List.of();
 
   @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      split = ",",
+      description =
+          "instead of the rest: compare clusters of three nodes with these numbers of partitions, such as 3,9")
+  private List<Integer> partitions = List.of();
+
+  @Option(
       names = "--idle-seconds",
       defaultValue = "60",
       description =
@@ -247,6 +255,11 @@ public final class Benchmark implements Callable<Integer> {
               javaOptions,
               Benchmark::print)
           .run(domains);
+      return 0;
+    }
+    if (!partitions.isEmpty()) {
+      new PartitionCountBenchmark(data().toAbsolutePath(), javaOptions, Benchmark::print)
+          .run(partitions.stream().distinct().toList(), Duration.ofSeconds(warmUpSeconds));
       return 0;
     }
     if (besidePostfixDovecot) {

@@ -6,17 +6,14 @@ import com.google.errorprone.annotations.FormatString;
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.store.disk.ReplicaDirectory;
-import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /**
  * Three nodes with one partition of realistic mail. A follower is paused, stays away until the log
@@ -32,7 +29,6 @@ final class CatchUpBenchmark {
   private final Path directory;
   private final String javaOptions;
   private final BiConsumer<String, String> out;
-  private final List<ServerProcess> nodes = new ArrayList<>();
   private ServerProcess leader;
   private ServerProcess follower;
   private TargetServer target;
@@ -44,46 +40,24 @@ final class CatchUpBenchmark {
   }
 
   void run() throws Exception {
-    try {
-      start();
+    try (LoopbackCluster cluster = new LoopbackCluster(directory)) {
+      start(cluster);
       RealisticSmtpLoad.send(target, 800 * MEGABYTE, 1);
       pause();
       stayAway();
       replaceDiskWhileIdle();
       replaceDiskUnderLoad();
-    } finally {
-      for (ServerProcess node : nodes) {
-        node.close();
-        ReplicaDirectory.delete(directory.resolve(node.name()));
-      }
     }
   }
 
-  private void start() throws IOException, InterruptedException {
-    List<Integer> ports = FreePorts.take(6);
-    String seeds =
-        ports.subList(0, 3).stream()
-            .map(port -> "\"127.0.0.1:" + port + '"')
-            .collect(Collectors.joining(", "));
-    for (int i = 0; i < 3; i++) {
-      List<String> settings =
-          List.of(
-              "staffetta.cluster.seed-nodes = [" + seeds + "]",
-              "staffetta.cluster.actors.port = " + ports.get(i),
-              "staffetta.store.raft.port = " + ports.get(3 + i),
-              "staffetta.store.partitions = 1",
-              "staffetta.store.raft.truncate-after-bytes = 4M",
-              "staffetta.store.raft.retain-bytes = 80M");
-      nodes.add(new ServerProcess(directory, "node" + (i + 1), settings, javaOptions));
-      if (i == 0) {
-        nodes.get(0).start();
-      } else {
-        nodes.get(i).launch();
-      }
-    }
-    for (ServerProcess node : nodes) {
-      node.awaitGreeting();
-    }
+  private void start(LoopbackCluster cluster) throws IOException, InterruptedException {
+    cluster.start(
+        List.of(
+            "staffetta.store.partitions = 1",
+            "staffetta.store.raft.truncate-after-bytes = 4M",
+            "staffetta.store.raft.retain-bytes = 80M"),
+        javaOptions);
+    List<ServerProcess> nodes = cluster.nodes();
     leader = nodes.get(0);
     awaitHealthy();
     String name =
@@ -99,8 +73,7 @@ final class CatchUpBenchmark {
             TargetServer.numbered(20),
             "secret-of-the-load",
             false);
-    leader.administer("", "domain", "add", "example.com");
-    leader.administer("", "account", "import", target.accountsFile(directory).toString());
+    cluster.addAccounts(target);
   }
 
   private void pause() throws Exception {

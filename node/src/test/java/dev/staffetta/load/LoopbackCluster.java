@@ -1,0 +1,87 @@
+package dev.staffetta.load;
+
+import dev.staffetta.process.ServerProcess;
+import dev.staffetta.store.disk.ReplicaDirectory;
+import dev.staffetta.wire.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Three nodes of the packaged server on free ports, so that several clusters can run at once. */
+final class LoopbackCluster implements AutoCloseable {
+  private static final int NODES = 3;
+  private static final Duration HEALTHY_WITHIN = Duration.ofMinutes(3);
+
+  private final Path directory;
+  private final List<ServerProcess> nodes = new ArrayList<>();
+
+  LoopbackCluster(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Starts the nodes with further settings, and waits until they greet. */
+  void start(List<String> further, String javaOptions) throws IOException, InterruptedException {
+    List<Integer> ports = FreePorts.take(2 * NODES);
+    String seeds =
+        ports.subList(0, NODES).stream()
+            .map(port -> "\"127.0.0.1:" + port + '"')
+            .collect(Collectors.joining(", "));
+    for (int i = 0; i < NODES; i++) {
+      List<String> settings = new ArrayList<>(further);
+      settings.add("staffetta.cluster.seed-nodes = [" + seeds + "]");
+      settings.add("staffetta.cluster.actors.port = " + ports.get(i));
+      settings.add("staffetta.store.raft.port = " + ports.get(NODES + i));
+      settings.add("staffetta.domains.check-interval = 0s");
+      nodes.add(new ServerProcess(directory, "node" + (i + 1), settings, javaOptions));
+      if (i == 0) {
+        nodes.get(0).start();
+      } else {
+        nodes.get(i).launch();
+      }
+    }
+    for (ServerProcess node : nodes) {
+      node.awaitGreeting();
+    }
+  }
+
+  List<ServerProcess> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  ServerProcessStats processes() {
+    return new ServerProcessStats(nodes.stream().map(ServerProcess::pid).toList());
+  }
+
+  /** Waits until {@code staffetta status} exits with 0. */
+  void awaitHealthy() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + HEALTHY_WITHIN.toNanos();
+    while (true) {
+      try {
+        nodes.get(0).administer("", "status");
+        return;
+      } catch (IOException notYet) {
+        if (System.nanoTime() > deadline) {
+          throw notYet;
+        }
+        Thread.sleep(1_000);
+      }
+    }
+  }
+
+  void addAccounts(TargetServer target) throws IOException, InterruptedException {
+    nodes.get(0).administer("", "domain", "add", "example.com");
+    nodes.get(0).administer("", "account", "import", target.accountsFile(directory).toString());
+  }
+
+  /** Kills the nodes and deletes their data. */
+  @Override
+  public void close() throws IOException, InterruptedException {
+    for (ServerProcess node : nodes) {
+      node.close();
+      ReplicaDirectory.delete(directory.resolve(node.name()));
+    }
+  }
+}
