@@ -109,6 +109,11 @@ public final class NemesisCommand implements Callable<Integer> {
   private boolean upgrades;
 
   @Option(
+      names = "--tiebreaker",
+      description = "measure latency on two sites, with and without a delay to their tiebreaker")
+  private boolean measuresTiebreaker;
+
+  @Option(
       names = "--kills",
       description = "of --recovery and --relay (default ${DEFAULT-VALUE})",
       defaultValue = "20")
@@ -174,6 +179,8 @@ public final class NemesisCommand implements Callable<Integer> {
   private Optional<Scenario> scenario(Path data) throws IOException, InterruptedException {
     if (measuresRecovery) {
       return Optional.of(new FailoverScenario(data, nodes, kills, seed, NemesisCommand::say));
+    } else if (measuresTiebreaker) {
+      return Optional.of(new TiebreakerScenario(data, accounts, seed, NemesisCommand::say));
     } else if (grows) {
       return Optional.of(new ClusterResizeScenario(data, accounts, seed, NemesisCommand::say));
     } else if (splits) {

@@ -54,7 +54,7 @@ final class RollingRestartScenario implements Scenario {
   static RollingRestartScenario upgrade(
       Path directory, int nodes, int accounts, long seed, Consumer<String> out)
       throws IOException, InterruptedException {
-    ProcessCluster cluster = ProcessCluster.of(PreviousRelease.build(out), directory);
+    ProcessCluster cluster = ProcessCluster.of(PreviousRelease.build(out), directory, List.of());
     return new RollingRestartScenario(cluster, nodes, accounts, 1, seed, out);
   }
 

@@ -28,7 +28,9 @@ public final class ServerProcess implements AutoCloseable {
   private final String name;
   private final ServerPorts ports;
   private final String javaOptions;
-  private final String settings;
+
+  /** Its configuration file; changed only by the thread that starts it. */
+  private String settings;
 
   /** The checkout whose package it runs from its next start on; for the thread that starts it. */
   private Path program = repository();
@@ -52,7 +54,9 @@ public final class ServerProcess implements AutoCloseable {
     this.name = name;
     this.javaOptions = javaOptions;
     List<Integer> free = FreePorts.take(9);
-    this.ports = new ServerPorts(free.get(0), free.get(1), free.get(3), free.get(5), free.get(7));
+    this.ports =
+        new ServerPorts(
+            free.get(0), free.get(1), free.get(3), free.get(5), free.get(7), free.get(8));
     Files.createDirectories(directory);
     this.settings = configuration(free, settings);
     install(repository());
@@ -66,6 +70,12 @@ public final class ServerProcess implements AutoCloseable {
   public void install(Path checkout) throws IOException {
     program = checkout;
     Files.writeString(settingsFile(), settings + settingsOfPages());
+  }
+
+  /** Adds a line to its configuration; it counts from the next start on. */
+  public void configure(String setting) throws IOException {
+    settings += setting + "\n";
+    install(program);
   }
 
   private static String settingsOfPages() {
@@ -246,6 +256,7 @@ public final class ServerProcess implements AutoCloseable {
     }
     text.append("staffetta.node.name = \"").append(name).append("\"\n");
     text.append("staffetta.admin.port = ").append(free.get(7)).append('\n');
+    text.append("staffetta.listeners.web.port = ").append(free.get(8)).append('\n');
     settings.forEach(line -> text.append(line).append('\n'));
     return text.toString();
   }

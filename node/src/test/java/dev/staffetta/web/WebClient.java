@@ -57,6 +57,12 @@ public final class WebClient {
     return new WebClient(http, "https://localhost:" + port, user, password);
   }
 
+  /** Of one node of a cluster of processes; {@link #as} says who logs in. */
+  public static WebClient of(int port, Path data, String node) {
+    HttpClient http = HttpClient.newBuilder().sslContext(trusting(data, node)).build();
+    return new WebClient(http, "https://localhost:" + port, "", "");
+  }
+
   /** The same, somebody else. */
   public WebClient as(String other, String hisPassword) {
     return new WebClient(http, origin, other, hisPassword);
@@ -64,7 +70,11 @@ public final class WebClient {
 
   /** Trusts a node by its own certificate. */
   static SSLContext trusting(Path data) {
-    try (InputStream file = Files.newInputStream(data.resolve("node1/tls.crt"))) {
+    return trusting(data, "node1");
+  }
+
+  private static SSLContext trusting(Path data, String node) {
+    try (InputStream file = Files.newInputStream(data.resolve(node).resolve("tls.crt"))) {
       KeyStore known = KeyStore.getInstance(KeyStore.getDefaultType());
       known.load(null, null);
       known.setCertificateEntry(

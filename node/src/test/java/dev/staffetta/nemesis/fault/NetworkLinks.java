@@ -9,13 +9,17 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The ways between nodes, each in its own hands. Node K is known as {@code nodeK} and listens on
@@ -40,6 +44,7 @@ final class NetworkLinks implements AutoCloseable {
   private final Set<Direction> cut = new HashSet<>();
   private final Collection<Relayed> connections = new ArrayList<>();
   private final Map<Direction, ServerSocket> relays = new HashMap<>();
+  private final Map<Integer, Duration> delays = new ConcurrentHashMap<>();
   private boolean isClosed;
 
   /** The address by which one node knows another. */
@@ -151,12 +156,24 @@ final class NetworkLinks implements AutoCloseable {
 
   private void pump(Socket from, Socket to, Direction direction) {
     byte[] buffer = new byte[1 << 16];
+    Optional<DelayLine> line = Optional.empty();
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         awaitWay(direction);
-        out.write(buffer, 0, read);
+        Duration delay =
+            delays
+                .getOrDefault(direction.from(), Duration.ZERO)
+                .plus(delays.getOrDefault(direction.to(), Duration.ZERO));
+        if (line.isEmpty() && !delay.isZero()) {
+          line = Optional.of(new DelayLine(out));
+        }
+        if (line.isPresent()) {
+          line.get().write(Arrays.copyOf(buffer, read), delay);
+        } else {
+          out.write(buffer, 0, read);
+        }
       }
       awaitWay(direction);
     } catch (IOException ended) {
@@ -164,6 +181,7 @@ final class NetworkLinks implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    line.ifPresent(DelayLine::finish);
     close(from);
     close(to);
   }
@@ -185,6 +203,11 @@ final class NetworkLinks implements AutoCloseable {
   /** From now on nothing comes from one to the other on connections to a port. */
   synchronized void cut(int from, int to, int port) {
     cut.add(new Direction(from, to, port));
+  }
+
+  /** From now on whatever a node sends or is sent takes so much longer. */
+  void delay(int node, Duration eachWay) {
+    delays.put(node, eachWay);
   }
 
   private static Direction back(Direction direction) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,11 @@ public final class ProcessCluster implements AutoCloseable {
   /** Several nodes share this machine, and none lives long enough for the optimising compiler. */
   public static final String JAVA_OPTIONS = "-Xmx512m -XX:TieredStopAtLevel=1";
 
+  /** Further settings that undo the small Raft logs of these clusters, for measurements. */
+  public static final List<String> DEFAULT_LOG_SIZES =
+      List.of(
+          "staffetta.store.raft.segment-bytes = 4M", "staffetta.store.raft.cut-after-bytes = 32M");
+
   /** As many as may ever be in it. */
   private static final int MAX_NODES = 5;
 
@@ -46,11 +52,12 @@ public final class ProcessCluster implements AutoCloseable {
   private final boolean hasSmallDisks;
   private final SlowDisks slowDisks;
   private final List<String> furtherSettings;
-  private final Path program;
+  private Path program;
   private final NetworkLinks links = new NetworkLinks();
   private final List<Integer> actorPorts;
   private final List<Integer> raftPorts;
   private final Map<Integer, ServerProcess> processes = new TreeMap<>();
+  private final Map<Integer, List<String>> ownSettings = new HashMap<>();
   private final Map<Integer, SmallDisk> disks = new LinkedHashMap<>();
   private final Thread atExit = new Thread(this::clearAway);
   private final HttpClient http =
@@ -75,9 +82,9 @@ public final class ProcessCluster implements AutoCloseable {
    *
    * @param program the checkout where that was packaged
    */
-  public static ProcessCluster of(Path program, Path directory)
+  public static ProcessCluster of(Path program, Path directory, List<String> furtherSettings)
       throws IOException, InterruptedException {
-    return new ProcessCluster(directory, JAVA_OPTIONS, false, List.of(), program);
+    return new ProcessCluster(directory, JAVA_OPTIONS, false, furtherSettings, program);
   }
 
   /** One whose nodes have further settings, the same for all. */
@@ -124,31 +131,53 @@ public final class ProcessCluster implements AutoCloseable {
   /** Starts nodes that were not there before, at the same time, and waits until they greet. */
   public void add(int... numbers) throws IOException, InterruptedException {
     for (int number : numbers) {
-      if (hasSmallDisks) {
-        disks.put(number, SmallDisk.mount(directory.resolve("node" + number), DISK_MEBIBYTES));
-      }
-      ServerProcess process =
-          new ServerProcess(
-              directory,
-              "node" + number,
-              settings(number),
-              javaOptions + " -Djdk.net.hosts.file=" + hosts(number));
-      processes.put(number, process);
-      process.install(program);
-      process.launch();
+      launch(number);
     }
     for (int number : numbers) {
       processes.get(number).awaitGreeting();
     }
   }
 
+  /** Starts a node that was not there before, and does not wait for it. */
+  public void launch(int number) throws IOException, InterruptedException {
+    if (hasSmallDisks) {
+      disks.put(number, SmallDisk.mount(directory.resolve("node" + number), DISK_MEBIBYTES));
+    }
+    ServerProcess process =
+        new ServerProcess(
+            directory,
+            "node" + number,
+            settings(number),
+            javaOptions + " -Djdk.net.hosts.file=" + hosts(number));
+    processes.put(number, process);
+    process.install(program);
+    process.launch();
+  }
+
+  /** Gives one node a setting, from its next start on. */
+  public void configure(int number, String setting) throws IOException {
+    ownSettings.computeIfAbsent(number, first -> new ArrayList<>()).add(setting);
+    if (processes.containsKey(number)) {
+      processes.get(number).configure(setting);
+    }
+  }
+
+  /** All nodes run this version from their next start on, and so do those that are added. */
+  public void installThisVersion() throws IOException {
+    program = ServerProcess.repository();
+    for (ServerProcess process : processes.values()) {
+      process.install(program);
+    }
+  }
+
   private List<String> settings(int number) {
-    List<String> settings = new ArrayList<>(furtherSettings);
+    List<String> settings = new ArrayList<>();
     List<String> seeds = new ArrayList<>();
     for (int seed = 1; seed <= SEEDS; seed++) {
       seeds.add("\"node" + seed + ":" + actorPorts.get(seed - 1) + "\"");
     }
     settings.add("staffetta.node.host-name = mail.example.com");
+    settings.add("staffetta.domains.check-interval = 0s");
     settings.add("staffetta.cluster.seed-nodes = [" + String.join(", ", seeds) + "]");
     settings.add("staffetta.cluster.allow-plaintext = true");
     settings.add("staffetta.cluster.actors.host = node" + number);
@@ -163,6 +192,8 @@ public final class ProcessCluster implements AutoCloseable {
       settings.add("staffetta.store.disk.refuse-below-bytes = " + REFUSE_BELOW_MEBIBYTES + "M");
       settings.add("staffetta.store.disk.stop-below-bytes = " + STOP_BELOW_MEBIBYTES + "M");
     }
+    settings.addAll(furtherSettings);
+    settings.addAll(ownSettings.getOrDefault(number, List.of()));
     return settings;
   }
 
@@ -239,6 +270,11 @@ public final class ProcessCluster implements AutoCloseable {
     links.heal(forgets);
   }
 
+  /** From now on the traffic between a node and the others takes so much longer. */
+  public void delayLinks(int number, Duration eachWay) {
+    links.delay(number, eachWay);
+  }
+
   /** Fills a node's disk so far that it refuses mail, or so far that it stops. */
   public void fillDisk(int number, boolean untilItStops) throws IOException, InterruptedException {
     disks.get(number).fill((untilItStops ? STOP_BELOW_MEBIBYTES : REFUSE_BELOW_MEBIBYTES) * 3 / 4);
@@ -254,7 +290,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /** How many lines of a node's log have a text. */
-  long countInLog(int number, String text) throws IOException {
+  public long countInLog(int number, String text) throws IOException {
     try (Stream<String> lines = Files.lines(process(number).log(), StandardCharsets.ISO_8859_1)) {
       return lines.filter(line -> line.contains(text)).count();
     }

@@ -1,6 +1,8 @@
 package dev.staffetta.nemesis.load;
 
 import dev.staffetta.nemesis.history.Folder;
+import dev.staffetta.web.WebClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +62,20 @@ public final class ClientLoad implements AutoCloseable {
   public void append(NodeAddress node, String account, Random dice) {
     String name = "appender-" + node.name().replace("node", "") + "-" + account;
     changing.add(threads.submit(new Appender(name, node, scene, account, dice.nextLong())));
+  }
+
+  /** Starts a JMAP client on one node, whose certificate is below {@code data}. */
+  public void useJmap(NodeAddress node, Path data, Random dice) {
+    WebClient web = WebClient.of(node.ports().web(), data, node.name());
+    changing.add(
+        threads.submit(new JmapLoad("jmap-" + node.name(), node, web, scene, dice.nextLong())));
+  }
+
+  /** Starts a client on one node that measures how long writes to an account pause. */
+  public WritePauseProbe probe(NodeAddress node, String account, Random dice) {
+    WritePauseProbe probe = new WritePauseProbe(node, scene, account, dice.nextLong());
+    changing.add(threads.submit(probe));
+    return probe;
   }
 
   /** Starts a session on one node that appends one message so long after it is told. */

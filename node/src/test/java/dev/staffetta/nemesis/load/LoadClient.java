@@ -1,14 +1,19 @@
 package dev.staffetta.nemesis.load;
 
+import dev.staffetta.client.SmtpClient;
 import dev.staffetta.client.UnexpectedReplyException;
 import dev.staffetta.nemesis.history.Attempt;
+import dev.staffetta.nemesis.history.Folder;
+import dev.staffetta.nemesis.history.Operation;
 import dev.staffetta.nemesis.history.Outcome;
 import dev.staffetta.nemesis.history.TimeSpan;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 /**
@@ -125,6 +130,28 @@ abstract class LoadClient implements Callable<Void> {
   /** The longest time from a failure to the next success, so far. */
   final Duration longestFailure() {
     return Duration.ofNanos(longestFailureNanos);
+  }
+
+  /** Sends a message by SMTP, and records the outcome. */
+  final void deliver(SmtpClient smtp, SelfCheckingMessage message, List<String> recipients)
+      throws IOException {
+    long began = now();
+    smtp.begin("load@client.example.net", recipients);
+    Outcome outcome = Outcome.UNKNOWN;
+    try {
+      smtp.end(message.bytes());
+      outcome = Outcome.DONE;
+    } finally {
+      scene
+          .recorder()
+          .add(
+              new Operation.Delivery(
+                  attempt(began, outcome),
+                  message.token(),
+                  recipients.stream().map(account -> new Folder(account, "INBOX")).toList(),
+                  Set.of(),
+                  OptionalLong.empty()));
+    }
   }
 
   final void complain(String what) {

@@ -22,8 +22,13 @@ record SelfCheckingMessage(String token, String text) {
 
   /** Of a realistic size. */
   static SelfCheckingMessage random(Random dice) {
+    return ofSize(dice, RealisticMail.size(dice));
+  }
+
+  /** With a body of about so many bytes. */
+  static SelfCheckingMessage ofSize(Random dice, int bytes) {
     String token = String.format("t%07d", LAST.incrementAndGet());
-    String body = RealisticMail.body(dice, RealisticMail.size(dice));
+    String body = RealisticMail.body(dice, bytes);
     String text =
         "From: load@client.example.net\r\nTo: somebody@example.com\r\nSubject: "
             + token

@@ -1,13 +1,8 @@
 package dev.staffetta.nemesis.load;
 
 import dev.staffetta.client.SmtpClient;
-import dev.staffetta.nemesis.history.Folder;
-import dev.staffetta.nemesis.history.Operation.Delivery;
-import dev.staffetta.nemesis.history.Outcome;
 import java.io.IOException;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.Set;
 
 /** Delivers by SMTP, to one account or two at a time. */
 final class SmtpLoad extends LoadClient {
@@ -41,28 +36,7 @@ final class SmtpLoad extends LoadClient {
     String first = scene.anyAccount(dice);
     String second = dice.nextInt(3) == 0 ? scene.anyAccount(dice) : first;
     List<String> recipients = first.equals(second) ? List.of(first) : List.of(first, second);
-    long began = now();
-    smtp.begin("load@client.example.net", recipients);
-    try {
-      smtp.end(letter.bytes());
-      record(letter, recipients, began, Outcome.DONE);
-    } catch (IOException open) {
-      record(letter, recipients, began, Outcome.UNKNOWN);
-      throw open;
-    }
-  }
-
-  private void record(
-      SelfCheckingMessage letter, List<String> recipients, long began, Outcome outcome) {
-    scene
-        .recorder()
-        .add(
-            new Delivery(
-                attempt(began, outcome),
-                letter.token(),
-                recipients.stream().map(account -> new Folder(account, "INBOX")).toList(),
-                Set.of(),
-                OptionalLong.empty()));
+    deliver(smtp, letter, recipients);
   }
 
   @Override

@@ -1,0 +1,104 @@
+package dev.staffetta.nemesis.fault;
+
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.ClusterStatus;
+import dev.staffetta.process.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** A cluster's admin API, without the cost of starting the command line. Thread-safe. */
+public final class ClusterAdmin {
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+  private static final int POLL_MILLIS = 300;
+  private static final String READY = "ready";
+
+  private final ProcessCluster cluster;
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  public ClusterAdmin(ProcessCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Whether each partition has a leader and so many ready replicas, and nothing is being moved. */
+  public static boolean isSettled(ClusterStatus status, int replicas) {
+    return status.moves().isEmpty()
+        && !status.partitions().isEmpty()
+        && status.partitions().stream()
+            .allMatch(
+                partition ->
+                    partition.state().equals(READY)
+                        && partition.replicas().size() == replicas
+                        && partition.replicas().stream()
+                            .allMatch(replica -> replica.state().equals(READY)));
+  }
+
+  /**
+   * Waits until the status, as one node sees it, meets a condition.
+   *
+   * @param what the condition in words, for the exception after the time limit
+   */
+  public ClusterStatus await(
+      int node, String what, Duration limit, Predicate<ClusterStatus> condition)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + limit.toNanos();
+    while (true) {
+      String answer;
+      try {
+        answer = send(request(node, "/v1/status"));
+        ClusterStatus status = AdminJson.read(answer, ClusterStatus.class);
+        if (condition.test(status)) {
+          return status;
+        }
+      } catch (IOException noAnswer) {
+        answer = noAnswer.toString();
+      }
+      if (System.nanoTime() > deadline) {
+        throw new IOException(
+            "waited " + limit + " in vain until " + what + "; node" + node + " says " + answer);
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  /** Asks for so many partitions, on one node after the other until one accepts. */
+  public void split(int to, Duration limit) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + limit.toNanos();
+    List<Integer> nodes = cluster.numbers();
+    for (int attempt = to; ; attempt++) {
+      try {
+        send(
+            request(nodes.get(attempt % nodes.size()), "/v1/store/split?to=" + to)
+                .POST(HttpRequest.BodyPublishers.noBody()));
+        return;
+      } catch (IOException refused) {
+        if (System.nanoTime() > deadline) {
+          throw refused;
+        }
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+  }
+
+  private HttpRequest.Builder request(int node, String path) throws IOException {
+    ServerProcess process = cluster.process(node);
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + process.ports().admin() + path))
+        .header("Authorization", "Bearer " + process.adminToken())
+        .timeout(REQUEST_TIMEOUT);
+  }
+
+  private String send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    HttpResponse<String> response =
+        http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() / 100 != 2) {
+      throw new IOException("HTTP " + response.statusCode() + ": " + response.body());
+    }
+    return response.body();
+  }
+}

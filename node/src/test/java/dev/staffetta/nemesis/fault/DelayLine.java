@@ -1,0 +1,63 @@
+package dev.staffetta.nemesis.fault;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Writes to a stream after a delay, in order and without limiting throughput, like a long cable.
+ * One thread feeds it.
+ */
+final class DelayLine {
+  private static final int MAX_PACKETS = 1_024;
+
+  /** No bytes: the end. */
+  private record Packet(ByteBuffer bytes, long dueNanos) {}
+
+  private final BlockingQueue<Packet> packets = new ArrayBlockingQueue<>(MAX_PACKETS);
+  private final Thread writer;
+  private volatile boolean isBroken;
+
+  DelayLine(OutputStream out) {
+    writer = new Thread(() -> deliver(out), "delay-line");
+    writer.setDaemon(true);
+    writer.start();
+  }
+
+  void write(byte[] bytes, Duration delay) throws IOException, InterruptedException {
+    if (isBroken) {
+      throw new IOException("the far end has closed the connection");
+    }
+    packets.put(new Packet(ByteBuffer.wrap(bytes), System.nanoTime() + delay.toNanos()));
+  }
+
+  /** Waits until everything is written, and ends the thread. */
+  void finish() {
+    try {
+      packets.put(new Packet(ByteBuffer.allocate(0), 0));
+      writer.join();
+    } catch (InterruptedException e) {
+      writer.interrupt();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void deliver(OutputStream out) {
+    try {
+      for (Packet next = packets.take(); next.bytes().hasRemaining(); next = packets.take()) {
+        TimeUnit.NANOSECONDS.sleep(next.dueNanos() - System.nanoTime());
+        try {
+          out.write(next.bytes().array());
+        } catch (IOException closed) {
+          isBroken = true;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
