@@ -1,12 +1,15 @@
 package dev.staffetta.delivery;
 
 import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.DistributionList;
 import dev.staffetta.domain.RecipientResolver;
 import dev.staffetta.domain.ResolvedRecipients;
 import dev.staffetta.incoming.learning.LazyMessageFeatures;
 import dev.staffetta.incoming.learning.SpamFilterService;
 import dev.staffetta.incoming.reports.DmarcReportReceiver;
 import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.lists.Poster;
+import dev.staffetta.lists.PostingGate;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.Envelope;
@@ -34,6 +37,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +81,7 @@ public final class ClusterDeliveryService implements DeliveryService {
   private final DeliveringDsnSender reports;
   private final SenderNotifier news;
   private final SieveDelivery ruled;
+  private final ListCopies listCopies;
 
   /** Set once, when the queues are there. */
   private volatile Optional<RelayQueues> queues = Optional.empty();
@@ -107,11 +112,13 @@ public final class ClusterDeliveryService implements DeliveryService {
       DeliveryFanOut distribution,
       SieveFilterRunner rules,
       Function<DeliveryService, AutomaticMessageSender> answers,
+      ListCopies listCopies,
       String forwarding,
       DeliveringDsnSender.Settings reports,
       MeterRegistry meters) {
     this.recipients = recipients;
     this.split = split;
+    this.listCopies = listCopies;
     this.quotas = quotas;
     this.deliveryLog = deliveryLog;
     this.relayHosts = new RelayHostSelector(domainSettings);
@@ -155,10 +162,25 @@ public final class ClusterDeliveryService implements DeliveryService {
 
   @Override
   public CompletionStage<RecipientStatus> find(MailAddress recipient) {
+    return lookUp(recipient, CompletableFuture::completedStage);
+  }
+
+  @Override
+  public CompletionStage<RecipientStatus> find(
+      MailAddress recipient, Optional<MailAddress> sender, Optional<AccountId> account) {
+    return lookUp(recipient, new PostingGate(recipients, Poster.claimed(sender, account))::apply);
+  }
+
+  private CompletionStage<RecipientStatus> lookUp(
+      MailAddress recipient, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
     Optional<MailAddress> sender = rewriting.original(recipient, clock.instant());
     if (sender.isPresent()) {
-      return leadsSomewhere(sender.get())
-          .thenApply(who -> who == RecipientStatus.UNKNOWN ? who : RecipientStatus.RETURN);
+      return leadsSomewhere(sender.get(), gate)
+          .thenApply(
+              who ->
+                  who == RecipientStatus.UNKNOWN || who == RecipientStatus.RESTRICTED
+                      ? who
+                      : RecipientStatus.RETURN);
     }
     return recipients
         .resolve(recipient)
@@ -170,11 +192,13 @@ public final class ClusterDeliveryService implements DeliveryService {
                         onOldServer ->
                             onOldServer
                                 .map(CompletableFuture::completedStage)
-                                .orElseGet(() -> statusOf(recipient, resolution))));
+                                .orElseGet(() -> statusOf(recipient, resolution, gate))));
   }
 
   private CompletionStage<RecipientStatus> statusOf(
-      MailAddress recipient, AddressResolution resolution) {
+      MailAddress recipient,
+      AddressResolution resolution,
+      Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
     if (resolution instanceof AddressResolution.NoSuchDomain) {
       return CompletableFuture.completedStage(RecipientStatus.REMOTE);
     }
@@ -189,17 +213,21 @@ public final class ClusterDeliveryService implements DeliveryService {
     }
     return resolution instanceof AddressResolution.Unknown
         ? CompletableFuture.completedStage(RecipientStatus.UNKNOWN)
-        : leadsSomewhere(recipient);
+        : leadsSomewhere(recipient, gate);
   }
 
   /** What leads to others may lead to accounts that are no more. */
-  private CompletionStage<RecipientStatus> leadsSomewhere(MailAddress address) {
+  private CompletionStage<RecipientStatus> leadsSomewhere(
+      MailAddress address, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
     return split
-        .destinations(List.of(address))
+        .destinations(List.of(address), gate)
         .thenCompose(
             all -> {
               if (all.isEmpty()) {
-                return CompletableFuture.completedStage(RecipientStatus.UNKNOWN);
+                return CompletableFuture.completedStage(
+                    all.lists().refused().isEmpty()
+                        ? RecipientStatus.UNKNOWN
+                        : RecipientStatus.RESTRICTED);
               }
               if (all.defersMail()) {
                 return CompletableFuture.completedStage(RecipientStatus.SUSPENDED);
@@ -246,15 +274,18 @@ public final class ClusterDeliveryService implements DeliveryService {
     RecipientTrace.MessageTrace trace =
         new RecipientTrace.MessageTrace(deliveryLog, client, envelope, message);
     Instant now = clock.instant();
-    return destinations(envelope, now)
+    PostingGate gate = new PostingGate(recipients, Poster.of(envelope, message));
+    return destinations(envelope, gate, now)
         .thenCompose(
             all -> {
               if (all.isEmpty()) {
-                throw new Refusal(
-                    Refusal.Code.UNAVAILABLE, "none of the recipients exists any more");
+                throw all.lists().refused().isEmpty()
+                    ? new Refusal(
+                        Refusal.Code.UNAVAILABLE, "none of the recipients exists any more")
+                    : PostingGate.refusal();
               }
               return bring(
-                  new DeliveryProgress(envelope, message, message, now, Set.of(), trace),
+                  new DeliveryProgress(envelope, message, message, now, Set.of(), trace, gate),
                   all,
                   () -> DONE);
             })
@@ -283,7 +314,12 @@ public final class ClusterDeliveryService implements DeliveryService {
       SpooledMessage onward,
       Instant now,
       Set<AccountId> passed,
-      RecipientTrace.MessageTrace trace) {}
+      RecipientTrace.MessageTrace trace,
+      PostingGate gate) {
+    DeliveryProgress with(SpooledMessage copy) {
+      return new DeliveryProgress(envelope, copy, copy, now, passed, trace, gate);
+    }
+  }
 
   /**
    * Places a message here and queues it for other servers.
@@ -297,7 +333,7 @@ public final class ClusterDeliveryService implements DeliveryService {
           Refusal.Code.UNAVAILABLE, "mail to other servers cannot be sent from here yet");
     }
     if (all.remote().isEmpty()) {
-      return place(mail, all, places(mail, all, List.of()));
+      return places(mail, all, List.of()).thenCompose(places -> place(mail, all, places));
     }
     return guard
         .isForgery(mail.envelope(), all)
@@ -312,14 +348,17 @@ public final class ClusterDeliveryService implements DeliveryService {
   private CompletionStage<Void> keepHere(DeliveryProgress mail, ResolvedRecipients all) {
     log.info("{} fails DMARC for a local domain and is not forwarded", mail.message().content());
     ResolvedRecipients kept = all.withoutLoops(account -> true);
-    List<DeliveryFanOut.Destination> places = places(mail, kept, List.of());
-    if (!kept.remote().isEmpty()) {
-      places.add(
-          new DeliveryFanOut.Destination(
-              kept.remote().values().stream().distinct().toList(),
-              () -> CompletableFuture.failedStage(ForwardingGuard.refusal())));
-    }
-    return place(mail, kept, places);
+    return places(mail, kept, List.of())
+        .thenCompose(
+            places -> {
+              if (!kept.remote().isEmpty()) {
+                places.add(
+                    new DeliveryFanOut.Destination(
+                        kept.remote().values().stream().distinct().toList(),
+                        () -> CompletableFuture.failedStage(ForwardingGuard.refusal())));
+              }
+              return place(mail, kept, places);
+            });
   }
 
   private CompletionStage<Void> forward(DeliveryProgress mail, ResolvedRecipients all) {
@@ -330,18 +369,41 @@ public final class ClusterDeliveryService implements DeliveryService {
                   all.withoutLoops(account -> start.wasForwardedBy(account.address()));
               return split
                   .among(open.remote().keySet())
-                  .thenApply(
-                      forOldServers ->
-                          RelayedMessage.of(
-                              mail.envelope(),
-                              open,
-                              forOldServers,
-                              mail.onward(),
-                              start,
-                              rewriting,
-                              mail.now()))
-                  .thenCompose(onward -> place(mail, open, places(mail, open, onward)));
+                  .thenCompose(forOldServers -> relayed(mail, open, forOldServers, start))
+                  .thenCompose(onward -> places(mail, open, onward))
+                  .thenCompose(places -> place(mail, open, places));
             });
+  }
+
+  /** The remote members of each list get that list's copy. */
+  private CompletionStage<List<RelayedMessage>> relayed(
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      Set<MailAddress> forOldServers,
+      RelayHeaderInfo start) {
+    ListCopies.Outbound posted = new ListCopies.Outbound(mail.envelope(), mail.onward(), start);
+    List<RelayedMessage> relayed = new ArrayList<>();
+    CompletionStage<Void> done = DONE;
+    for (Optional<DistributionList> list :
+        all.remote().keySet().stream().map(all.lists()::to).distinct().toList()) {
+      done =
+          done.thenCompose(
+                  before ->
+                      list.map(via -> listCopies.outbound(via, posted))
+                          .orElseGet(() -> CompletableFuture.completedStage(posted)))
+              .thenAccept(
+                  copy ->
+                      relayed.addAll(
+                          RelayedMessage.of(
+                              copy.envelope(),
+                              all.withRemote(target -> all.lists().to(target).equals(list)),
+                              forOldServers,
+                              copy.message(),
+                              copy.header(),
+                              rewriting,
+                              mail.now())));
+    }
+    return done.thenApply(last -> relayed);
   }
 
   private CompletionStage<Void> place(
@@ -365,9 +427,25 @@ public final class ClusterDeliveryService implements DeliveryService {
                                 .record(DeliveryEvent.Outcome.FAILED, one.refusal().getMessage()));
               }
               List<ReportedRecipient> failed = SenderNotifier.failed(all, refused, now);
+              failed.addAll(refusedByLists(mail, all));
               return news.reportFailures(envelope, all, failed, message, now)
                   .thenCompose(told -> news.reportSuccess(envelope, all, failed, message, now));
             });
+  }
+
+  /** Records the recipients that a list refused, and returns those that the sender is told of. */
+  private static List<ReportedRecipient> refusedByLists(
+      DeliveryProgress mail, ResolvedRecipients all) {
+    Set<MailAddress> refused = all.lists().refused();
+    refused.forEach(
+        recipient ->
+            mail.trace()
+                .of(recipient, Optional.empty())
+                .record(DeliveryEvent.Outcome.FAILED, PostingGate.refusal().getMessage()));
+    // A redirect that fails is the concern of the script's owner, not of the sender.
+    return mail.passed().isEmpty() && mail.gate().mayBounceTo(mail.envelope().reversePath())
+        ? SenderNotifier.refused(refused, PostingGate.refusal(), mail.now())
+        : List.of();
   }
 
   /**
@@ -375,12 +453,13 @@ public final class ClusterDeliveryService implements DeliveryService {
    * domain has an alias for all that is nobody's, and takes only what comes back to the sender:
    * whoever got his mail knows the address, and could send to him through us.
    */
-  private CompletionStage<ResolvedRecipients> destinations(Envelope envelope, Instant now) {
+  private CompletionStage<ResolvedRecipients> destinations(
+      Envelope envelope, PostingGate gate, Instant now) {
     List<MailAddress> addresses = envelope.recipients();
     Optional<MailAddress> sender =
         addresses.stream().flatMap(address -> rewriting.original(address, now).stream()).findAny();
     if (sender.isEmpty()) {
-      return split.destinations(addresses);
+      return split.destinations(addresses, gate::apply);
     }
     if (envelope.reversePath().isPresent() || addresses.size() > 1) {
       return CompletableFuture.failedStage(
@@ -389,13 +468,32 @@ public final class ClusterDeliveryService implements DeliveryService {
               "the sender of a forwarded mail gets reports only, each by itself"));
     }
     return split
-        .destinations(List.of(sender.get()))
+        .destinations(List.of(sender.get()), gate::apply)
         .thenApply(all -> all.withOrigin(addresses.get(0)));
   }
 
   /** Where it goes: the INBOXes of accounts here, and the queues of other domains. */
-  private List<DeliveryFanOut.Destination> places(
+  private CompletionStage<List<DeliveryFanOut.Destination>> places(
       DeliveryProgress mail, ResolvedRecipients all, List<RelayedMessage> onward) {
+    Map<DistributionList, DeliveryProgress> copies = new HashMap<>();
+    CompletionStage<Void> done = DONE;
+    for (DistributionList list :
+        all.accounts().keySet().stream()
+            .flatMap(account -> all.lists().to(account).stream())
+            .distinct()
+            .toList()) {
+      done =
+          done.thenCompose(before -> listCopies.local(list, mail.message()))
+              .thenAccept(copy -> copies.put(list, mail.with(copy)));
+    }
+    return done.thenApply(last -> places(mail, all, onward, copies));
+  }
+
+  private List<DeliveryFanOut.Destination> places(
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      List<RelayedMessage> onward,
+      Map<DistributionList, DeliveryProgress> copies) {
     List<DeliveryFanOut.Destination> places = new ArrayList<>();
     LazyMessageFeatures reading = readers.featuresOf(mail.message());
     all.accounts()
@@ -403,7 +501,13 @@ public final class ClusterDeliveryService implements DeliveryService {
             (account, recipient) ->
                 places.add(
                     new DeliveryFanOut.Destination(
-                        List.of(recipient), way(mail, all, account, recipient, reading))));
+                        List.of(recipient),
+                        way(
+                            all.lists().to(account).map(copies::get).orElse(mail),
+                            all,
+                            account,
+                            recipient,
+                            reading))));
     for (RelayedMessage copy : onward) {
       places.add(
           new DeliveryFanOut.Destination(
@@ -505,13 +609,16 @@ public final class ClusterDeliveryService implements DeliveryService {
                 : message,
             mail.now(),
             passed,
-            mail.trace());
+            mail.trace(),
+            mail.gate().redirectedBy(account, all.lists().expanded()));
     return split
-        .destinations(targets)
+        .destinations(targets, further.gate()::apply)
         .thenCompose(
             found -> {
               if (found.isEmpty()) {
-                throw new Refusal(Refusal.Code.NONEXISTENT, "no such recipient: " + targets);
+                throw found.lists().refused().isEmpty()
+                    ? new Refusal(Refusal.Code.NONEXISTENT, "no such recipient: " + targets)
+                    : PostingGate.refusal();
               }
               return bring(
                       further,
@@ -519,6 +626,9 @@ public final class ClusterDeliveryService implements DeliveryService {
                       () -> count(account, found))
                   .thenRun(
                       () -> {
+                        if (!found.lists().refused().isEmpty()) {
+                          throw PostingGate.refusal();
+                        }
                         if (!found.nowhere().isEmpty()) {
                           throw new Refusal(
                               Refusal.Code.NONEXISTENT, "no such recipient: " + found.nowhere());

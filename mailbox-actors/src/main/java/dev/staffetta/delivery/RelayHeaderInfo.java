@@ -48,6 +48,10 @@ record RelayHeaderInfo(
         .thenApply(done -> reading.finish());
   }
 
+  RelayHeaderInfo withoutReturnPath() {
+    return new RelayHeaderInfo(0, deliveredTo, splitFor, isTlsOptional);
+  }
+
   /** Whether it has a Delivered-To field with this address, which the address sent it on with. */
   boolean wasForwardedBy(String address) {
     return deliveredTo.contains(ascii(address).toLowerCase(Locale.ROOT));

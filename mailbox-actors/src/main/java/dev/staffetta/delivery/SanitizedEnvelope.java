@@ -78,7 +78,8 @@ record SanitizedEnvelope(EnvelopeOptions options, ResolvedRecipients all) {
             envelope.reversePath(),
             List.of(recipient),
             options.with(Map.of(recipient, withoutSuccess(options.of(recipient)))))
-        .with(envelope.dmarcFailure());
+        .with(envelope.dmarcFailure())
+        .with(envelope.author());
   }
 
   private static String original(MailAddress recipient) {

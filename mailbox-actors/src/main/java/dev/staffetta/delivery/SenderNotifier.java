@@ -84,6 +84,13 @@ final class SenderNotifier {
     return failed;
   }
 
+  static List<ReportedRecipient> refused(
+      Set<MailAddress> recipients, Refusal refusal, Instant now) {
+    return recipients.stream()
+        .map(to -> new ReportedRecipient(to, reply(refusal), Optional.empty(), now, false))
+        .toList();
+  }
+
   private static RemoteReply reply(Refusal refusal) {
     return switch (refusal.code()) {
       case NONEXISTENT -> GONE;

@@ -68,8 +68,10 @@ public sealed interface AddressResolution {
    * Leads elsewhere.
    *
    * @param isDeferred whether its domain is suspended and defers mail
+   * @param list empty: it is a plain alias
    */
-  record Alias(List<MailAddress> targets, Kind kind, boolean isDeferred)
+  record Alias(
+      List<MailAddress> targets, Kind kind, boolean isDeferred, Optional<DistributionList> list)
       implements AddressResolution {
     public Alias {
       targets = List.copyOf(targets);
@@ -77,12 +79,17 @@ public sealed interface AddressResolution {
 
     /** One whose domain takes mail. */
     public Alias(List<MailAddress> targets, Kind kind) {
-      this(targets, kind, false);
+      this(targets, kind, false, Optional.empty());
     }
 
     /** One that was made for this address. */
     public Alias(List<MailAddress> targets) {
       this(targets, Kind.NAMED);
+    }
+
+    /** The same list for a sender who may not post to it: it has no targets. */
+    public Alias closed() {
+      return new Alias(List.of(), kind, isDeferred, list);
     }
 
     /** By what an address leads elsewhere. */

@@ -4,6 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,10 +31,12 @@ record AliasExpansion(Map<MailAddress, Lookup> steps) {
    *
    * @param origin the address of the envelope that led to it, or is it
    * @param forwarder the last account on the way that forwards its mail
+   * @param list the first list on the way that changes messages
    */
-  record Provenance(MailAddress origin, Optional<AccountId> forwarder) {
+  record Provenance(
+      MailAddress origin, Optional<AccountId> forwarder, Optional<DistributionList> list) {
     static Provenance from(MailAddress origin) {
-      return new Provenance(origin, Optional.empty());
+      return new Provenance(origin, Optional.empty(), Optional.empty());
     }
   }
 
@@ -57,8 +60,15 @@ record AliasExpansion(Map<MailAddress, Lookup> steps) {
 
     private Provenance next() {
       return resolution instanceof AddressResolution.Forwarded forwarded
-          ? new Provenance(lead.origin(), Optional.of(forwarded.account()))
-          : lead;
+          ? new Provenance(lead.origin(), Optional.of(forwarded.account()), lead.list())
+          : new Provenance(
+              lead.origin(),
+              lead.forwarder(),
+              lead.list().or(() -> list().filter(list -> list.policy().changesMessages())));
+    }
+
+    private Optional<DistributionList> list() {
+      return resolution instanceof AddressResolution.Alias alias ? alias.list() : Optional.empty();
     }
   }
 
@@ -109,10 +119,21 @@ record AliasExpansion(Map<MailAddress, Lookup> steps) {
     Map<MailAddress, MailAddress> remote = new LinkedHashMap<>();
     Map<MailAddress, AccountId> forwarders = new LinkedHashMap<>();
     Set<AccountId> ruled = new HashSet<>();
+    Map<MailAddress, DistributionList> lists = new HashMap<>();
     Map<AccountId, Suspension> suspended = new LinkedHashMap<>();
     steps.forEach(
         (address, step) -> {
           MailAddress origin = step.lead().origin();
+          // The shortest way to a destination decides, so a direct recipient gets the original.
+          if (step.isPlace() && step.resolution().owner().filter(accounts::containsKey).isEmpty()) {
+            step.lead()
+                .list()
+                .ifPresent(
+                    list ->
+                        lists.put(
+                            step.resolution().owner().map(AccountId::mailAddress).orElse(address),
+                            list));
+          }
           if (step.resolution() instanceof AddressResolution.Account found) {
             accounts.putIfAbsent(found.account(), origin);
             found.suspension().ifPresent(set -> suspended.put(found.account(), set));
@@ -137,8 +158,33 @@ record AliasExpansion(Map<MailAddress, Lookup> steps) {
         });
     Set<MailAddress> nowhere = new LinkedHashSet<>(origins);
     nowhere.removeAll(leading);
+    ListRoutes routes = listRoutes(origins, lists);
+    nowhere.removeAll(routes.refused());
     return new ResolvedRecipients(
-        accounts, remote, nowhere, forwarders, names(origins), ruled, suspended);
+        accounts, remote, nowhere, forwarders, names(origins), ruled, suspended, routes);
+  }
+
+  /** What a closed list refuses stays with the account that forwarded it, if there is one. */
+  private ListRoutes listRoutes(
+      Set<MailAddress> origins, Map<MailAddress, DistributionList> byDestination) {
+    Set<MailAddress> expanded = new HashSet<>();
+    Set<MailAddress> refused = new HashSet<>();
+    steps.forEach(
+        (address, step) ->
+            step.list()
+                .ifPresent(
+                    list -> {
+                      if (!step.targets().isEmpty()) {
+                        expanded.add(list.address());
+                      } else if (step.lead().forwarder().isEmpty()) {
+                        refused.add(address);
+                      }
+                    }));
+    if (!refused.isEmpty()) {
+      spread(refused);
+      refused.retainAll(origins);
+    }
+    return new ListRoutes(byDestination, expanded, refused);
   }
 
   /** Adds the addresses that lead to one of these. */

@@ -21,7 +21,7 @@ final class AliasesChunkedReply implements ChunkedReply<List<Aliases.Alias>> {
     this.value = List.copyOf(value);
     int targets = TARGETS_PER_CHUNK;
     for (int i = 0; i < value.size(); i++) {
-      int more = 1 + value.get(i).targets().size();
+      int more = 1 + value.get(i).targets().size() + value.get(i).policy().senders().size();
       if (targets + more > TARGETS_PER_CHUNK) {
         starts.add(i);
         targets = 0;

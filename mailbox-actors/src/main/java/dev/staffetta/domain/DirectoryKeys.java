@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.staffetta.certificate.CertificateCheck;
 import dev.staffetta.journal.KeyChangingEvent.KeyChange;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.DirectoryListing.Query;
 import dev.staffetta.store.keys.KeyRange;
@@ -75,11 +76,12 @@ final class DirectoryKeys {
         id.key().equals(id.address()) ? ByteString.EMPTY : ByteString.copyFromUtf8(id.key()));
   }
 
-  static Entry alias(String domain, String localPart, List<MailAddress> targets) {
+  static Entry alias(
+      String domain, String localPart, List<MailAddress> targets, Optional<ListPolicy> list) {
     return new Entry(
         Kind.ALIAS,
         localPart + "@" + domain,
-        DomainSerializer.alias(localPart, targets).toByteString());
+        DomainSerializer.alias(localPart, targets, list).toByteString());
   }
 
   static Entry forward(String domain, String localPart, AccountForward forward) {
@@ -99,7 +101,11 @@ final class DirectoryKeys {
           .accounts()
           .names()
           .forEach(localPart -> all.add(account(state.accounts().id(localPart, name))));
-      state.aliases().forEach((localPart, targets) -> all.add(alias(name, localPart, targets)));
+      state
+          .aliases()
+          .forEach(
+              (localPart, targets) ->
+                  all.add(alias(name, localPart, targets, state.list(localPart))));
       state.accounts().forwards().forEach((localPart, to) -> all.add(forward(name, localPart, to)));
     }
     return all;
@@ -116,7 +122,7 @@ final class DirectoryKeys {
     } else if (event instanceof DomainChange.AccountRemoved account) {
       return removed(account(new AccountId(account.localPart() + "@" + domain)));
     } else if (event instanceof DomainChange.AliasAdded alias) {
-      return alias(domain, alias.localPart(), alias.targets()).put();
+      return alias(domain, alias.localPart(), alias.targets(), alias.list()).put();
     } else if (event instanceof DomainChange.AliasRemoved alias) {
       return delete(Kind.ALIAS, alias.localPart() + "@" + domain);
     } else if (event instanceof DomainChange.AccountForwarded account) {

@@ -5,6 +5,7 @@ import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.journal.KeyChangingEvent;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.StateChange;
@@ -141,14 +142,20 @@ public sealed interface DomainChange extends StateChange<DomainState>, KeyChangi
   }
 
   /** Mail for a local part goes elsewhere; replaces what it was. */
-  record AliasAdded(String localPart, List<MailAddress> targets) implements DomainChange {
+  record AliasAdded(String localPart, List<MailAddress> targets, Optional<ListPolicy> list)
+      implements DomainChange {
     public AliasAdded {
       targets = List.copyOf(targets);
     }
 
+    /** A plain alias. */
+    public AliasAdded(String localPart, List<MailAddress> targets) {
+      this(localPart, targets, Optional.empty());
+    }
+
     @Override
     public DomainState applyTo(DomainState state) {
-      return state.withAlias(localPart, targets);
+      return state.withAlias(localPart, targets).withList(localPart, list);
     }
   }
 

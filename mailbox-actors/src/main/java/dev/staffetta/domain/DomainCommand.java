@@ -3,6 +3,7 @@ package dev.staffetta.domain;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.Aliases;
@@ -112,6 +113,19 @@ public sealed interface DomainCommand extends EntityMessage {
     @Override
     public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
       return ForwardDecisions.addAlias(state, this, context);
+    }
+  }
+
+  /** See {@link Aliases#setListPolicy}. */
+  record SetListPolicy(
+      String localPart,
+      List<MailAddress> targets,
+      ListPolicy policy,
+      ActorRef<EntityReply<Boolean>> replyTo)
+      implements Change {
+    @Override
+    public CommandDecision<DomainChange, Boolean> decide(DomainState state, DomainContext context) {
+      return ForwardDecisions.setListPolicy(state, this, context);
     }
   }
 
@@ -373,7 +387,9 @@ public sealed interface DomainCommand extends EntityMessage {
           .map(
               alias ->
                   new Aliases.Alias(
-                      new MailAddress(alias.getKey(), state.name()), alias.getValue()))
+                      new MailAddress(alias.getKey(), state.name()),
+                      alias.getValue(),
+                      state.list(alias.getKey())))
           .toList();
     }
   }

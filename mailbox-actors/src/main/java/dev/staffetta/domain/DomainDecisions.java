@@ -97,7 +97,7 @@ final class DomainDecisions {
                 .get(DomainSettings.SUSPENSION)
                 .filter(Suspension::defersMail)
                 .isPresent()
-        ? new AddressResolution.Alias(alias.targets(), alias.kind(), true)
+        ? new AddressResolution.Alias(alias.targets(), alias.kind(), true, alias.list())
         : found;
   }
 
@@ -149,7 +149,18 @@ final class DomainDecisions {
   private static Optional<AddressResolution> alias(
       DomainState state, String localPart, AddressResolution.Alias.Kind kind) {
     return Optional.ofNullable(state.aliases().get(localPart))
-        .map(targets -> new AddressResolution.Alias(targets, kind));
+        .map(
+            targets ->
+                new AddressResolution.Alias(
+                    targets,
+                    kind,
+                    false,
+                    state
+                        .list(localPart)
+                        .map(
+                            policy ->
+                                new DistributionList(
+                                    new MailAddress(localPart, state.name()), policy))));
   }
 
   /** Whether all whom postmaster's alias leads to were accounts here, and are no more. */

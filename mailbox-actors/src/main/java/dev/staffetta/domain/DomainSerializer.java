@@ -4,6 +4,7 @@ import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.domain.proto.DomainProto;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.IdempotencyLog;
@@ -87,9 +88,10 @@ public final class DomainSerializer extends VersionedSerializer {
     registerCodec(
         "alias-added.1",
         DomainChange.AliasAdded.class,
-        change -> alias(change.localPart(), change.targets()),
+        change -> alias(change.localPart(), change.targets(), change.list()),
         DomainProto.AliasAdded.parser(),
-        change -> new DomainChange.AliasAdded(change.getLocalPart(), targets(change)));
+        change ->
+            new DomainChange.AliasAdded(change.getLocalPart(), targets(change), list(change)));
     registerCodec(
         "alias-removed.1",
         DomainChange.AliasRemoved.class,
@@ -155,11 +157,35 @@ public final class DomainSerializer extends VersionedSerializer {
         DomainSerializer::names);
   }
 
-  static DomainProto.AliasAdded alias(String localPart, List<MailAddress> targets) {
-    return DomainProto.AliasAdded.newBuilder()
-        .setLocalPart(localPart)
-        .addAllTargets(addresses(targets))
-        .build();
+  static DomainProto.AliasAdded alias(
+      String localPart, List<MailAddress> targets, Optional<ListPolicy> list) {
+    DomainProto.AliasAdded.Builder alias =
+        DomainProto.AliasAdded.newBuilder()
+            .setLocalPart(localPart)
+            .addAllTargets(addresses(targets));
+    list.ifPresent(
+        policy ->
+            alias
+                .getListBuilder()
+                .setPosting(policy.posting().word())
+                .addAllSenders(addresses(policy.senders()))
+                .setAddsListId(policy.addsListId())
+                .setName(policy.name())
+                .setRewritesFrom(policy.rewritesFrom()));
+    return alias.build();
+  }
+
+  static Optional<ListPolicy> list(DomainProto.AliasAdded alias) {
+    return Optional.of(alias.getList())
+        .filter(list -> alias.hasList())
+        .map(
+            list ->
+                new ListPolicy(
+                    ListPolicy.Posting.parse(list.getPosting()),
+                    mailAddresses(list.getSendersList()),
+                    list.getAddsListId(),
+                    list.getName(),
+                    list.getRewritesFrom()));
   }
 
   static List<MailAddress> targets(DomainProto.AliasAdded alias) {
@@ -236,7 +262,9 @@ public final class DomainSerializer extends VersionedSerializer {
         .accounts()
         .suspensions()
         .forEach((account, set) -> snapshot.addSuspensions(suspension(account, Optional.of(set))));
-    state.aliases().forEach((name, targets) -> snapshot.addAliases(alias(name, targets)));
+    state
+        .aliases()
+        .forEach((name, targets) -> snapshot.addAliases(alias(name, targets, state.list(name))));
     state.dkimKeys().values().forEach(key -> snapshot.addDkimKeys(key(key)));
     state
         .operations()
@@ -261,8 +289,12 @@ public final class DomainSerializer extends VersionedSerializer {
       accounts = accounts.withRules(rules.getLocalPart(), rules.getTime());
     }
     TreePMap<String, List<MailAddress>> aliases = TreePMap.empty();
+    TreePMap<String, ListPolicy> lists = TreePMap.empty();
     for (DomainProto.AliasAdded alias : snapshot.getAliasesList()) {
       aliases = aliases.plus(alias.getLocalPart(), targets(alias));
+      if (alias.hasList()) {
+        lists = lists.plus(alias.getLocalPart(), list(alias).orElseThrow());
+      }
     }
     IdempotencyLog<Boolean> operations =
         new IdempotencyLog<>(
@@ -279,6 +311,7 @@ public final class DomainSerializer extends VersionedSerializer {
         snapshot.getExists(),
         accounts,
         aliases,
+        lists,
         keys,
         snapshot.getNeedsDkimKey(),
         new DomainSettings(snapshot.getSettingsMap()),

@@ -2,9 +2,11 @@ package dev.staffetta.domain;
 
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.IdempotencyLog;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
@@ -14,6 +16,7 @@ import org.pcollections.TreePMap;
  *
  * @param name lower-case
  * @param aliases local parts, lower-case, and where they lead
+ * @param lists the policies of those aliases that are distribution lists
  * @param dkimKeys by selector
  * @param needsDkimKey whether its first DKIM key is yet to be generated
  * @param operations changes of late that must not be made twice
@@ -23,6 +26,7 @@ record DomainState(
     boolean exists,
     DomainAccounts accounts,
     TreePMap<String, List<MailAddress>> aliases,
+    TreePMap<String, ListPolicy> lists,
     TreePMap<String, DomainDkimKey> dkimKeys,
     boolean needsDkimKey,
     DomainSettings settings,
@@ -33,6 +37,7 @@ record DomainState(
         name,
         false,
         DomainAccounts.NONE,
+        TreePMap.empty(),
         TreePMap.empty(),
         TreePMap.empty(),
         false,
@@ -75,7 +80,21 @@ record DomainState(
   }
 
   DomainState withoutAlias(String localPart) {
-    return copy(copy -> copy.aliases = aliases.minus(localPart));
+    return withList(localPart, Optional.empty())
+        .copy(copy -> copy.aliases = aliases.minus(localPart));
+  }
+
+  Optional<ListPolicy> list(String localPart) {
+    return Optional.ofNullable(lists.get(localPart));
+  }
+
+  DomainState withList(String localPart, Optional<ListPolicy> policy) {
+    return copy(
+        copy ->
+            copy.lists =
+                policy
+                    .map(set -> lists.plus(localPart, set))
+                    .orElseGet(() -> lists.minus(localPart)));
   }
 
   /** The domain, empty, whether it exists or not. */
@@ -85,6 +104,7 @@ record DomainState(
           copy.exists = newExists;
           copy.accounts = DomainAccounts.NONE;
           copy.aliases = TreePMap.empty();
+          copy.lists = TreePMap.empty();
           copy.dkimKeys = TreePMap.empty();
           copy.needsDkimKey = false;
           copy.settings = DomainSettings.NONE;
@@ -146,6 +166,7 @@ record DomainState(
     private boolean exists;
     private DomainAccounts accounts;
     private TreePMap<String, List<MailAddress>> aliases;
+    private TreePMap<String, ListPolicy> lists;
     private TreePMap<String, DomainDkimKey> dkimKeys;
     private boolean needsDkimKey;
     private DomainSettings settings;
@@ -156,6 +177,7 @@ record DomainState(
       exists = from.exists;
       accounts = from.accounts;
       aliases = from.aliases;
+      lists = from.lists;
       dkimKeys = from.dkimKeys;
       needsDkimKey = from.needsDkimKey;
       settings = from.settings;
@@ -164,7 +186,7 @@ record DomainState(
 
     DomainState build() {
       return new DomainState(
-          name, exists, accounts, aliases, dkimKeys, needsDkimKey, settings, operations);
+          name, exists, accounts, aliases, lists, dkimKeys, needsDkimKey, settings, operations);
     }
   }
 }

@@ -14,23 +14,50 @@ final class ForwardDecisions {
 
   static CommandDecision<DomainChange, Boolean> addAlias(
       DomainState state, DomainCommand.AddAlias command, DomainContext context) {
+    String localPart = command.localPart();
+    List<MailAddress> kept =
+        command.replaces() ? List.of() : state.aliases().getOrDefault(localPart, List.of());
+    return putAlias(
+        state,
+        new DomainChange.AliasAdded(
+            localPart, AccountForward.union(kept, command.targets()), state.list(localPart)),
+        context);
+  }
+
+  static CommandDecision<DomainChange, Boolean> setListPolicy(
+      DomainState state, DomainCommand.SetListPolicy command, DomainContext context) {
+    String localPart = command.localPart();
+    List<MailAddress> targets =
+        command.targets().isEmpty()
+            ? state.aliases().getOrDefault(localPart, List.of())
+            : AccountForward.union(List.of(), command.targets());
+    if (targets.isEmpty()) {
+      throw new Refusal(
+          Refusal.Code.NONEXISTENT, "there is no alias " + localPart + "@" + state.name());
+    }
+    return putAlias(
+        state,
+        new DomainChange.AliasAdded(localPart, targets, command.policy().unlessPlain()),
+        context);
+  }
+
+  private static CommandDecision<DomainChange, Boolean> putAlias(
+      DomainState state, DomainChange.AliasAdded alias, DomainContext context) {
     DomainDecisions.requireExists(state);
     AliasDomainDecisions.requireOrdinary(state);
-    String localPart = command.localPart();
+    String localPart = alias.localPart();
     if (state.accounts().has(localPart)) {
       throw new Refusal(
           Refusal.Code.ALREADYEXISTS, localPart + "@" + state.name() + " is an account");
     }
     List<MailAddress> before = state.aliases().getOrDefault(localPart, List.of());
-    List<MailAddress> targets =
-        AccountForward.union(command.replaces() ? List.of() : before, command.targets());
-    requireCount("an alias leads", targets, context);
+    requireCount("an alias leads", alias.targets(), context);
     if (before.isEmpty()) {
       SettingsDecisions.requireRoomForAlias(state);
     }
-    return targets.equals(before)
+    return alias.targets().equals(before) && alias.list().equals(state.list(localPart))
         ? CommandDecision.answer(false)
-        : CommandDecision.answer(true, List.of(new DomainChange.AliasAdded(localPart, targets)));
+        : CommandDecision.answer(true, List.of(alias));
   }
 
   static CommandDecision<DomainChange, Boolean> removeAlias(
@@ -81,7 +108,7 @@ final class ForwardDecisions {
                 changes.add(
                     rest.isEmpty()
                         ? new DomainChange.AliasRemoved(localPart)
-                        : new DomainChange.AliasAdded(localPart, rest));
+                        : new DomainChange.AliasAdded(localPart, rest, state.list(localPart)));
               }
             });
     state

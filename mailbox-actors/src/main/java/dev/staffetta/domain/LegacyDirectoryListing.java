@@ -78,7 +78,9 @@ record LegacyDirectoryListing(EntitySharding shards, Aliases aliases, Materializ
       case ALIAS ->
           convert(
               aliases.aliases(domain),
-              alias -> DirectoryKeys.alias(domain, alias.address().localPart(), alias.targets()));
+              alias ->
+                  DirectoryKeys.alias(
+                      domain, alias.address().localPart(), alias.targets(), alias.list()));
       case FORWARD ->
           convert(
               aliases.forwards(domain),

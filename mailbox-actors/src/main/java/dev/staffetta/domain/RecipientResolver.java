@@ -7,6 +7,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,7 +82,7 @@ public final class RecipientResolver {
   }
 
   /** The address that one in an alias domain stands for; any other is itself. */
-  CompletionStage<MailAddress> withoutAliasDomain(MailAddress address) {
+  public CompletionStage<MailAddress> withoutAliasDomain(MailAddress address) {
     return resolveInDomain(address)
         .thenApply(
             found ->
@@ -177,6 +178,31 @@ public final class RecipientResolver {
   CompletionStage<Boolean> isAssignedTo(MailAddress address, AccountId account) {
     return follow(Set.of(address), any -> resolve(any).thenApply(RecipientResolver::given))
         .thenApply(trail -> trail.destinations(Set.of()).accounts().containsKey(account));
+  }
+
+  /** These addresses, and all that they are named aliases of; forwarding is not followed. */
+  public CompletionStage<Set<MailAddress>> members(Set<MailAddress> addresses) {
+    return follow(addresses, any -> resolveAgain(any).thenApply(RecipientResolver::named))
+        .thenApply(
+            trail -> {
+              Set<MailAddress> all = new HashSet<>(trail.steps().keySet());
+              trail
+                  .steps()
+                  .values()
+                  .forEach(
+                      step ->
+                          step.resolution()
+                              .owner()
+                              .ifPresent(account -> all.add(account.mailAddress())));
+              return all;
+            });
+  }
+
+  private static AddressResolution named(AddressResolution resolution) {
+    return resolution instanceof AddressResolution.Alias alias
+            && alias.kind() == AddressResolution.Alias.Kind.ANYBODY
+        ? new AddressResolution.Unknown()
+        : given(resolution);
   }
 
   /** What gives the right to write under an address, of what leads mail for it. */

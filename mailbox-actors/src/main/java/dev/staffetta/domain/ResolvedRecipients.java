@@ -32,7 +32,8 @@ public record ResolvedRecipients(
     Map<MailAddress, AccountId> forwarders,
     Map<MailAddress, MailAddress> names,
     Set<AccountId> ruled,
-    Map<AccountId, Suspension> suspended) {
+    Map<AccountId, Suspension> suspended,
+    ListRoutes lists) {
   public ResolvedRecipients {
     nowhere = Set.copyOf(nowhere);
     forwarders = Map.copyOf(forwarders);
@@ -64,7 +65,8 @@ public record ResolvedRecipients(
         forwarders,
         Map.of(address, address),
         ruled,
-        suspended);
+        suspended,
+        lists.withOrigin(address));
   }
 
   /**
@@ -85,7 +87,8 @@ public record ResolvedRecipients(
         senders,
         Map.of(origin, name),
         all.ruled,
-        all.suspended);
+        all.suspended,
+        all.lists);
   }
 
   /**
@@ -103,7 +106,16 @@ public record ResolvedRecipients(
             here.putIfAbsent(account, origin);
           }
         });
-    return new ResolvedRecipients(here, elsewhere, nowhere, forwarders, names, ruled, suspended);
+    return new ResolvedRecipients(
+        here, elsewhere, nowhere, forwarders, names, ruled, suspended, lists);
+  }
+
+  /** The same, with only some of the remote addresses. */
+  public ResolvedRecipients withRemote(Predicate<MailAddress> isKept) {
+    Map<MailAddress, MailAddress> kept = new LinkedHashMap<>(remote);
+    kept.keySet().removeIf(isKept.negate());
+    return new ResolvedRecipients(
+        accounts, kept, nowhere, forwarders, names, ruled, suspended, lists);
   }
 
   /** What its domain calls an address. */

@@ -62,7 +62,12 @@ public final class SavedDomain {
 
   public List<Aliases.Alias> aliases() {
     return state.aliases().entrySet().stream()
-        .map(alias -> new Aliases.Alias(new MailAddress(alias.getKey(), name()), alias.getValue()))
+        .map(
+            alias ->
+                new Aliases.Alias(
+                    new MailAddress(alias.getKey(), name()),
+                    alias.getValue(),
+                    state.list(alias.getKey())))
         .toList();
   }
 

@@ -4,11 +4,13 @@ import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,8 +24,14 @@ final class ShardedAliases implements Aliases {
   private final EntitySharding shards;
   private final RecipientResolver recipients;
   private final AliasIndex index;
+  private final RollingUpgradeGate upgrade;
 
-  ShardedAliases(EntitySharding shards, RecipientResolver recipients, AliasIndex index) {
+  ShardedAliases(
+      EntitySharding shards,
+      RecipientResolver recipients,
+      AliasIndex index,
+      RollingUpgradeGate upgrade) {
+    this.upgrade = upgrade;
     this.index = index;
     this.shards = shards;
     this.recipients = recipients;
@@ -43,11 +51,34 @@ final class ShardedAliases implements Aliases {
                     .resolve(name)
                     .thenApply(
                         now ->
-                            new Alias(
-                                name,
-                                now instanceof AddressResolution.Alias alias
-                                    ? alias.targets()
-                                    : targets)));
+                            now instanceof AddressResolution.Alias alias
+                                ? new Alias(
+                                    name,
+                                    alias.targets(),
+                                    alias.list().map(DistributionList::policy))
+                                : new Alias(name, targets)));
+  }
+
+  /** A node of the previous release would ignore the policy, and let anyone post. */
+  @Override
+  public CompletionStage<Void> setListPolicy(
+      MailAddress address, List<MailAddress> targets, ListPolicy policy) {
+    return DONE.thenApply(start -> policy.requireValidFor(ours(address)))
+        .thenCompose(
+            valid -> upgrade.orRefuse(() -> writeListPolicy(ours(address), targets, valid)))
+        .thenAccept(isChanged -> {});
+  }
+
+  private CompletionStage<Boolean> writeListPolicy(
+      MailAddress name, List<MailAddress> targets, ListPolicy policy) {
+    return checked(name, targets)
+        .thenCompose(
+            checked ->
+                domain(
+                    name.domain(),
+                    replyTo ->
+                        new DomainCommand.SetListPolicy(
+                            name.localPart(), checked, policy, replyTo)));
   }
 
   /** The address as it is kept. */

@@ -13,6 +13,7 @@ import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
@@ -125,7 +126,7 @@ public final class ShardedDirectory implements Directory {
     this.materializer = Materializer.matFromSystem(system);
     this.index = new AliasIndex(store, shards, recipients, materializer);
 
-    this.aliases = new ShardedAliases(shards, recipients, index);
+    this.aliases = new ShardedAliases(shards, recipients, index, new RollingUpgradeGate(system));
     this.keysMigration = new DirectoryKeysMigration(system, store);
     this.listing =
         new StoredDirectoryListing(
@@ -454,6 +455,12 @@ public final class ShardedDirectory implements Directory {
   @Override
   public CompletionStage<Alias> extendAlias(MailAddress address, List<MailAddress> targets) {
     return telling(address, () -> aliases.extendAlias(address, targets));
+  }
+
+  @Override
+  public CompletionStage<Void> setListPolicy(
+      MailAddress address, List<MailAddress> targets, ListPolicy policy) {
+    return telling(address, () -> aliases.setListPolicy(address, targets, policy));
   }
 
   @Override

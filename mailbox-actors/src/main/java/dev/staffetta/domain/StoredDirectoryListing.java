@@ -66,7 +66,8 @@ final class StoredDirectoryListing implements DirectoryListing {
           DomainProto.AliasAdded alias = parse(DomainProto.AliasAdded.parser(), entry);
           return new Aliases.Alias(
               new MailAddress(alias.getLocalPart(), new AccountId(entry.name()).domain()),
-              DomainSerializer.targets(alias));
+              DomainSerializer.targets(alias),
+              DomainSerializer.list(alias));
         });
   }
 

@@ -3,10 +3,14 @@ package dev.staffetta.incoming;
 import dev.staffetta.authentication.AuthMethodResult;
 import dev.staffetta.authentication.AuthenticationResultsWriter;
 import dev.staffetta.dkim.DkimResult;
+import dev.staffetta.dkim.DkimVerdict;
+import dev.staffetta.dmarc.AuthorDomains;
 import dev.staffetta.dmarc.DmarcResult;
 import dev.staffetta.dmarc.DmarcVerdict;
 import dev.staffetta.dnsbl.DnsListResult;
 import dev.staffetta.junk.MessageOrigin;
+import dev.staffetta.model.AuthorAuthentication;
+import dev.staffetta.model.RegisteredDomain;
 import dev.staffetta.ports.InboundChecker.Arrival;
 import dev.staffetta.spf.SpfIdentity;
 import dev.staffetta.spf.SpfResult;
@@ -31,6 +35,38 @@ record InboundCheckResults(
             Stream.of(spf).filter(v -> v.result() == SpfResult.PASS).map(SpfVerdict::domain),
             signers(signatures).stream())
         .toList();
+  }
+
+  /** As DMARC decides, and with relaxed alignment for a domain that publishes no policy. */
+  AuthorAuthentication authorAuthentication(AuthorDomains authors) {
+    if (!authors.isWhole() || authors.domains().size() != 1) {
+      return AuthorAuthentication.NONE;
+    }
+    // A forwarder's SRS address passes SPF whoever wrote the message.
+    boolean countsSpf =
+        arrival
+            .sender()
+            .filter(sender -> sender.localPart().matches("(?is)SRS[01][=+-].*"))
+            .isEmpty();
+    String domain = RegisteredDomain.of(authors.domains().get(0));
+    boolean passes =
+        switch (author.verdict()) {
+          case PASS -> author.isDkimAligned() || countsSpf;
+          case FAIL -> false;
+          case NONE, TEMPERROR ->
+              (countsSpf ? authenticatedDomains() : signers(signatures))
+                  .stream().anyMatch(passed -> RegisteredDomain.of(passed).equals(domain));
+        };
+    if (passes) {
+      return AuthorAuthentication.PASS;
+    }
+    boolean isUndecided =
+        author.verdict() == DmarcVerdict.TEMPERROR
+            || (author.verdict() == DmarcVerdict.NONE
+                && (spf.result() == SpfResult.TEMPERROR
+                    || signatures.stream()
+                        .anyMatch(signature -> signature.verdict() == DkimVerdict.TEMPERROR)));
+    return isUndecided ? AuthorAuthentication.TEMPORARY_ERROR : AuthorAuthentication.NONE;
   }
 
   /** Domains whose signatures are good. */

@@ -188,7 +188,8 @@ record InboundVerdictResolver(
             ByteString.fromString(fields, StandardCharsets.UTF_8),
             junk.isPresent(),
             wantedBy,
-            message.dmarcFailure());
+            message.dmarcFailure(),
+            message.findings().authorAuthentication(message.authors()));
     tally.count(judgement);
     return judgement;
   }

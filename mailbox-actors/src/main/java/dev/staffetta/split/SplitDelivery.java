@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -71,8 +72,12 @@ public final class SplitDelivery implements RouteResolver {
 
   /**
    * As {@link RecipientResolver#destinations}, with the addresses of old servers as remote ones.
+   *
+   * @param gate may replace what an address resolves to
    */
-  public CompletionStage<ResolvedRecipients> destinations(Collection<MailAddress> addresses) {
+  public CompletionStage<ResolvedRecipients> destinations(
+      Collection<MailAddress> addresses,
+      Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
     return recipients.destinations(
         addresses,
         (address, found) ->
@@ -85,7 +90,8 @@ public final class SplitDelivery implements RouteResolver {
                                     old.address().equals(address)
                                         ? new AddressResolution.NoSuchDomain()
                                         : new AddressResolution.Alias(List.of(old.address())))
-                            .orElse(found)));
+                            .orElse(found))
+                .thenCompose(gate));
   }
 
   /** Those of these remote addresses that go to an old server. */

@@ -12,6 +12,7 @@ import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.delivery.ClusterDeliveryService;
 import dev.staffetta.delivery.DeliveringDsnSender;
 import dev.staffetta.delivery.DeliveryFanOut;
+import dev.staffetta.delivery.ListCopies;
 import dev.staffetta.delivery.NodeSpool;
 import dev.staffetta.domain.AccountAddresses;
 import dev.staffetta.domain.AddressResolution;
@@ -366,6 +367,7 @@ final class MailSystemWiring implements AutoCloseable {
             sending ->
                 AutomaticMessageSender.start(
                     notes, sending, logins.accounts(MailProtocol.SMTP), signatures, clock),
+            new ListCopies(outside.names(), signatures, Materializer.matFromSystem(system)),
             settings.delivery().forwardingKey(),
             new DeliveringDsnSender.Settings(
                 settings.hostName(),

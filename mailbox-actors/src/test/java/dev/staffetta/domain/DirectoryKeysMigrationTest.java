@@ -19,6 +19,7 @@ import dev.staffetta.system.RunningMailSystem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -51,7 +52,11 @@ class DirectoryKeysMigrationTest {
       change(
           running,
           "example.com",
-          DirectoryKeys.alias("example.com", "team", List.of(new MailAddress("old", "far.example")))
+          DirectoryKeys.alias(
+                  "example.com",
+                  "team",
+                  List.of(new MailAddress("old", "far.example")),
+                  Optional.empty())
               .put());
       change(running, "example.org", DirectoryKeys.delete(Kind.DOMAIN, "example.org"));
       change(running, "gone.example", DirectoryKeys.domain("gone.example").put());

@@ -1,6 +1,10 @@
 package dev.staffetta.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
@@ -49,6 +53,17 @@ final class AliasRoutes {
                     targets(request)
                         .thenCompose(all -> directory.extendAlias(request.address(), all))
                         .thenApply(AliasBody::of)),
+        Endpoint.get(alias, "getAlias", "Show an alias and its list settings")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .returns(
+                AliasBody.class, request -> require(request.address()).thenApply(AliasBody::of)),
+        Endpoint.patch(
+                alias + "/list",
+                "changeListSettings",
+                "Change who may post to an alias, and how it changes messages")
+            .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+            .body(ListPolicyBody.class, "post", "senders", "listId", "name", "rewriteFrom")
+            .returns(AliasBody.class, this::changeList),
         Endpoint.delete(alias, "removeAlias", "Remove an alias")
             .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
             .returnsNothing(request -> directory.removeAlias(request.address())),
@@ -93,6 +108,37 @@ final class AliasRoutes {
                         .thenApply(PostmasterLookup.PostmasterBody::of)));
   }
 
+  private CompletionStage<Aliases.Alias> require(MailAddress address) {
+    String name = AccountId.fold(address.localPart()) + "@" + address.domain();
+    return directory
+        .listing()
+        .aliases(
+            DirectoryListing.Query.ALL.withDomain(address.domain()).withPrefix(name).withLimit(1))
+        .thenApply(
+            page ->
+                page.items().stream()
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new Refusal(Refusal.Code.NONEXISTENT, "there is no alias " + address)));
+  }
+
+  private CompletionStage<AliasBody> changeList(AdminRequest request) {
+    ListPolicyBody changes = request.body(ListPolicyBody.class);
+    return require(request.address())
+        .thenCompose(
+            alias -> {
+              ListPolicy policy = changes.applyTo(alias.policy());
+              return directory
+                  .setListPolicy(alias.address(), List.of(), policy)
+                  .thenApply(
+                      done ->
+                          AliasBody.of(
+                              new Aliases.Alias(
+                                  alias.address(), alias.targets(), policy.unlessPlain())));
+            });
+  }
+
   private static CompletionStage<List<MailAddress>> targets(AdminRequest request) {
     List<MailAddress> targets = request.body(TargetsBody.class).required();
     return request.requireTargets(targets).thenApply(allowed -> targets);
@@ -119,10 +165,16 @@ final class AliasRoutes {
     }
   }
 
-  /** An alias as the API shows it. */
-  record AliasBody(String address, List<String> targets) {
+  /** An alias as the API shows it; a plain one has no {@code list}. */
+  record AliasBody(
+      String address,
+      List<String> targets,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ListPolicyBody> list) {
     static AliasBody of(Aliases.Alias alias) {
-      return new AliasBody(alias.address().toString(), ForwardTargetParser.texts(alias.targets()));
+      return new AliasBody(
+          alias.address().toString(),
+          ForwardTargetParser.texts(alias.targets()),
+          alias.list().map(ListPolicyBody::of));
     }
   }
 

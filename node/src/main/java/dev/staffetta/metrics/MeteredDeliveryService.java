@@ -1,5 +1,6 @@
 package dev.staffetta.metrics;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailClient;
@@ -10,6 +11,7 @@ import dev.staffetta.ports.SpooledMessage;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 
@@ -46,6 +48,12 @@ public final class MeteredDeliveryService implements DeliveryService {
   @Override
   public CompletionStage<RecipientStatus> find(MailAddress recipient) {
     return deliveries.find(recipient);
+  }
+
+  @Override
+  public CompletionStage<RecipientStatus> find(
+      MailAddress recipient, Optional<MailAddress> sender, Optional<AccountId> account) {
+    return deliveries.find(recipient, sender, account);
   }
 
   @Override

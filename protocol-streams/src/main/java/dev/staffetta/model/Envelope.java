@@ -20,7 +20,8 @@ public record Envelope(
     EnvelopeOptions options,
     boolean isJunk,
     Set<MailAddress> wantedBy,
-    Optional<DmarcFailure> dmarcFailure) {
+    Optional<DmarcFailure> dmarcFailure,
+    AuthorAuthentication author) {
   public Envelope {
     recipients = List.copyOf(recipients);
     wantedBy = Set.copyOf(wantedBy);
@@ -29,7 +30,14 @@ public record Envelope(
   /** Of a message that nobody takes for junk. */
   public Envelope(
       Optional<MailAddress> reversePath, List<MailAddress> recipients, EnvelopeOptions options) {
-    this(reversePath, recipients, options, false, Set.of(), Optional.empty());
+    this(
+        reversePath,
+        recipients,
+        options,
+        false,
+        Set.of(),
+        Optional.empty(),
+        AuthorAuthentication.NONE);
   }
 
   /** Of a sender who asked for nothing. */
@@ -44,12 +52,17 @@ public record Envelope(
 
   /** The same, to go to Junk for all but these recipients. */
   public Envelope asJunkExcept(Set<MailAddress> wanting) {
-    return new Envelope(reversePath, recipients, options, true, wanting, dmarcFailure);
+    return new Envelope(reversePath, recipients, options, true, wanting, dmarcFailure, author);
   }
 
   /** The same, with what DMARC found. */
   public Envelope with(Optional<DmarcFailure> failure) {
-    return new Envelope(reversePath, recipients, options, isJunk, wantedBy, failure);
+    return new Envelope(reversePath, recipients, options, isJunk, wantedBy, failure, author);
+  }
+
+  /** The same, with what SPF and DKIM say of its From. */
+  public Envelope with(AuthorAuthentication found) {
+    return new Envelope(reversePath, recipients, options, isJunk, wantedBy, dmarcFailure, found);
   }
 
   /** Whether it goes to Junk for one of its recipients. */

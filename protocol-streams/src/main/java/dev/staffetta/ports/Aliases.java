@@ -1,8 +1,10 @@
 package dev.staffetta.ports;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -16,6 +18,15 @@ public interface Aliases {
 
   /** Mail for {@code address} goes to {@code targets} too; tells where all it goes now. */
   CompletionStage<Alias> extendAlias(MailAddress address, List<MailAddress> targets);
+
+  /**
+   * Sets the list policy of an alias, which then lasts until the alias is removed.
+   *
+   * @param targets replace those of the alias, which is created if need be; empty: it must exist,
+   *     and keeps them
+   */
+  CompletionStage<Void> setListPolicy(
+      MailAddress address, List<MailAddress> targets, ListPolicy policy);
 
   CompletionStage<List<Alias>> aliases(String domain);
 
@@ -46,10 +57,24 @@ public interface Aliases {
    */
   CompletionStage<Boolean> resolvesTo(MailAddress address, AccountId account);
 
-  /** An alias and where it leads. */
-  record Alias(MailAddress address, List<MailAddress> targets) {
+  /**
+   * An alias and where it leads.
+   *
+   * @param list empty: it is a plain alias
+   */
+  record Alias(MailAddress address, List<MailAddress> targets, Optional<ListPolicy> list) {
     public Alias {
       targets = List.copyOf(targets);
+    }
+
+    /** A plain one. */
+    public Alias(MailAddress address, List<MailAddress> targets) {
+      this(address, targets, Optional.empty());
+    }
+
+    /** Its list policy, also if it is plain. */
+    public ListPolicy policy() {
+      return list.orElse(ListPolicy.NONE);
     }
   }
 

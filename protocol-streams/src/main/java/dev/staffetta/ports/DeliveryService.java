@@ -1,8 +1,10 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailClient;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Looks up recipients and delivers accepted mail. */
@@ -26,12 +28,26 @@ public interface DeliveryService {
     UNKNOWN,
     /** Left to the old server of a split domain, which cannot say now whether it exists. */
     UNVERIFIED,
+    /** Leads only to distribution lists that this sender may not post to. */
+    RESTRICTED,
     /** Another domain. */
     REMOTE
   }
 
   /** Looks a recipient up: plus-addresses, aliases and postmaster included. */
   CompletionStage<RecipientStatus> find(MailAddress recipient);
+
+  /**
+   * The same for one sender, whom a distribution list may refuse. {@link #deliver} checks again,
+   * with the verified author.
+   *
+   * @param sender empty: the null sender
+   * @param account the login; empty: the client is another server
+   */
+  default CompletionStage<RecipientStatus> find(
+      MailAddress recipient, Optional<MailAddress> sender, Optional<AccountId> account) {
+    return find(recipient);
+  }
 
   /** Whether mail for other domains is taken. */
   boolean isRelaying();

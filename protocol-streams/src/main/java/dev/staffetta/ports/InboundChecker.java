@@ -1,5 +1,6 @@
 package dev.staffetta.ports;
 
+import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.DmarcFailure;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
@@ -66,14 +67,15 @@ public interface InboundChecker {
       ByteString fields,
       boolean isJunk,
       Set<MailAddress> wantedBy,
-      Optional<DmarcFailure> dmarcFailure) {
+      Optional<DmarcFailure> dmarcFailure,
+      AuthorAuthentication author) {
     public CheckResult {
       wantedBy = Set.copyOf(wantedBy);
     }
 
     /** The same for all recipients. */
     public CheckResult(Optional<Rejection> refusal, ByteString fields, boolean isJunk) {
-      this(refusal, fields, isJunk, Set.of(), Optional.empty());
+      this(refusal, fields, isJunk, Set.of(), Optional.empty(), AuthorAuthentication.NONE);
     }
   }
 

@@ -201,7 +201,7 @@ final class DailyTlsReportSender {
                   case LOCAL, FULL, SUSPENDED, UNVERIFIED ->
                       deliveries.deliver(new Envelope(Optional.of(from), List.of(to)), mail);
                   case REMOTE -> direct.send(from, to, mail);
-                  case UNKNOWN, RETURN ->
+                  case UNKNOWN, RETURN, RESTRICTED ->
                       CompletableFuture.failedStage(
                           new IllegalStateException("there is no " + to + " here"));
                 });

@@ -8,6 +8,7 @@ import dev.staffetta.admin.apply.Declaration.Domain;
 import dev.staffetta.admin.apply.Step.Phase;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
@@ -106,16 +107,25 @@ final class AliasPlanner {
               + MAX_DEPTH
               + " other aliases");
     }
-    if (before.filter(found -> isSame(found.targets(), targets)).isEmpty()) {
+    ListPolicy current = before.map(Aliases.Alias::policy).orElse(ListPolicy.NONE);
+    ListPolicy policy = alias.list().orElse(desired.prunes() ? ListPolicy.NONE : current);
+    boolean changesPolicy = !policy.equals(current);
+    if (changesPolicy || before.filter(found -> isSame(found.targets(), targets)).isEmpty()) {
       Change change =
           new Change(
               alias.line(),
               before.isPresent() ? "change" : "add",
               "alias",
               alias.address().toString(),
-              describe(targets));
+              describe(targets) + (changesPolicy ? describe(policy) : ""));
       steps.accept(
-          Step.of(Phase.ALIASES, change, () -> directory.addAlias(alias.address(), targets))
+          Step.of(
+                  Phase.ALIASES,
+                  change,
+                  () ->
+                      changesPolicy
+                          ? directory.setListPolicy(alias.address(), targets, policy)
+                          : directory.addAlias(alias.address(), targets))
               .withRank(depth));
     }
   }
@@ -207,5 +217,14 @@ final class AliasPlanner {
 
   private static String describe(List<MailAddress> targets) {
     return "to " + targets.stream().map(MailAddress::toString).collect(Collectors.joining(", "));
+  }
+
+  private static String describe(ListPolicy policy) {
+    return "; post: "
+        + policy.posting().word()
+        + policy.senders().stream().map(sender -> ", " + sender).collect(Collectors.joining())
+        + (policy.addsListId() ? "; list-id" : "")
+        + (policy.name().isEmpty() ? "" : "; list-name: " + policy.name())
+        + (policy.rewritesFrom() ? "; rewrite-from" : "");
   }
 }

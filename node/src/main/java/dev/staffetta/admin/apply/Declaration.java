@@ -1,6 +1,7 @@
 package dev.staffetta.admin.apply;
 
 import dev.staffetta.admin.ImportedPassword;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import java.util.List;
@@ -65,8 +66,13 @@ public record Declaration(Map<String, Domain> domains) {
       boolean keepsCopy,
       Optional<At<Optional<Suspension>>> suspension) {}
 
-  /** An alias. */
-  record Alias(int line, MailAddress address, boolean isAbsent, List<At<MailAddress>> targets) {}
+  /** An alias; {@code list} is empty if the file has none of the list settings. */
+  record Alias(
+      int line,
+      MailAddress address,
+      boolean isAbsent,
+      List<At<MailAddress>> targets,
+      Optional<ListPolicy> list) {}
 
   /** The targets of all aliases and forwards. */
   Stream<At<MailAddress>> targets() {

@@ -3,12 +3,14 @@ package dev.staffetta.admin.apply;
 import dev.staffetta.admin.AddressValidator;
 import dev.staffetta.admin.ForwardTargetParser;
 import dev.staffetta.admin.ImportedPassword;
+import dev.staffetta.admin.ListPolicyBody;
 import dev.staffetta.admin.apply.Declaration.Account;
 import dev.staffetta.admin.apply.Declaration.Alias;
 import dev.staffetta.admin.apply.Declaration.At;
 import dev.staffetta.admin.apply.Declaration.Domain;
 import dev.staffetta.admin.apply.YamlReader.Entry;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SettingType;
 import dev.staffetta.model.Suspension;
@@ -36,7 +38,10 @@ public final class DeclarationParser {
               PASSWORD_KEYS.stream(),
               Stream.of("quota", "forward", "keep-copy", "suspended", "state"))
           .toList();
-  private static final List<String> ALIAS_KEYS = List.of("targets", "state");
+  private static final List<String> LIST_KEYS =
+      List.of("post", "senders", "list-id", "list-name", "rewrite-from");
+  private static final List<String> ALIAS_KEYS =
+      Stream.concat(Stream.of("targets", "state"), LIST_KEYS.stream()).toList();
 
   private static final int MAX_TARGETS = 1000;
 
@@ -193,11 +198,42 @@ public final class DeclarationParser {
             entry.line(),
             address,
             isAbsent(fields),
-            field(fields, "targets").map(node -> targets(node, address)).orElse(List.of()));
+            field(fields, "targets").map(node -> targets(node, address)).orElse(List.of()),
+            listPolicy(fields, entry.line(), address));
     if (!alias.isAbsent() && alias.targets().isEmpty()) {
       problems.add(entry.line(), "the alias " + address + " has no targets");
     }
     return alias;
+  }
+
+  private Optional<ListPolicy> listPolicy(Map<String, Node> fields, int line, MailAddress alias) {
+    if (LIST_KEYS.stream().noneMatch(fields::containsKey)) {
+      return Optional.empty();
+    }
+    ListPolicyBody settings =
+        new ListPolicyBody(
+            yaml.value(field(fields, "post"), text -> ListPolicy.Posting.parse(text).word())
+                .map(At::value),
+            field(fields, "senders")
+                .map(
+                    node ->
+                        targets(node, alias).stream()
+                            .map(sender -> sender.value().toString())
+                            .toList()),
+            flag(fields, "list-id"),
+            yaml.value(field(fields, "list-name"), text -> text).map(At::value),
+            flag(fields, "rewrite-from"));
+    return problems.check(line, () -> settings.applyTo(ListPolicy.NONE).requireValidFor(alias));
+  }
+
+  private Optional<Boolean> flag(Map<String, Node> fields, String key) {
+    return yaml.value(
+            field(fields, key),
+            text ->
+                bool(text)
+                    .orElseThrow(
+                        () -> new IllegalArgumentException("'" + key + "' must be true or false")))
+        .map(At::value);
   }
 
   private List<At<MailAddress>> targets(Node node, MailAddress owner) {

@@ -7,11 +7,13 @@ import dev.staffetta.backup.proto.AliasStep;
 import dev.staffetta.backup.proto.DomainSettingsStep;
 import dev.staffetta.backup.proto.DomainStep;
 import dev.staffetta.backup.proto.FolderPosition;
+import dev.staffetta.backup.proto.ListSettings;
 import dev.staffetta.backup.proto.RestoreReply;
 import dev.staffetta.backup.proto.RestoreStep;
 import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
@@ -137,7 +139,20 @@ public final class NodeRestoreTarget implements RestoreTarget {
     DirectoryListing.Query named =
         DirectoryListing.Query.ALL.withDomain(address.domain()).withPrefix(step.getAddress());
     return await(directory.listing().aliases(named)).items().isEmpty()
-        && isDone(directory.addAlias(address, targets), Refusal.Code.ALREADYEXISTS);
+        && isDone(
+            step.hasList()
+                ? directory.setListPolicy(address, targets, policy(step.getList()))
+                : directory.addAlias(address, targets),
+            Refusal.Code.ALREADYEXISTS);
+  }
+
+  private static ListPolicy policy(ListSettings list) {
+    return new ListPolicy(
+        ListPolicy.Posting.parse(list.getPosting()),
+        list.getSendersList().stream().map(NodeRestoreTarget::address).toList(),
+        list.getAddsListId(),
+        list.getName(),
+        list.getRewritesFrom());
   }
 
   /** Leaves out links to other domains, and the tenancy, which would revive revoked tokens. */

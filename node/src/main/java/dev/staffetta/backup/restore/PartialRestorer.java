@@ -30,6 +30,7 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Aliases;
 import dev.staffetta.rules.SavedFilterSettings;
 import dev.staffetta.store.keys.StoreKeys;
 import java.nio.file.Path;
@@ -113,9 +114,7 @@ public final class PartialRestorer implements AutoCloseable {
         reportIfRefused(account.address(), e);
       }
     }
-    domain
-        .aliases()
-        .forEach(alias -> aliases.add(aliasStep(alias.address(), alias.targets()).build()));
+    domain.aliases().forEach(alias -> aliases.add(aliasStep(alias)));
     addAliases(aliases);
     if (isNew) {
       addSettings(name, domain.settings().values());
@@ -300,6 +299,24 @@ public final class PartialRestorer implements AutoCloseable {
         .flatMap(id -> saved.folder(id).stream())
         .mapToLong(MailboxTable.FolderRow::bytes)
         .sum();
+  }
+
+  private static AliasStep aliasStep(Aliases.Alias alias) {
+    AliasStep.Builder step = aliasStep(alias.address(), alias.targets());
+    alias
+        .list()
+        .ifPresent(
+            policy ->
+                step.getListBuilder()
+                    .setPosting(policy.posting().word())
+                    .addAllSenders(
+                        policy.senders().stream()
+                            .map(sender -> sender.localPart() + "@" + sender.domain())
+                            .toList())
+                    .setAddsListId(policy.addsListId())
+                    .setName(policy.name())
+                    .setRewritesFrom(policy.rewritesFrom()));
+    return step.build();
   }
 
   private static AliasStep.Builder aliasStep(MailAddress address, List<MailAddress> targets) {

@@ -2,6 +2,7 @@ package dev.staffetta.cli.client;
 
 import static dev.staffetta.cli.client.AdminConnection.segment;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.staffetta.admin.AdminJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,27 @@ public final class AliasesClient {
   }
 
   /** An alias and where it leads. */
-  public record Alias(String address, List<String> targets) {}
+  public record Alias(
+      String address,
+      List<String> targets,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ListSettings> list) {}
+
+  /** What makes an alias a distribution list. */
+  public record ListSettings(
+      String post, List<String> senders, boolean listId, String name, boolean rewriteFrom) {
+    public static final ListSettings NONE = new ListSettings("anyone", List.of(), false, "", false);
+  }
+
+  public Alias alias(String address) throws CommandFailedException {
+    return AdminJson.read(node.call("GET", "/v1/aliases/" + segment(address)), Alias.class);
+  }
+
+  /** Changes the given list settings, and keeps the others. */
+  public Alias changeList(String address, Map<String, Object> changes)
+      throws CommandFailedException {
+    return AdminJson.read(
+        node.call("PATCH", "/v1/aliases/" + segment(address) + "/list", changes), Alias.class);
+  }
 
   /** Passes on the aliases that begin with a prefix, or all, as they arrive. */
   public void forEachAlias(Optional<String> domain, Optional<String> prefix, Consumer<Alias> action)

@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
 record CheckedInboundMessage(CheckResult judgement) {
   /** The envelope it goes on with. */
   Envelope envelope(Envelope envelope) {
-    Envelope checked = envelope.with(judgement.dmarcFailure());
+    Envelope checked = envelope.with(judgement.dmarcFailure()).with(judgement.author());
     return judgement.isJunk() ? checked.asJunkExcept(judgement.wantedBy()) : checked;
   }
 

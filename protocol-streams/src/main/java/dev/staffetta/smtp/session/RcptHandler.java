@@ -21,6 +21,10 @@ final class RcptHandler {
   private static final SmtpReply SUSPENDED =
       SmtpReply.of(450, "4.2.1", "the recipient's mailbox is suspended, try again later");
 
+  /** RFC 3463 3.8 has X.7.2 for lists, but clients know X.7.1 better. */
+  private static final SmtpReply RESTRICTED =
+      SmtpReply.of(550, "5.7.1", "you may not post to this list");
+
   private final SmtpStepBuilder turn;
   private final SmtpTransaction transaction;
   private final MailAddress address;
@@ -52,6 +56,7 @@ final class RcptHandler {
       case LOCAL -> taking.take(transaction.hasAccount(found.address()));
       case FULL -> turn.emit(taking.refusal(FULL));
       case SUSPENDED -> turn.emit(taking.refusal(SUSPENDED));
+      case RESTRICTED -> turn.refuseRecipient(taking.refusal(RESTRICTED));
       case RETURN -> taking.takeReturn();
       case UNVERIFIED -> taking.takeOrDeferUnverified();
       case UNKNOWN -> taking.refuseUnknown();

@@ -18,9 +18,15 @@ import java.util.stream.Stream;
  * The effect that looks up the recipient of a RCPT (RFC 5321 4.1.1.3).
  *
  * @param address empty: this host's postmaster
- * @param account that is to send to it, whose recipients are counted; empty: another server's
+ * @param sender empty: the null sender
+ * @param account that is to send to it; empty: another server's
+ * @param isCounted whether the recipient counts against the account's sending limits
  */
-public record RecipientLookup(Optional<MailAddress> address, Optional<AccountId> account)
+public record RecipientLookup(
+    Optional<MailAddress> address,
+    Optional<MailAddress> sender,
+    Optional<AccountId> account,
+    boolean isCounted)
     implements SmtpEffect<RecipientLookup.Found> {
   /** Domains whose postmaster is looked for. */
   private static final int MAX_POSTMASTERS = 10;
@@ -51,7 +57,7 @@ public record RecipientLookup(Optional<MailAddress> address, Optional<AccountId>
     return found.thenCompose(recipient -> counted(recipient, service));
   }
 
-  private static CompletionStage<Found> findPostmaster(SmtpService service) {
+  private CompletionStage<Found> findPostmaster(SmtpService service) {
     return postmasters(service).thenCompose(all -> findFirst(all, 0, service));
   }
 
@@ -69,17 +75,22 @@ public record RecipientLookup(Optional<MailAddress> address, Optional<AccountId>
 
   /** Only what leaves the cluster is limited: that is what a stolen password is wanted for. */
   private CompletionStage<Found> counted(Found found, SmtpService service) {
-    return found.kind() == DeliveryService.RecipientStatus.REMOTE && account.isPresent()
+    return found.kind() == DeliveryService.RecipientStatus.REMOTE
+            && account.isPresent()
+            && isCounted
         ? service.accounts().countRecipient(account.get()).thenApply(counted -> found)
         : CompletableFuture.completedStage(found);
   }
 
-  private static CompletionStage<Found> find(MailAddress address, SmtpService service) {
-    return service.deliveries().find(address).thenApply(kind -> new Found(address, kind));
+  private CompletionStage<Found> find(MailAddress address, SmtpService service) {
+    return service
+        .deliveries()
+        .find(address, sender, account)
+        .thenApply(kind -> new Found(address, kind));
   }
 
   /** The first that there is, or else the last. */
-  private static CompletionStage<Found> findFirst(
+  private CompletionStage<Found> findFirst(
       List<MailAddress> addresses, int at, SmtpService service) {
     return find(addresses.get(at), service)
         .thenCompose(

@@ -182,7 +182,7 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
                   452, "4.5.3", "too many recipients; send the rest in another transaction")));
     } else {
       turn.ask(
-          new RecipientLookup(recipient, state.account()),
+          new RecipientLookup(recipient, transaction.get().sender(), state.account(), true),
           (t, found) -> RcptHandler.found(t, transaction.get(), found, rcpt.parameters()),
           (t, refusal) ->
               t.emit(

@@ -122,7 +122,7 @@ public final class DirectSubmission {
       AccountId account, MailAddress sender, List<MailAddress> recipients, long size) {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(mayUse -> checkRecipients(Optional.empty(), recipients));
+        .thenCompose(mayUse -> checkRecipients(account, sender, false, recipients));
   }
 
   /**
@@ -143,7 +143,7 @@ public final class DirectSubmission {
       Source<ByteString, NotUsed> message) {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(mayUse -> checkRecipients(Optional.of(account), recipients))
+        .thenCompose(mayUse -> checkRecipients(account, sender, true, recipients))
         .thenCompose(there -> deliver(account, id, sender, recipients, message))
         .whenComplete(
             (done, failure) -> {
@@ -239,21 +239,28 @@ public final class DirectSubmission {
   /**
    * Looks every recipient up.
    *
-   * @param account whose recipients are counted; empty: nobody's
+   * @param isCounted whether they count against the sending limits
    */
   private CompletionStage<Void> checkRecipients(
-      Optional<AccountId> account, List<MailAddress> recipients) {
+      AccountId account, MailAddress sender, boolean isCounted, List<MailAddress> recipients) {
     List<String> wrong = new ArrayList<>();
+    List<String> restricted = new ArrayList<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (MailAddress recipient : recipients) {
       all =
           all.thenCompose(
               before ->
-                  new RecipientLookup(Optional.of(recipient), account)
+                  new RecipientLookup(
+                          Optional.of(recipient),
+                          Optional.of(sender),
+                          Optional.of(account),
+                          isCounted)
                       .lookUp(service)
                       .thenAccept(
                           found -> {
-                            if (!isTaken(found.kind())) {
+                            if (found.kind() == DeliveryService.RecipientStatus.RESTRICTED) {
+                              restricted.add(recipient.toString());
+                            } else if (!isTaken(found.kind())) {
                               wrong.add(recipient.toString());
                             }
                           }));
@@ -264,6 +271,13 @@ public final class DirectSubmission {
             throw new SubmissionRejectedException(
                 RejectionReason.RECIPIENTS, "unknown recipients", wrong, 0);
           }
+          if (!restricted.isEmpty()) {
+            throw new SubmissionRejectedException(
+                RejectionReason.RECIPIENTS,
+                "you may not post to " + String.join(", ", restricted),
+                restricted,
+                0);
+          }
         });
   }
 
@@ -271,7 +285,7 @@ public final class DirectSubmission {
     return switch (kind) {
       case LOCAL, UNVERIFIED, FULL, SUSPENDED -> true;
       case REMOTE -> service.deliveries().isRelaying();
-      case UNKNOWN, RETURN -> false;
+      case UNKNOWN, RETURN, RESTRICTED -> false;
     };
   }
 

@@ -1,6 +1,7 @@
 package dev.staffetta.ports.memory;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Aliases;
@@ -41,8 +42,26 @@ abstract class MemoryAliases implements Aliases {
     if (mail.accounts.containsKey(name.toString())) {
       throw new Refusal(Refusal.Code.ALREADYEXISTS, name + " is an account");
     }
-    mail.aliases.put(name, checked);
-    return new Alias(name, checked);
+    if (mail.aliases.put(name, checked) == null) {
+      mail.lists.remove(name);
+    }
+    return mail.alias(name);
+  }
+
+  @Override
+  public CompletionStage<Void> setListPolicy(
+      MailAddress address, List<MailAddress> targets, ListPolicy policy) {
+    return change(
+        () -> {
+          MailAddress name = MemoryDeliveryService.lowerCase(address);
+          policy.requireValidFor(name);
+          if (!targets.isEmpty()) {
+            lead(name, targets);
+          } else if (!mail.aliases.containsKey(name)) {
+            throw new Refusal(Refusal.Code.NONEXISTENT, "no alias " + address);
+          }
+          mail.lists.put(name, policy);
+        });
   }
 
   private List<MailAddress> checked(List<MailAddress> targets) {
@@ -74,7 +93,7 @@ abstract class MemoryAliases implements Aliases {
           String name = existing(domain);
           return mail.aliases.entrySet().stream()
               .filter(entry -> entry.getKey().domain().equals(name))
-              .map(entry -> new Alias(entry.getKey(), entry.getValue()))
+              .map(entry -> mail.alias(entry.getKey()))
               .toList();
         });
   }

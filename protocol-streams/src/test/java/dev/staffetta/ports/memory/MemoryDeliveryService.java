@@ -69,7 +69,7 @@ final class MemoryDeliveryService implements DeliveryService {
             switch (classify(recipient)) {
               case LOCAL, FULL, SUSPENDED -> accounts.addAll(accountsOf(recipient));
               case UNKNOWN -> throw new Refusal(Refusal.Code.NONEXISTENT, "nobody is " + recipient);
-              case REMOTE, RETURN, UNVERIFIED -> {
+              case REMOTE, RETURN, UNVERIFIED, RESTRICTED -> {
                 if (!relaying) {
                   throw new Refusal(Refusal.Code.UNAVAILABLE, "no way to " + recipient);
                 }

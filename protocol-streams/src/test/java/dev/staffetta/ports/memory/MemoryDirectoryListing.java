@@ -31,9 +31,7 @@ record MemoryDirectoryListing(MemoryMailSystem mail) implements DirectoryListing
   public CompletionStage<Page<Aliases.Alias>> aliases(Query query) {
     return page(
         query,
-        () ->
-            mail.aliases.entrySet().stream()
-                .map(alias -> new Aliases.Alias(alias.getKey(), alias.getValue())),
+        () -> mail.aliases.entrySet().stream().map(alias -> mail.alias(alias.getKey())),
         alias -> alias.address().toString());
   }
 

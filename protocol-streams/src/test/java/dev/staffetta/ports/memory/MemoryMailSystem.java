@@ -5,6 +5,7 @@ import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.MailboxEvent;
@@ -69,6 +70,7 @@ public final class MemoryMailSystem {
   final Map<String, AccountId> pages = new HashMap<>();
 
   final Map<MailAddress, List<MailAddress>> aliases = new LinkedHashMap<>();
+  final Map<MailAddress, ListPolicy> lists = new HashMap<>();
   final Map<AccountId, Aliases.Forward> forwards = new LinkedHashMap<>();
 
   private final Executor executor;
@@ -324,5 +326,10 @@ public final class MemoryMailSystem {
     }
     listeners.forEach(MemoryMailboxSubscription::drain);
     return result;
+  }
+
+  Aliases.Alias alias(MailAddress name) {
+    return new Aliases.Alias(
+        name, aliases.get(name), lists.getOrDefault(name, ListPolicy.NONE).unlessPlain());
   }
 }

@@ -15,7 +15,10 @@ class RecipientLookupTest {
 
   private Found find(SmtpRole role, String address) {
     return new RecipientLookup(
-            Optional.of(SmtpFixture.address(address)), Optional.of(fixture.alice))
+            Optional.of(SmtpFixture.address(address)),
+            Optional.empty(),
+            Optional.of(fixture.alice),
+            true)
         .lookUp(fixture.service(role))
         .toCompletableFuture()
         .join();

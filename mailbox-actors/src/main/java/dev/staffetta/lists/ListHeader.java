@@ -1,0 +1,164 @@
+package dev.staffetta.lists;
+
+import com.google.common.net.PercentEscaper;
+import dev.staffetta.dmarc.AuthorDomains;
+import dev.staffetta.domain.DistributionList;
+import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.HeaderFieldReader;
+import dev.staffetta.model.ListPolicy;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.sieve.HeaderEdits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+
+/** The header of a posted message, and how a list changes it. Immutable once it is read. */
+public final class ListHeader {
+  private static final Set<String> NAMES =
+      Set.of("from", "reply-to", "list-id", "list-post", "dkim-signature");
+
+  /** Of each of those names; bounds the memory that a header can take here. */
+  private static final int MAX_FIELDS = 100;
+
+  private static final int MAX_AUTHORS = 10;
+
+  /** RFC 6068 2. */
+  private static final PercentEscaper MAILTO = new PercentEscaper("-._~@", false);
+
+  private final List<ListAuthor> authors;
+
+  /** By name, as {@link HeaderEdits} numbers them. */
+  private final Map<String, List<Integer>> positions = new HashMap<>();
+
+  private int fields;
+
+  private ListHeader(List<ListAuthor> authors) {
+    this.authors = authors.stream().limit(MAX_AUTHORS).toList();
+  }
+
+  /** Streams the header; the body is not read. */
+  public static CompletionStage<ListHeader> read(
+      SpooledMessage message, Materializer materializer) {
+    ListHeader header = new ListHeader(ListAuthor.of(message.summary().envelope().from()));
+    HeaderFieldReader reader = new HeaderFieldReader(header::count, (name, value) -> {});
+    return message
+        .bytes()
+        .takeWhile(
+            chunk -> {
+              reader.offer(chunk.toArrayUnsafe());
+              return !reader.isFinished();
+            })
+        .runWith(Sink.ignore(), materializer)
+        .thenApply(
+            done -> {
+              reader.finish();
+              return header;
+            });
+  }
+
+  public AuthorDomains authorDomains() {
+    return AuthorDomains.of(authors.stream().map(author -> "x@" + domain(author)).toList());
+  }
+
+  /** Whether every author is in this domain. */
+  public boolean isFrom(String domain) {
+    return authors.stream().allMatch(author -> domain(author).equals(domain));
+  }
+
+  /**
+   * The changes for the members of a list.
+   *
+   * @param replacesAuthor needs a message that has an author
+   */
+  public HeaderEdits edits(DistributionList list, boolean replacesAuthor) {
+    SortedSet<Integer> deleted = new TreeSet<>();
+    SortedMap<Integer, String> inserted = new TreeMap<>();
+    if (list.policy().addsListId()) {
+      // RFC 2919 3: there is at most one, and another list's is not passed on.
+      deleted.addAll(positions("list-id"));
+      deleted.addAll(positions("list-post"));
+      inserted.put(fields, listFields(list));
+    }
+    if (replacesAuthor) {
+      deleted.addAll(positions("from"));
+      // They cover From, and can no longer pass.
+      deleted.addAll(positions("dkim-signature"));
+      inserted.merge(
+          positions("from").stream().findFirst().orElse(fields),
+          authorFields(list),
+          String::concat);
+    }
+    return new HeaderEdits(inserted, deleted);
+  }
+
+  /** Notes a field; no value is wanted. */
+  private boolean count(String name) {
+    if (NAMES.contains(name)) {
+      List<Integer> seen = positions.computeIfAbsent(name, any -> new ArrayList<>());
+      if (seen.size() == MAX_FIELDS) {
+        throw new Refusal(
+            Refusal.Code.NOPERM, "a list accepts at most " + MAX_FIELDS + " " + name + " fields");
+      }
+      seen.add(fields);
+    }
+    fields += name.isEmpty() ? 0 : 1;
+    return false;
+  }
+
+  private List<Integer> positions(String name) {
+    return positions.getOrDefault(name, List.of());
+  }
+
+  private static String listFields(DistributionList list) {
+    String label = list.address().localPart().replaceAll("[^A-Za-z0-9_+-]", "-");
+    // RFC 2369 3.4: NO is for announcement lists.
+    String post =
+        list.policy().posting() == ListPolicy.Posting.SENDERS
+            ? "NO"
+            : "<mailto:" + MAILTO.escape(list.address().toString()) + ">";
+    return "List-Id: %s\r\nList-Post: %s\r\n"
+        .formatted(named(list.policy().name(), label + "." + list.address().domain()), post);
+  }
+
+  /** An author's own Reply-To says better where replies go, and stays. */
+  private String authorFields(DistributionList list) {
+    ListAuthor first = authors.get(0);
+    String name = first.name().isEmpty() ? first.address().localPart() : first.name();
+    // Receivers treat an address in a display name as spoofing.
+    String shown = (name + " via " + list.displayName()).replace("@", " at ");
+    String original =
+        authors.stream()
+            .map(author -> named(author.name(), author.address().toString()))
+            .collect(Collectors.joining(",\r\n "));
+    return "From: %s\r\n%sX-Original-From: %s\r\n"
+        .formatted(
+            named(shown, list.address().toString()),
+            positions("reply-to").isEmpty() ? "Reply-To: " + original + "\r\n" : "",
+            original);
+  }
+
+  private static String named(String name, String address) {
+    String bracketed = "<" + address + ">";
+    if (name.isEmpty()) {
+      return bracketed;
+    }
+    return name.chars().allMatch(c -> c < 0x7f) && !name.contains("=?")
+        ? "\"" + name.replaceAll("[\"\\\\]", "\\\\$0") + "\" " + bracketed
+        : (EncodedWords.encode(name) + " ").replace(" ", "\r\n ") + bracketed;
+  }
+
+  private static String domain(ListAuthor author) {
+    return author.address().domain();
+  }
+}

@@ -1,0 +1,157 @@
+package dev.staffetta.lists;
+
+import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.DistributionList;
+import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ListPolicy;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Decides, for one message, which lists it may pass. A list that it may not pass resolves to no
+ * targets. Thread-safe.
+ */
+public final class PostingGate {
+  private static final String ANY_USER = "*";
+
+  private final RecipientResolver recipients;
+
+  /** The original poster, then each account that redirected the message; all must be allowed. */
+  private final List<Poster> posters;
+
+  /** Lists that have distributed the message already. */
+  private final Set<MailAddress> passed;
+
+  private final Map<MailAddress, CompletionStage<Boolean>> decisions = new ConcurrentHashMap<>();
+
+  public PostingGate(RecipientResolver recipients, Poster poster) {
+    this(recipients, List.of(poster), Set.of());
+  }
+
+  private PostingGate(RecipientResolver recipients, List<Poster> posters, Set<MailAddress> passed) {
+    this.recipients = recipients;
+    this.posters = List.copyOf(posters);
+    this.passed = Set.copyOf(passed);
+  }
+
+  /** The refusal of a recipient behind a closed list. */
+  public static Refusal refusal() {
+    return new Refusal(
+        Refusal.Code.NOPERM,
+        "only permitted senders may post to this list, verified by a login or by SPF or DKIM");
+  }
+
+  /** Whether the envelope sender is the verified poster's, so that a bounce is no backscatter. */
+  public boolean mayBounceTo(Optional<MailAddress> sender) {
+    return posters.get(0) instanceof Poster.Address author
+        ? sender.filter(to -> to.domain().equals(author.address().domain())).isPresent()
+        : posters.get(0) instanceof Poster.Login;
+  }
+
+  /**
+   * The gate of the same message once a Sieve script redirects it.
+   *
+   * @param lists have distributed it, and do not do so again
+   */
+  public PostingGate redirectedBy(AccountId account, Set<MailAddress> lists) {
+    List<Poster> all = new ArrayList<>(posters);
+    all.add(new Poster.Login(account));
+    Set<MailAddress> before = new HashSet<>(passed);
+    before.addAll(lists);
+    return new PostingGate(recipients, all, before);
+  }
+
+  /** What an address resolves to for this message. */
+  public CompletionStage<AddressResolution> apply(AddressResolution found) {
+    if (!(found instanceof AddressResolution.Alias alias) || alias.list().isEmpty()) {
+      return CompletableFuture.completedStage(found);
+    }
+    DistributionList list = alias.list().get();
+    return decisions
+        .computeIfAbsent(list.address(), address -> isOpen(list, alias.targets()))
+        .thenApply(isOpen -> isOpen ? alias : alias.closed());
+  }
+
+  private CompletionStage<Boolean> isOpen(DistributionList list, List<MailAddress> members) {
+    CompletionStage<Boolean> isOpen = answer(!passed.contains(list.address()));
+    if (list.policy().isRestricted()) {
+      for (Poster poster : posters) {
+        isOpen = isOpen.thenCompose(so -> so ? mayPost(poster, list, members) : answer(false));
+      }
+    }
+    return isOpen;
+  }
+
+  private CompletionStage<Boolean> mayPost(
+      Poster poster, DistributionList list, List<MailAddress> members) {
+    if (poster instanceof Poster.Login login) {
+      return mayPost(login.account().mailAddress(), list, members);
+    }
+    if (poster instanceof Poster.Address author) {
+      return recipients
+          .withoutAliasDomain(author.address())
+          .thenCompose(address -> mayAuthorPost(address, list, members));
+    }
+    if (((Poster.Unverified) poster).isTemporary()) {
+      return CompletableFuture.failedStage(
+          new Refusal(
+              Refusal.Code.UNAVAILABLE, "the sender cannot be verified now, try again later"));
+    }
+    return answer(false);
+  }
+
+  /** A list signs other people's mail under its own address, which therefore proves nothing. */
+  private CompletionStage<Boolean> mayAuthorPost(
+      MailAddress author, DistributionList list, List<MailAddress> members) {
+    return recipients
+        .resolve(author)
+        .thenCompose(
+            found ->
+                found instanceof AddressResolution.Alias alias
+                        && alias.list().filter(own -> own.policy().rewritesFrom()).isPresent()
+                    ? answer(false)
+                    : mayPost(
+                        found.owner().map(AccountId::mailAddress).orElse(author), list, members));
+  }
+
+  private CompletionStage<Boolean> mayPost(
+      MailAddress sender, DistributionList list, List<MailAddress> members) {
+    ListPolicy policy = list.policy();
+    if ((policy.posting() == ListPolicy.Posting.DOMAIN
+            && sender.domain().equals(list.address().domain()))
+        || policy.senders().contains(new MailAddress(ANY_USER, sender.domain()))) {
+      return answer(true);
+    }
+    Set<MailAddress> allowed = new HashSet<>(policy.senders());
+    allowed.removeIf(named -> named.localPart().equals(ANY_USER));
+    if (policy.posting() == ListPolicy.Posting.MEMBERS) {
+      allowed.addAll(members);
+    }
+    return recipients
+        .members(allowed)
+        .thenApply(all -> all.stream().anyMatch(member -> isSameUser(member, sender)));
+  }
+
+  /** Ignores case, and a subaddress of the sender. */
+  private static boolean isSameUser(MailAddress member, MailAddress sender) {
+    String name = member.localPart().toLowerCase(Locale.ROOT);
+    String given = sender.localPart().toLowerCase(Locale.ROOT);
+    return member.domain().equals(sender.domain())
+        && (given.equals(name) || given.startsWith(name + "+") || name.startsWith(given + "+"));
+  }
+
+  private static CompletionStage<Boolean> answer(boolean value) {
+    return CompletableFuture.completedStage(value);
+  }
+}
