@@ -4,6 +4,7 @@ import {change, state} from '../parts/state.js';
 import {ask, part} from './api.js';
 import {commandButton, selected, word, words} from './command.js';
 import {rename, suspendOrResume, undeleteAccount, undeleteMail} from './lifecycle.js';
+import {listMark, listSettings} from './list-settings.js';
 import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
 import {sendingLimits} from './settings.js';
 
@@ -161,7 +162,7 @@ export function accountsView() {
     </details>`)}</div>
     ${pagerView('accounts', 'No accounts.')}
     <section class="head line"><h1 class="grow">Aliases</h1>${commandButton(alias)}</section>
-    ${aliases.length ? html`<div class="card">${aliases.map((each) => routeView(each, commandButton(removeAlias(each.address))))}</div>` : ''}
+    ${aliases.length ? html`<div class="card">${aliases.map((each) => routeView(each, [listMark(each), commandButton(listSettings(each)), commandButton(removeAlias(each.address))]))}</div>` : ''}
     ${pagerView('aliases', 'No aliases.')}
     <section class="head"><h1>Forwarding</h1></section>
     ${forwards.length ? html`<div class="card">${forwards.map((each) => routeView(each, ''))}</div>` : ''}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.dkim.DkimAlgorithm;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.sharding.GoldenFiles;
@@ -117,6 +118,19 @@ class DomainSerializerTest {
 
     assertThat(serializer.fromBinary(serializer.toBinary(renamed), "account-added.1"))
         .isEqualTo(renamed);
+    assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
+  }
+
+  @Test
+  void eventAndSnapshotHaveTheListPolicy() throws NotSerializableException {
+    DomainChange added =
+        new DomainChange.AliasAdded(
+            "all",
+            TARGETS,
+            Optional.of(new ListPolicy(ListPolicy.Posting.MEMBERS, TARGETS, true, "All", true)));
+    DomainState state = added.applyTo(DomainState.absent("example.com"));
+    assertThat(state.list("all")).isPresent();
+    assertThat(serializer.fromBinary(serializer.toBinary(added), "alias-added.1")).isEqualTo(added);
     assertThat(serializer.fromBinary(serializer.toBinary(state), "snapshot.1")).isEqualTo(state);
   }
 

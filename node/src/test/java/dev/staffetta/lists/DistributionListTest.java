@@ -317,9 +317,13 @@ final class DistributionListTest {
     String shown = run("alias show news@applied.example").out();
     assertThat(shown).contains("senders: bob@example.com, *@bank.example", "name: The news");
 
-    run("backup create " + data.resolve("backup"));
+    String backup =
+        data.resolve("backup")
+            + " --passphrase-file "
+            + Files.writeString(data.resolve("passphrase"), PASSWORD);
+    run("backup create " + backup);
     run("alias remove news@applied.example");
-    run("restore " + data.resolve("backup") + " --domain applied.example");
+    run("restore " + backup + " --domain applied.example");
     assertThat(run("alias show news@applied.example").out()).isEqualTo(shown);
   }
 
