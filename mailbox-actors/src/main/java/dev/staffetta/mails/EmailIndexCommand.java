@@ -11,6 +11,7 @@ import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntityRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -127,6 +128,32 @@ sealed interface EmailIndexCommand extends EntityMessage {
     @Override
     public CompletionStage<EmailIndex.QueryDelta> answer(AccountEmailIndex index) {
       return index.findChanges(query, since, upTo, most);
+    }
+  }
+
+  /** {@link EmailIndex#states}. */
+  record GetStates(ActorRef<EntityReply<EmailIndex.AccountStates>> replyTo)
+      implements IndexQuery<EmailIndex.AccountStates> {
+    @Override
+    public CompletionStage<EmailIndex.AccountStates> answer(AccountEmailIndex index) {
+      return index.states();
+    }
+  }
+
+  /**
+   * A query of {@link EmailIndex#restrictedTo}. It is a type of its own, not an optional component
+   * of each query: a node that does not know it must refuse it, not answer without the restriction.
+   */
+  record Restricted<R>(Set<Long> mailboxes, IndexQuery<R> query, ActorRef<EntityReply<R>> replyTo)
+      implements IndexQuery<R> {
+    @Override
+    public CompletionStage<R> answer(AccountEmailIndex index) {
+      return query.answer(index.restrictedTo(mailboxes));
+    }
+
+    @Override
+    public Optional<ChunkedReply<R>> chunked(R answer) {
+      return query.chunked(answer);
     }
   }
 

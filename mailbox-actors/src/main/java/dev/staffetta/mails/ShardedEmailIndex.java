@@ -11,8 +11,10 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -34,7 +36,12 @@ public final class ShardedEmailIndex implements EmailIndex {
   private final ActorSystem<?> system;
   private final EntitySharding shards;
 
-  private ShardedEmailIndex(ActorSystem<?> system, EntitySharding shards) {
+  /** Empty: all mailboxes. */
+  private final Optional<Set<Long>> readable;
+
+  private ShardedEmailIndex(
+      ActorSystem<?> system, EntitySharding shards, Optional<Set<Long>> readable) {
+    this.readable = readable;
     this.system = system;
     this.shards = shards;
   }
@@ -68,12 +75,31 @@ public final class ShardedEmailIndex implements EmailIndex {
               idleTimeout);
         });
     VisibilityChangeSweeper.start(system, store, clock);
-    return new ShardedEmailIndex(system, shards);
+    return new ShardedEmailIndex(system, shards, Optional.empty());
   }
 
   private <R> CompletionStage<R> ask(
-      AccountId account, Function<ActorRef<EntityReply<R>>, EmailIndexCommand> question) {
-    return shards.ask(shards.entity(TYPE, account.key()), question);
+      AccountId account,
+      Function<ActorRef<EntityReply<R>>, EmailIndexCommand.IndexQuery<R>> question) {
+    return shards.ask(
+        shards.entity(TYPE, account.key()),
+        (ActorRef<EntityReply<R>> replyTo) ->
+            readable.isEmpty()
+                ? question.apply(replyTo)
+                : new EmailIndexCommand.Restricted<>(
+                    readable.get(), question.apply(replyTo), replyTo));
+  }
+
+  @Override
+  public EmailIndex restrictedTo(Set<Long> mailboxes) {
+    Set<Long> kept = new HashSet<>(mailboxes);
+    readable.ifPresent(kept::retainAll);
+    return new ShardedEmailIndex(system, shards, Optional.of(Set.copyOf(kept)));
+  }
+
+  @Override
+  public CompletionStage<AccountStates> states(AccountId account) {
+    return ask(account, EmailIndexCommand.GetStates::new);
   }
 
   @Override

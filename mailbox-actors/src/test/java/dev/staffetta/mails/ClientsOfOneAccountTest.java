@@ -215,6 +215,7 @@ class ClientsOfOneAccountTest {
               null,
               null,
               null,
+              null,
               Materializer.matFromSystem(node.system()));
       JmapSettings settings = SettingsLoader.defaults().jmap();
       this.context =

@@ -132,6 +132,7 @@ final class SessionFactories {
             mail.scripts(),
             mail.vacationSettings(),
             mail.senderLists(),
+            mail.sharing(),
             Materializer.matFromSystem(system),
             StoreExtension.of(system).store().recoveryEpoch());
     return new WebContext(

@@ -2,6 +2,7 @@ package dev.staffetta.web;
 
 import dev.staffetta.jmap.DataTypeStates;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.PushStates;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.EmailIndex;
 import java.util.Map;
@@ -60,6 +61,11 @@ public final class AccountChangeFeeds {
               there.end();
               return null;
             });
+  }
+
+  /** As {@link #listen}, for a user's own account and those that are shared with them. */
+  Runnable listenAsUser(AccountId user, Consumer<PushStates> listener) {
+    return UserChangeFeed.start(this, ports, user, listener);
   }
 
   /** One account, as long as anybody listens to it. */

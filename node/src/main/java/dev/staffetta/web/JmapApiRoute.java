@@ -54,13 +54,7 @@ final class JmapApiRoute extends JmapRoute {
       HttpRequest request, WebLogin login, Runnable taken) {
     return JmapHttpResponses.read(
             request.entity(), context().settings().jmap().maxRequestSizeInBytes(), context())
-        .thenCompose(
-            json ->
-                processor.process(
-                    JmapRequest.read(json),
-                    login.account(),
-                    login.credential(),
-                    context().session(login.account()).state()))
+        .thenCompose(json -> context().process(processor, JmapRequest.read(json), login))
         .thenApply(
             response -> JmapHttpResponses.json(response.json(), CloseSignal.of(request), taken));
   }

@@ -3,7 +3,7 @@ package dev.staffetta.web;
 import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.blob.BlobResolver;
 import dev.staffetta.jmap.mail.EmailBlob;
-import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Access;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -41,10 +41,10 @@ final class JmapDownloadRoute extends JmapRoute {
   private Route download(String accountId, String blobId, String name) {
     return authenticated(
         login ->
-            inAccount(
+            inOwnOrSharedAccount(
                 accountId,
                 login,
-                () ->
+                access ->
                     parameterOptional(
                         "accept",
                         type ->
@@ -52,16 +52,12 @@ final class JmapDownloadRoute extends JmapRoute {
                                 () ->
                                     respondOrProblem(
                                         () ->
-                                            bytes(
-                                                login.account(),
-                                                blobId,
-                                                name,
-                                                DownloadType.of(type)))))));
+                                            bytes(access, blobId, name, DownloadType.of(type)))))));
   }
 
   private CompletionStage<HttpResponse> bytes(
-      AccountId account, String blobId, String name, ContentType type) {
-    return BlobResolver.open(context().ports(), account, blobId, BlobReadBudget.unlimited())
+      Access access, String blobId, String name, ContentType type) {
+    return BlobResolver.open(context().ports(), access, blobId, BlobReadBudget.unlimited())
         .thenApply(
             opened ->
                 opened

@@ -1,8 +1,7 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.DataTypeStates;
 import dev.staffetta.jmap.JmapJson;
-import dev.staffetta.model.AccountId;
+import dev.staffetta.jmap.PushStates;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -68,10 +67,8 @@ final class JmapEventSourceRoute extends JmapRoute {
     Source<ByteString, NotUsed> changes =
         StateChangeSource.of(context().feeds(), login, request)
             .statefulMap(
-                () -> Optional.<DataTypeStates>empty(),
-                (before, now) ->
-                    Pair.create(
-                        Optional.of(now), event(before, now, last, isWanted, login.account())),
+                () -> Optional.<PushStates>empty(),
+                (before, now) -> Pair.create(Optional.of(now), event(before, now, last, isWanted)),
                 before -> Optional.empty())
             .mapConcat(event -> event.map(List::of).orElse(List.of()))
             .take(endsAfterOne ? 1 : Long.MAX_VALUE);
@@ -102,12 +99,11 @@ final class JmapEventSourceRoute extends JmapRoute {
    * @param before empty: the client has just come, and is told what it missed since {@code last}
    */
   private static Optional<ByteString> event(
-      Optional<DataTypeStates> before,
-      DataTypeStates now,
+      Optional<PushStates> before,
+      PushStates now,
       Optional<String> last,
-      Predicate<String> isWanted,
-      AccountId account) {
-    return now.changeSince(before.orElseGet(() -> now.asKnown(last)), isWanted, account)
+      Predicate<String> isWanted) {
+    return now.changeSince(before.orElseGet(() -> now.asKnown(last)), isWanted)
         .map(
             change ->
                 ByteString.fromString("event: state\nid: " + now.id() + "\ndata: ")

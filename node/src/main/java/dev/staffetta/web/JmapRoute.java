@@ -1,9 +1,13 @@
 package dev.staffetta.web;
 
 import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.jmap.sharing.JmapAccounts;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.Refusal;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -29,15 +33,31 @@ abstract class JmapRoute extends WebRoute {
 
   /** Answers within the login's own account only. */
   final Route inAccount(String accountId, WebLogin login, Supplier<Route> inner) {
-    return accountId.equals(JmapIds.of(login.account()))
-        ? inner.get()
-        : complete(text(StatusCodes.NOT_FOUND, "there is no such account for you"));
+    return accountId.equals(JmapIds.of(login.account())) ? inner.get() : complete(noSuchAccount());
+  }
+
+  /** Answers within the login's own account, or one that is shared with it. */
+  final Route inOwnOrSharedAccount(
+      String accountId, WebLogin login, Function<Access, Route> inner) {
+    return onComplete(
+        JmapAccounts.find(context().ports(), login.account(), accountId),
+        found ->
+            found.isFailure()
+                ? complete(failed(found.failed().get()))
+                : found.get().map(inner).orElseGet(() -> complete(noSuchAccount())));
+  }
+
+  private static HttpResponse noSuchAccount() {
+    return text(StatusCodes.NOT_FOUND, "there is no such account for you");
   }
 
   private static HttpResponse failed(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof JmapRequestException error) {
         return JmapHttpResponses.problem(error);
+      }
+      if (t instanceof JmapMethodException error && error.type().equals("accountNotFound")) {
+        return noSuchAccount();
       }
       if (t instanceof EntityStreamException) {
         return text(StatusCodes.BAD_REQUEST, "the request body is malformed or incomplete");

@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapSessionResource;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -28,11 +29,19 @@ final class JmapSessionRoute extends WebRoute {
 
   private Route session() {
     return get(
-        () -> authenticated(login -> extractRequest(request -> complete(session(request, login)))));
+        () ->
+            authenticated(
+                login ->
+                    extractRequest(
+                        request ->
+                            completeWithFuture(
+                                context()
+                                    .session(login.account())
+                                    .thenApply(session -> response(request, session))))));
   }
 
-  private HttpResponse session(HttpRequest request, WebLogin login) {
-    ObjectNode session = context().session(login.account()).json(ServerOrigin.of(request));
+  private static HttpResponse response(HttpRequest request, JmapSessionResource resource) {
+    ObjectNode session = resource.json(ServerOrigin.of(request));
     return JmapHttpResponses.json(StatusCodes.OK, session)
         .addHeader(
             CacheControl.create(

@@ -3,6 +3,7 @@ package dev.staffetta.web;
 import dev.staffetta.authentication.OneClickUnsubscribe;
 import dev.staffetta.jmap.HourlyLimiter;
 import dev.staffetta.jmap.mail.UnsubscribeUrlReader;
+import dev.staffetta.jmap.sharing.MailboxRights;
 import dev.staffetta.model.AccountId;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -48,10 +49,18 @@ final class JmapUnsubscribeRoute extends JmapRoute {
   private Route route(String accountId, String emailId) {
     return authenticated(
         login ->
-            inAccount(
+            inOwnOrSharedAccount(
                 accountId,
                 login,
-                () -> respondOrProblem(() -> unsubscribe(login.account(), emailId))));
+                access ->
+                    // It stops mail to the whole account, so a grant of single folders is not
+                    // enough.
+                    access.accountRights().has(MailboxRights.REMOVE_ITEMS)
+                        ? respondOrProblem(() -> unsubscribe(access.owner(), emailId))
+                        : complete(
+                            text(
+                                StatusCodes.FORBIDDEN,
+                                "you may not unsubscribe for this account"))));
   }
 
   private CompletionStage<HttpResponse> unsubscribe(AccountId account, String emailId) {

@@ -3,7 +3,9 @@ package dev.staffetta.web;
 import dev.staffetta.jmap.JmapIds;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.UploadHandler;
-import dev.staffetta.model.AccountId;
+import dev.staffetta.jmap.sharing.SharedAccountPolicy;
+import dev.staffetta.model.Access;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
@@ -36,33 +38,36 @@ final class JmapUploadRoute extends JmapRoute {
         () ->
             authenticated(
                 login ->
-                    inAccount(
+                    inOwnOrSharedAccount(
                         accountId,
                         login,
-                        () ->
+                        access ->
                             extractRequestEntity(
                                 entity ->
                                     respondOrProblem(
                                         () ->
                                             running.run(
-                                                login.account(),
-                                                () -> take(login.account(), entity)))))));
+                                                login.account(), () -> take(access, entity)))))));
   }
 
-  private CompletionStage<HttpResponse> take(AccountId account, RequestEntity entity) {
+  private CompletionStage<HttpResponse> take(Access access, RequestEntity entity) {
+    if (SharedAccountPolicy.isReadOnly(access)) {
+      return CompletableFuture.completedStage(
+          text(StatusCodes.FORBIDDEN, "this account is shared read-only"));
+    }
     long most = context().settings().jmap().maxUploadSizeInBytes();
     Source<ByteString, ?> bytes =
         entity.getDataBytes().completionTimeout(JmapHttpResponses.bodyTimeout(most, context()));
     CompletionStage<UploadHandler.Upload> taken =
         entity.getContentLengthOption().orElse(0) > most
             ? context().uploads().drainAndReject(bytes)
-            : context().uploads().store(account, bytes);
+            : context().uploads().store(access.user(), bytes);
     return taken.thenApply(
         upload ->
             JmapHttpResponses.json(
                 StatusCodes.CREATED,
                 JmapJson.object()
-                    .put("accountId", JmapIds.of(account))
+                    .put("accountId", JmapIds.of(access.owner()))
                     .put("blobId", upload.blobId())
                     .put("type", entity.getContentType().toString())
                     .put("size", upload.size())));

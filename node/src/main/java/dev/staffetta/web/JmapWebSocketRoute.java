@@ -2,11 +2,11 @@ package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.DataTypeStates;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapProcessor;
 import dev.staffetta.jmap.JmapRequest;
 import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.jmap.PushStates;
 import dev.staffetta.model.AccountId;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -89,7 +89,7 @@ final class JmapWebSocketRoute extends JmapRoute {
     record Response(Outgoing said) implements SocketEvent {}
 
     /** The account's states have changed. */
-    record StatesChanged(DataTypeStates states) implements SocketEvent {}
+    record StatesChanged(PushStates states) implements SocketEvent {}
 
     /**
      * The client wants to hear of changes, or no more.
@@ -112,9 +112,9 @@ final class JmapWebSocketRoute extends JmapRoute {
    * @param now the states as they are; unknown at first
    * @param known what it says that it has, until they are known
    */
-  private record PushFilter(Predicate<String> types, DataTypeStates now, Optional<String> known) {
+  private record PushFilter(Predicate<String> types, PushStates now, Optional<String> known) {
     static final PushFilter NONE =
-        new PushFilter(type -> false, DataTypeStates.UNKNOWN, Optional.empty());
+        new PushFilter(type -> false, PushStates.UNKNOWN, Optional.empty());
   }
 
   private Flow<Message, Message, NotUsed> messages(HttpRequest request, WebLogin login) {
@@ -134,10 +134,7 @@ final class JmapWebSocketRoute extends JmapRoute {
             StateChangeSource.of(context().feeds(), login, request)
                 .map(states -> (SocketEvent) new SocketEvent.StatesChanged(states)),
             isOverWithEither)
-        .statefulMap(
-            () -> PushFilter.NONE,
-            (push, heard) -> said(push, heard, login),
-            push -> Optional.empty())
+        .statefulMap(() -> PushFilter.NONE, JmapWebSocketRoute::said, push -> Optional.empty())
         .mapConcat(said -> said.map(List::of).orElse(List.of()))
         .map(said -> message(said, connection));
   }
@@ -186,12 +183,8 @@ final class JmapWebSocketRoute extends JmapRoute {
     return running.run(
         account,
         taken ->
-            processor
-                .process(
-                    JmapRequest.read(json),
-                    account,
-                    login.credential(),
-                    context().session(account).state())
+            context()
+                .process(processor, JmapRequest.read(json), login)
                 .thenApply(
                     response -> {
                       ObjectNode said = response.json().put("@type", "Response");
@@ -214,25 +207,24 @@ final class JmapWebSocketRoute extends JmapRoute {
     return new SocketEvent.Response(new Outgoing(said, () -> {}));
   }
 
-  private static Pair<PushFilter, Optional<Outgoing>> said(
-      PushFilter push, SocketEvent heard, WebLogin login) {
+  private static Pair<PushFilter, Optional<Outgoing>> said(PushFilter push, SocketEvent heard) {
     if (heard instanceof SocketEvent.Response answer) {
       return Pair.create(push, Optional.of(answer.said()));
     }
     PushFilter next;
-    DataTypeStates before;
+    PushStates before;
     if (heard instanceof SocketEvent.PushRequested wanted) {
       next = new PushFilter(wanted.types(), push.now(), wanted.known());
       before = push.now().asKnown(wanted.known());
     } else {
-      DataTypeStates now = ((SocketEvent.StatesChanged) heard).states();
+      PushStates now = ((SocketEvent.StatesChanged) heard).states();
       next = new PushFilter(push.types(), now, Optional.empty());
-      before = push.now().equals(DataTypeStates.UNKNOWN) ? now.asKnown(push.known()) : push.now();
+      before = push.now().equals(PushStates.UNKNOWN) ? now.asKnown(push.known()) : push.now();
     }
     return Pair.create(
         next,
         next.now()
-            .changeSince(before, next.types(), login.account())
+            .changeSince(before, next.types())
             .map(change -> new Outgoing(change.put("pushState", next.now().id()), () -> {})));
   }
 }

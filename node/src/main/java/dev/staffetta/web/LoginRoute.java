@@ -125,13 +125,18 @@ final class LoginRoute extends JmapRoute {
         .access()
         .pages()
         .logIn(text(json, "address"), text(json, "password"), text(json, "code"), client)
-        .thenApply(
+        .thenCompose(
             outcome ->
                 outcome instanceof Outcome.LoggedIn in
-                    ? JmapHttpResponses.json(StatusCodes.OK, beginning(in.account(), origin))
-                        .addHeader(BrowserSessionCookie.setHeader(in.token(), in.until()))
-                    : JmapHttpResponses.json(
-                        StatusCodes.OK, JmapJson.object().put("wants", "code")))
+                    ? beginning(in.account(), origin)
+                        .thenApply(
+                            start ->
+                                JmapHttpResponses.json(StatusCodes.OK, start)
+                                    .addHeader(
+                                        BrowserSessionCookie.setHeader(in.token(), in.until())))
+                    : CompletableFuture.completedStage(
+                        JmapHttpResponses.json(
+                            StatusCodes.OK, JmapJson.object().put("wants", "code"))))
         .exceptionallyCompose(
             failure -> {
               Refusal refusal = Refusal.of(failure);
@@ -143,11 +148,12 @@ final class LoginRoute extends JmapRoute {
   }
 
   /** What a page would ask for next: the session object, and where new mail is. */
-  private ObjectNode beginning(AccountId account, String origin) {
+  private CompletionStage<ObjectNode> beginning(AccountId account, String origin) {
     ObjectNode beginning =
         JmapJson.object().put("inbox", ImapObjectIds.of(MailboxId.inboxOf(account)));
-    beginning.set("session", context().session(account).json(origin));
-    return beginning;
+    return context()
+        .session(account)
+        .thenApply(session -> beginning.set("session", session.json(origin)));
   }
 
   private Route logOut() {

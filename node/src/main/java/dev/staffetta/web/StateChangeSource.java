@@ -1,6 +1,6 @@
 package dev.staffetta.web;
 
-import dev.staffetta.jmap.DataTypeStates;
+import dev.staffetta.jmap.PushStates;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.Attributes;
@@ -16,8 +16,8 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
  * A stream of an account's state changes, which keeps only the latest states while there is no
  * demand. It completes when the login ends or the server closes the connection.
  */
-final class StateChangeSource extends GraphStage<SourceShape<DataTypeStates>> {
-  private final Outlet<DataTypeStates> out = Outlet.create("StateChanges.out");
+final class StateChangeSource extends GraphStage<SourceShape<PushStates>> {
+  private final Outlet<PushStates> out = Outlet.create("StateChanges.out");
   private final AccountChangeFeeds feeds;
   private final WebLogin login;
   private final CloseSignal farewell;
@@ -29,13 +29,13 @@ final class StateChangeSource extends GraphStage<SourceShape<DataTypeStates>> {
   }
 
   /** For who has sent this request. */
-  static Source<DataTypeStates, NotUsed> of(
+  static Source<PushStates, NotUsed> of(
       AccountChangeFeeds feeds, WebLogin login, HttpRequest request) {
     return Source.fromGraph(new StateChangeSource(feeds, login, CloseSignal.of(request)));
   }
 
   @Override
-  public SourceShape<DataTypeStates> shape() {
+  public SourceShape<PushStates> shape() {
     return SourceShape.of(out);
   }
 
@@ -46,12 +46,12 @@ final class StateChangeSource extends GraphStage<SourceShape<DataTypeStates>> {
 
   /** Its fields are used on the stage's thread only. */
   private final class Logic extends GraphStageLogic {
-    private final AsyncCallback<DataTypeStates> changed = createAsyncCallback(this::changed);
+    private final AsyncCallback<PushStates> changed = createAsyncCallback(this::changed);
     private final AsyncCallback<NotUsed> ended = createAsyncCallback(end -> completeStage());
     private Runnable release = () -> {};
 
     /** Null when the newest was given on. */
-    private DataTypeStates newest;
+    private PushStates newest;
 
     Logic() {
       super(StateChangeSource.this.shape());
@@ -70,7 +70,7 @@ final class StateChangeSource extends GraphStage<SourceShape<DataTypeStates>> {
       Runnable end = () -> ended.invoke(NotUsed.getInstance());
       Runnable letGo = login.hold(end);
       Runnable alone = farewell.listen(end);
-      Runnable deaf = feeds.listen(login.account(), changed::invoke);
+      Runnable deaf = feeds.listenAsUser(login.account(), changed::invoke);
       release =
           () -> {
             deaf.run();
@@ -84,7 +84,7 @@ final class StateChangeSource extends GraphStage<SourceShape<DataTypeStates>> {
       release.run();
     }
 
-    private void changed(DataTypeStates states) {
+    private void changed(PushStates states) {
       newest = states;
       give();
     }

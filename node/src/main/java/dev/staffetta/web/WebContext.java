@@ -2,6 +2,9 @@ package dev.staffetta.web;
 
 import dev.staffetta.config.Settings;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.JmapProcessor;
+import dev.staffetta.jmap.JmapRequest;
+import dev.staffetta.jmap.JmapResponse;
 import dev.staffetta.jmap.JmapSessionResource;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.push.VapidKey;
@@ -12,6 +15,7 @@ import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.undelete.DeletedMail;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -63,9 +67,31 @@ public record WebContext(
         importedUidls);
   }
 
-  /** What a client learns first. */
-  JmapSessionResource session(AccountId account) {
-    return JmapSessionResource.of(account, settings.jmap(), pushKey.get().map(VapidKey::publicKey));
+  /** What a client learns first. While grants cannot be read, it has the own account only. */
+  CompletionStage<JmapSessionResource> session(AccountId account) {
+    return ports
+        .sharing()
+        .sharedWith(account)
+        .exceptionally(failure -> List.of())
+        .thenApply(
+            shared ->
+                JmapSessionResource.of(
+                    account, shared, settings.jmap(), pushKey.get().map(VapidKey::publicKey)));
+  }
+
+  /**
+   * Answers a request, with the state that the session has after it.
+   *
+   * @throws dev.staffetta.jmap.JmapRequestException if the request as a whole is refused
+   */
+  CompletionStage<JmapResponse> process(
+      JmapProcessor processor, JmapRequest request, WebLogin login) {
+    return processor
+        .process(request, login.account(), login.credential(), "")
+        .thenCompose(
+            response ->
+                session(login.account())
+                    .thenApply(session -> response.withSessionState(session.state())));
   }
 
   /** What users manage themselves outside JMAP. */

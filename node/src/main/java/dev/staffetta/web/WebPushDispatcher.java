@@ -1,9 +1,9 @@
 package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.staffetta.jmap.DataTypeStates;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.PushStates;
 import dev.staffetta.jmap.push.PushSubscriptions;
 import dev.staffetta.model.AccountId;
 import java.security.NoSuchAlgorithmException;
@@ -132,7 +132,7 @@ final class WebPushDispatcher {
   /** Tells the devices of an account until the value is run. */
   Runnable follow(AccountId account) {
     AccountDevices followed = new AccountDevices(account);
-    Runnable deaf = feeds.listen(account, followed::onChanged);
+    Runnable deaf = feeds.listenAsUser(account, followed::onChanged);
     return () -> {
       deaf.run();
       followed.end();
@@ -144,13 +144,13 @@ final class WebPushDispatcher {
     private final AccountId account;
 
     /** What each subscription was told last. */
-    private final Map<String, DataTypeStates> told = new ConcurrentHashMap<>();
+    private final Map<String, PushStates> told = new ConcurrentHashMap<>();
 
     /** Those whose service could not take it, until they are tried again. */
     private final Set<String> resting = ConcurrentHashMap.newKeySet();
 
     /** The newest states; guarded by this object's lock, as are the flags. */
-    private DataTypeStates now = DataTypeStates.UNKNOWN;
+    private PushStates now = PushStates.UNKNOWN;
 
     private boolean isTelling;
 
@@ -164,7 +164,7 @@ final class WebPushDispatcher {
       this.account = account;
     }
 
-    void onChanged(DataTypeStates states) {
+    void onChanged(PushStates states) {
       synchronized (this) {
         now = states;
       }
@@ -188,7 +188,7 @@ final class WebPushDispatcher {
 
     /** All devices but those that rest: nobody waits for another's service. */
     private void tell() {
-      DataTypeStates states;
+      PushStates states;
       synchronized (this) {
         states = now;
       }
@@ -242,13 +242,12 @@ final class WebPushDispatcher {
           });
     }
 
-    private CompletionStage<Void> tell(ObjectNode subscription, DataTypeStates states) {
+    private CompletionStage<Void> tell(ObjectNode subscription, PushStates states) {
       String id = subscription.path("id").asText();
       Optional<ObjectNode> change =
           states.changeSince(
-              told.getOrDefault(id, DataTypeStates.UNKNOWN),
-              type -> PushSubscriptions.wants(subscription, type),
-              account);
+              told.getOrDefault(id, PushStates.UNKNOWN),
+              type -> PushSubscriptions.wants(subscription, type));
       if (change.isEmpty()) {
         return CompletableFuture.completedStage(null);
       }

@@ -21,6 +21,7 @@ import dev.staffetta.jmap.JmapProcessor;
 import dev.staffetta.jmap.JmapRequest;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.blob.BlobResolver;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -93,6 +94,7 @@ final class Account {
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
+            mail.sharing(),
             materializer);
   }
 
@@ -157,7 +159,7 @@ final class Account {
 
   /** Reads a blob to its end, as a download does; empty if there is none. */
   Optional<Long> download(String blobId) {
-    return BlobResolver.open(ports, id, blobId, BlobReadBudget.unlimited())
+    return BlobResolver.open(ports, Access.own(id), blobId, BlobReadBudget.unlimited())
         .toCompletableFuture()
         .join()
         .map(

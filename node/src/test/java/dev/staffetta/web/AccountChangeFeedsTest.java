@@ -96,6 +96,7 @@ final class AccountChangeFeedsTest {
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
+            memory.sharing(),
             null);
     new AccountChangeFeeds(ports).listen(alice, told::add);
     return follower.join();
@@ -161,14 +162,7 @@ final class AccountChangeFeedsTest {
 
   private List<String> changed(DataTypeStates before, DataTypeStates after) {
     List<String> names = new ArrayList<>();
-    after
-        .changeSince(before, type -> true, alice)
-        .orElseThrow()
-        .path("changed")
-        .elements()
-        .next()
-        .fieldNames()
-        .forEachRemaining(names::add);
+    after.changedSince(before, type -> true).fieldNames().forEachRemaining(names::add);
     return names;
   }
 }

@@ -90,6 +90,7 @@ final class WebPushDispatcherTest {
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
+            memory.sharing(),
             null);
     return new WebPushDispatcher(
         ports, new AccountChangeFeeds(ports), this::send, (pause, next) -> later.add(next));

@@ -1,16 +1,16 @@
 package dev.staffetta.jmap;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.hash.Hashing;
 import dev.staffetta.jmap.quota.QuotaMethods;
+import dev.staffetta.jmap.sharing.SharedAccountPolicy;
 import dev.staffetta.jmap.sieve.SieveMethods;
 import dev.staffetta.jmap.submission.SubmissionStates;
 import dev.staffetta.jmap.vacation.VacationMethods;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.EmailIndex;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -58,12 +58,8 @@ public record DataTypeStates(SortedMap<String, String> byType) {
    */
   public CompletionStage<DataTypeStates> afterMail(
       AccountId account, EmailIndex.AccountStates mails, JmapPorts ports) {
-    SortedMap<String, String> states = new TreeMap<>();
     StateEpoch epoch = new StateEpoch(ports.recoveryEpoch());
-    states.put("Email", epoch.tag(mails.mails()));
-    states.put("EmailDelivery", epoch.tag(mails.deliveries()));
-    states.put("Thread", epoch.tag(mails.mails()));
-    states.put("Mailbox", epoch.tag(mails.folders()));
+    SortedMap<String, String> states = ofMail(mails, epoch);
     CompletionStage<SortedMap<String, String>> all = CompletableFuture.completedStage(states);
     for (Map.Entry<String, BiFunction<AccountId, JmapPorts, CompletionStage<String>>> other :
         OTHERS.entrySet()) {
@@ -83,41 +79,56 @@ public record DataTypeStates(SortedMap<String, String> byType) {
     return states;
   }
 
-  /** A name for them all: the same on every node. */
-  public String id() {
-    return Hashing.sha256()
-        .hashString(byType.toString(), StandardCharsets.UTF_8)
-        .toString()
-        .substring(0, 16);
-  }
-
   /**
-   * What a client has.
+   * What a user sees of these states, which are those of an account that is shared with them.
    *
-   * @param known the id of the last ones that it heard of; empty: it has just learnt these
+   * @param ports not limited to the access yet
    */
-  public DataTypeStates asKnown(Optional<String> known) {
-    return known.filter(id -> !id.equals(id())).isPresent() ? UNKNOWN : this;
+  public CompletionStage<DataTypeStates> visibleWith(Access access, JmapPorts ports) {
+    return ports
+        .limitedTo(access, false)
+        .mails()
+        .states(access.owner())
+        .thenApply(
+            mails -> {
+              SortedMap<String, String> states =
+                  ofMail(mails, new StateEpoch(ports.recoveryEpoch()));
+              if (SharedAccountPolicy.supports(access, QuotaMethods.CAPABILITY)) {
+                states.put("Quota", byType.get("Quota"));
+              }
+              if (access.maySendAs()) {
+                List.of("Identity", "EmailSubmission")
+                    .forEach(type -> states.put(type, byType.get(type)));
+              }
+              return new DataTypeStates(states);
+            });
   }
 
-  /**
-   * What a client is told of them (RFC 8620 7.1.1, StateChange); empty: nothing that it wants to
-   * hear of is otherwise than before.
-   */
-  public Optional<ObjectNode> changeSince(
-      DataTypeStates before, Predicate<String> isWanted, AccountId account) {
+  private static SortedMap<String, String> ofMail(
+      EmailIndex.AccountStates mails, StateEpoch epoch) {
+    SortedMap<String, String> states = new TreeMap<>();
+    states.put("Email", epoch.tag(mails.mails()));
+    states.put("EmailDelivery", epoch.tag(mails.deliveries()));
+    states.put("Thread", epoch.tag(mails.mails()));
+    states.put("Mailbox", epoch.tag(mails.folders()));
+    return states;
+  }
+
+  /** The same with this state of one type, as its methods know it. */
+  public DataTypeStates plus(String type, String state, JmapPorts ports) {
+    return new DataTypeStates(
+        with(new TreeMap<>(byType), type, new StateEpoch(ports.recoveryEpoch()).tag(state)));
+  }
+
+  /** The states that a client wants to hear of, and that are not as they were (RFC 8620 7.1). */
+  public ObjectNode changedSince(DataTypeStates before, Predicate<String> isWanted) {
     ObjectNode changed = JmapJson.object();
-    for (Map.Entry<String, String> each : byType.entrySet()) {
-      if (isWanted.test(each.getKey())
-          && !each.getValue().equals(before.byType.get(each.getKey()))) {
-        changed.put(each.getKey(), each.getValue());
-      }
-    }
-    if (changed.isEmpty()) {
-      return Optional.empty();
-    }
-    ObjectNode change = JmapJson.object().put("@type", "StateChange");
-    change.putObject("changed").set(JmapIds.of(account), changed);
-    return Optional.of(change);
+    byType.forEach(
+        (type, state) -> {
+          if (isWanted.test(type) && !state.equals(before.byType.get(type))) {
+            changed.put(type, state);
+          }
+        });
+    return changed;
   }
 }

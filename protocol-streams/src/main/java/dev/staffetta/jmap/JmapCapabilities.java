@@ -4,6 +4,7 @@ import dev.staffetta.jmap.blob.BlobCapability;
 import dev.staffetta.jmap.mail.MailCapability;
 import dev.staffetta.jmap.quota.QuotaMethods;
 import dev.staffetta.jmap.senderlists.SenderListsCapability;
+import dev.staffetta.jmap.sharing.SharingCapability;
 import dev.staffetta.jmap.sieve.SieveCapability;
 import dev.staffetta.jmap.submission.SubmissionCapability;
 import dev.staffetta.jmap.vacation.VacationCapability;
@@ -21,6 +22,8 @@ public final class JmapCapabilities {
           SenderListsCapability.SENDER_LISTS,
           QuotaMethods.CAPABILITY,
           BlobCapability.BLOB,
+          SharingCapability.PRINCIPALS,
+          SharingCapability.MAIL_SHARE,
           WebSocketCapability.WEB_SOCKET);
 
   /** RFC 9749: it has no methods, and comes with a key or not at all. */
@@ -30,6 +33,8 @@ public final class JmapCapabilities {
 
   /** Whether a client may say that it uses this. */
   static boolean isKnown(String uri) {
-    return uri.equals(PUSH_KEY) || ALL.stream().anyMatch(each -> each.uri().equals(uri));
+    return uri.equals(PUSH_KEY)
+        || uri.equals(SharingCapability.OWNER.uri())
+        || ALL.stream().anyMatch(each -> each.uri().equals(uri));
   }
 }

@@ -2,6 +2,8 @@ package dev.staffetta.jmap;
 
 import dev.staffetta.jmap.blob.BlobMethods;
 import dev.staffetta.jmap.mail.MailMethods;
+import dev.staffetta.jmap.principal.PrincipalMethods;
+import dev.staffetta.jmap.principal.ShareNotificationMethods;
 import dev.staffetta.jmap.push.PushSubscriptionGet;
 import dev.staffetta.jmap.push.PushSubscriptionSet;
 import dev.staffetta.jmap.quota.QuotaMethods;
@@ -26,7 +28,9 @@ public final class JmapMethodRegistry {
               SieveMethods.ALL,
               SenderListsMethods.ALL,
               QuotaMethods.ALL,
-              BlobMethods.ALL)
+              BlobMethods.ALL,
+              PrincipalMethods.ALL,
+              ShareNotificationMethods.ALL)
           .flatMap(List::stream)
           .toList();
 

@@ -1,5 +1,8 @@
 package dev.staffetta.jmap;
 
+import dev.staffetta.jmap.sharing.SharedEmailIndex;
+import dev.staffetta.jmap.sharing.SharedFolders;
+import dev.staffetta.model.Access;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.ContentStore;
@@ -9,6 +12,7 @@ import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.SenderListStore;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.VacationSettingsStore;
@@ -36,6 +40,7 @@ public record JmapPorts(
     SieveScriptStore scripts,
     VacationSettingsStore absence,
     SenderListStore senderLists,
+    Sharing sharing,
     Materializer materializer,
     long recoveryEpoch) {
   /** Ports over a store that was never rolled back. */
@@ -53,6 +58,7 @@ public record JmapPorts(
       SieveScriptStore scripts,
       VacationSettingsStore absence,
       SenderListStore senderLists,
+      Sharing sharing,
       Materializer materializer) {
     this(
         accounts,
@@ -68,7 +74,36 @@ public record JmapPorts(
         scripts,
         absence,
         senderLists,
+        sharing,
         materializer,
         0);
+  }
+
+  /**
+   * The ports for a user in an account, whose mail and folders are limited to what is granted.
+   *
+   * @param tracksShareWith see {@link SharedEmailIndex}
+   */
+  public JmapPorts limitedTo(Access access, boolean tracksShareWith) {
+    if (access.isOwn() && !tracksShareWith) {
+      return this;
+    }
+    return new JmapPorts(
+        accounts,
+        access.isOwn() ? folders : new SharedFolders(folders, notes, sharing, access.user()),
+        directory,
+        mailboxes,
+        new SharedEmailIndex(mails, notes, sharing, access.user(), tracksShareWith),
+        contents,
+        spool,
+        deliveries,
+        submission,
+        notes,
+        scripts,
+        absence,
+        senderLists,
+        sharing,
+        materializer,
+        recoveryEpoch);
   }
 }

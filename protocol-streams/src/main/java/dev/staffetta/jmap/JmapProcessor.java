@@ -2,6 +2,8 @@ package dev.staffetta.jmap;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.config.JmapSettings;
+import dev.staffetta.jmap.sharing.SharedAccountPolicy;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import java.util.ArrayList;
@@ -80,7 +82,7 @@ public final class JmapProcessor {
     CreatedIds created = new CreatedIds(request.createdIds().orElse(Map.of()));
     JmapCallContext context =
         new JmapCallContext(
-            account,
+            Access.own(account),
             ports,
             settings,
             uploads,
@@ -162,10 +164,29 @@ public final class JmapProcessor {
             "requestTooLarge",
             "the call exceeds the request size limit once its result references are" + " resolved");
       }
-      return method.invoke(new MethodArguments(epoch.untag(call.name(), arguments)), context);
+      return invoke(method, new MethodArguments(epoch.untag(call.name(), arguments)), context);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }
+  }
+
+  /**
+   * Rights are looked up for each call. With an id that the user has no account for, the method
+   * runs in their own account, and rejects the id if it takes one.
+   */
+  private static CompletionStage<JmapMethodResult> invoke(
+      JmapMethod method, MethodArguments arguments, JmapCallContext own) {
+    String accountId = arguments.json().path("accountId").asText("");
+    if (accountId.isEmpty() || method instanceof CoreEcho) {
+      return method.invoke(arguments, own);
+    }
+    return own.inAccount(accountId)
+        .thenCompose(
+            found -> {
+              JmapCallContext context = found.orElse(own);
+              SharedAccountPolicy.check(method, context.access());
+              return method.invoke(arguments, context);
+            });
   }
 
   private static JmapInvocation error(JmapInvocation call, Throwable failure) {

@@ -29,4 +29,9 @@ public record JmapResponse(
         });
     return json.put("sessionState", sessionState);
   }
+
+  /** The same with the state that the session has after the request. */
+  public JmapResponse withSessionState(String state) {
+    return new JmapResponse(methodResponses, createdIds, state);
+  }
 }

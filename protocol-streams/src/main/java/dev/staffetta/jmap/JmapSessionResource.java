@@ -3,7 +3,10 @@ package dev.staffetta.jmap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import dev.staffetta.config.JmapSettings;
+import dev.staffetta.jmap.sharing.JmapAccounts;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,27 +21,24 @@ public final class JmapSessionResource {
   }
 
   /**
-   * That of an account, which has no other one's data.
+   * That of a user, with their own account and those that are shared with them.
    *
    * @param pushKey by which push services know the server (RFC 9749 3); empty: they do not
    */
   public static JmapSessionResource of(
-      AccountId account, JmapSettings settings, Optional<String> pushKey) {
+      AccountId account, List<Access> shared, JmapSettings settings, Optional<String> pushKey) {
     String id = JmapIds.of(account);
     ObjectNode json = JmapJson.object();
     ObjectNode capabilities = json.putObject("capabilities");
-    ObjectNode own =
-        json.putObject("accounts")
-            .putObject(id)
-            .put("name", account.address())
-            .put("isPersonal", true)
-            .put("isReadOnly", false);
-    ObjectNode ofAccount = own.putObject("accountCapabilities");
+    ObjectNode accounts = json.putObject("accounts");
+    accounts.set(id, JmapAccounts.json(Access.own(account), settings));
+    shared.forEach(
+        access -> accounts.set(JmapIds.of(access.owner()), JmapAccounts.json(access, settings)));
     ObjectNode primary = json.putObject("primaryAccounts");
     for (JmapCapability capability : JmapCapabilities.ALL) {
       capabilities.set(capability.uri(), capability.serverProperties(settings));
       if (capability.isAccountCapability()) {
-        ofAccount.set(capability.uri(), capability.accountProperties(settings));
+
         primary.put(capability.uri(), id);
       }
     }

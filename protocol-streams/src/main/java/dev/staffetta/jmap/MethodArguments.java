@@ -14,7 +14,7 @@ public record MethodArguments(ObjectNode json) {
   /** The largest whole number in JMAP, and minus the smallest (RFC 8620 1.3). */
   public static final long MAX_INT = (1L << 53) - 1;
 
-  /** The account it is for, which must be the caller's own. */
+  /** The account it is for, which must be the one that the processor has resolved. */
   public void checkAccount(JmapCallContext context) {
     if (!string("accountId").equals(context.accountId())) {
       throw new JmapMethodException("accountNotFound", "no such account for this user");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -38,5 +39,23 @@ public final class QueryFilterParser {
       case "NOT" -> value -> parts.stream().noneMatch(part -> part.test(value));
       default -> throw JmapMethodException.invalidArguments("the operator must be AND, OR or NOT");
     };
+  }
+
+  /**
+   * As {@link #read}, for conditions whose properties are independent and must all match.
+   *
+   * @param property reads one property of a condition, from its name and value
+   */
+  public static <T> Predicate<T> readByProperty(
+      ObjectNode filter, BiFunction<String, JsonNode, Predicate<T>> property) {
+    return read(
+        filter,
+        condition -> {
+          List<Predicate<T>> parts =
+              condition.properties().stream()
+                  .map(each -> property.apply(each.getKey(), each.getValue()))
+                  .toList();
+          return value -> parts.stream().allMatch(part -> part.test(value));
+        });
   }
 }

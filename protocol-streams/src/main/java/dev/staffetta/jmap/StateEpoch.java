@@ -48,11 +48,15 @@ record StateEpoch(long epoch) {
     ObjectNode plain = JmapJson.object().setAll(arguments);
     untag(plain, "sinceState", ChangesArguments::cannotCalculate);
     untag(plain, "sinceQueryState", ChangesArguments::cannotCalculate);
-    untag(
-        plain,
-        "ifInState",
-        () ->
-            new JmapMethodException("stateMismatch", "the state predates a restore of the server"));
+    // The destroyFromIfInState of a copy is untagged as the ifInState of its implicit call.
+    for (String name : List.of("ifInState", "ifFromInState")) {
+      untag(
+          plain,
+          name,
+          () ->
+              new JmapMethodException(
+                  "stateMismatch", "the state predates a restore of the server"));
+    }
     return plain;
   }
 

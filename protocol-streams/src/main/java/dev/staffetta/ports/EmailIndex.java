@@ -183,6 +183,18 @@ public interface EmailIndex {
    */
   Runnable subscribe(AccountId account, Consumer<AccountStates> listener);
 
+  /** The current states. Not available from a node of release 6960ab24. */
+  CompletionStage<AccountStates> states(AccountId account);
+
+  /**
+   * The index as if only these mailboxes had messages. Nothing in its emails, threads, counts,
+   * queries and changes depends on the others, and a state that names one of them is refused. The
+   * folder list still has all names, and {@link #subscribe} is not restricted.
+   *
+   * @param mailboxes by {@link dev.staffetta.model.MailboxId#number}
+   */
+  EmailIndex restrictedTo(Set<Long> mailboxes);
+
   /** Those of these mails that there are, in the order asked for. */
   CompletionStage<EmailList> emails(AccountId account, List<ContentId> ids);
 

@@ -25,7 +25,7 @@ final class JmapProcessorTest {
       new JmapSettings(100_000, 200_000, 4, 40, 10, 10, 100_000, 4, 100_000, 30, 100_000);
   private static final JmapPorts NO_PORTS =
       new JmapPorts(
-          null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
   /** Answers what a test wants. */
   private record Fixed(String name, Function<ObjectNode, JsonNode> answer) implements JmapMethod {

@@ -259,6 +259,7 @@ class SieveAndVacationRequestsTest {
             scripts,
             absence,
             senders,
+            mail.sharing(),
             SystemMaterializer.get(system).materializer());
     JsonNode request =
         json(

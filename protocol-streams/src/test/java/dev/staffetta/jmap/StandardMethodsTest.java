@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class StandardMethodsTest {
   private static final JmapPorts NO_PORTS =
       new JmapPorts(
-          null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
   private static final List<String> ALL = List.of("a", "b", "c", "d", "e");
 
   private final JmapCallContext context =

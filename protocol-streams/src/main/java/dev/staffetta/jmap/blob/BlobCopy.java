@@ -2,6 +2,7 @@ package dev.staffetta.jmap.blob;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
 import dev.staffetta.jmap.CoreCapability;
 import dev.staffetta.jmap.GetArguments;
 import dev.staffetta.jmap.JmapCallContext;
@@ -10,15 +11,20 @@ import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.JmapRequestException;
 import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.SetError;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.jmap.UploadHandler;
+import dev.staffetta.jmap.mail.EmailBlob;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code Blob/copy} (RFC 8620 6.3). A login has only one account, so an existing blob stays where
- * it is and keeps its id.
+ * {@code Blob/copy} (RFC 8620 6.3). A copy to another account is streamed into an upload of the
+ * user; within one account the blob keeps its id.
  */
 final class BlobCopy implements JmapMethod {
   @Override
@@ -35,35 +41,70 @@ final class BlobCopy implements JmapMethod {
   public CompletionStage<JmapMethodResult> invoke(
       MethodArguments arguments, JmapCallContext context) {
     arguments.checkAccount(context);
-    if (!arguments.string("fromAccountId").equals(context.accountId())) {
-      throw new JmapMethodException("fromAccountNotFound", "no such account for this user");
-    }
+    return context
+        .inSourceAccount(arguments)
+        .thenCompose(from -> copyAll(arguments, from, context));
+  }
+
+  private static CompletionStage<JmapMethodResult> copyAll(
+      MethodArguments arguments, JmapCallContext from, JmapCallContext to) {
     List<String> ids =
         arguments
             .optionalStrings("blobIds")
             .orElseThrow(() -> JmapMethodException.invalidArgument("blobIds", "is missing"));
-    GetArguments.checkCount(ids.size(), context);
+    GetArguments.checkCount(ids.size(), to);
     ObjectNode copied = JmapJson.object();
     ObjectNode notCopied = JmapJson.object();
-    CompletionStage<Void> all = CompletableFuture.completedStage(null);
-    for (String id : ids) {
+    CompletionStage<ObjectNode> all = CompletableFuture.completedStage(copied);
+    for (String id : new LinkedHashSet<>(ids)) {
       all =
-          all.thenCompose(before -> BlobSlicer.open(context, id))
-              .thenAccept(
-                  blob ->
-                      blob.ifPresentOrElse(
-                          there -> copied.put(id, id),
-                          () -> notCopied.set(id, SetError.notFound().json())));
+          all.thenCompose(before -> copy(id, from, to))
+              .handle(
+                  (newId, failure) ->
+                      failure == null
+                          ? copied.put(id, newId)
+                          : notCopied.set(id, errorOf(failure).json()));
     }
     return all.thenApply(
         done -> {
           ObjectNode json =
               JmapJson.object()
-                  .put("fromAccountId", context.accountId())
-                  .put("accountId", context.accountId());
+                  .put("fromAccountId", from.accountId())
+                  .put("accountId", to.accountId());
           json.set("copied", copied.isEmpty() ? NullNode.getInstance() : copied);
           json.set("notCopied", notCopied.isEmpty() ? NullNode.getInstance() : notCopied);
           return JmapMethodResult.of(json);
         });
+  }
+
+  /** Gives the blob's id in the destination. */
+  private static CompletionStage<String> copy(String id, JmapCallContext from, JmapCallContext to) {
+    return BlobSlicer.open(from, id)
+        .thenApply(found -> found.orElseThrow(SetErrorException::notFound))
+        .thenCompose(
+            blob ->
+                from.account().equals(to.account())
+                    ? CompletableFuture.completedStage(id)
+                    : upload(blob, to));
+  }
+
+  private static CompletionStage<String> upload(EmailBlob.OpenBlob blob, JmapCallContext to) {
+    return to.ports()
+        .directory()
+        .hasRoom(to.account(), blob.size().orElse(1L))
+        .thenCompose(
+            hasRoom -> {
+              if (!hasRoom) {
+                throw new SetErrorException("overQuota", "account quota exceeded");
+              }
+              return to.uploads().store(to.user(), blob.bytes());
+            })
+        .thenApply(UploadHandler.Upload::blobId);
+  }
+
+  private static SetError errorOf(Throwable failure) {
+    return Throwables.getRootCause(failure) instanceof JmapRequestException
+        ? new SetError("tooLarge", "the blob exceeds maxSizeUpload")
+        : SetError.of(failure);
   }
 }

@@ -4,7 +4,7 @@ import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.mail.EmailBlob;
 import dev.staffetta.jmap.sieve.SieveScriptBlob;
-import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Access;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,11 +15,11 @@ public final class BlobResolver {
 
   /** Opens one; empty: there is none of this id. */
   public static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
-      JmapPorts ports, AccountId account, String blobId, BlobReadBudget budget) {
-    return SieveScriptBlob.isScriptBlobId(blobId)
-        ? SieveScriptBlob.open(ports.scripts(), account, blobId)
+      JmapPorts ports, Access access, String blobId, BlobReadBudget budget) {
+    return access.isOwn() && SieveScriptBlob.isScriptBlobId(blobId)
+        ? SieveScriptBlob.open(ports.scripts(), access.owner(), blobId)
         : EmailBlob.of(blobId)
-            .map(blob -> blob.open(ports, account, budget))
+            .map(blob -> blob.open(ports, access, budget))
             .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
   }
 }

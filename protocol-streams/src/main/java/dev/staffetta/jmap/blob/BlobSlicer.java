@@ -16,8 +16,8 @@ final class BlobSlicer {
   static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
       JmapCallContext context, String blobId) {
     return BlobResolver.open(
-        context.ports(),
-        context.account(),
+        context.unrestrictedPorts(),
+        context.access(),
         context.created().resolveOrKeep(blobId),
         context.readBudget());
   }

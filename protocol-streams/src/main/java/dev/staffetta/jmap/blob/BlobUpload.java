@@ -94,7 +94,7 @@ final class BlobUpload implements JmapMethod {
               before -> source(source, context).thenApply(next -> before.concat(next)));
     }
     return bytes
-        .thenCompose(all -> context.uploads().store(context.account(), all))
+        .thenCompose(all -> context.uploads().store(context.user(), all))
         .thenApply(
             upload ->
                 JmapJson.object()

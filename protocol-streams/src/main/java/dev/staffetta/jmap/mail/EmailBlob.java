@@ -7,9 +7,11 @@ import dev.staffetta.mime.MessageParser;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.mime.TnefScanner;
 import dev.staffetta.mime.TransferDecoder;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,11 +74,28 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
   }
 
   /**
-   * Opens it; empty: the account has no such mail or part.
+   * Opens it; empty: the user can see no such email or part in the account. In a shared account,
+   * any other blob is looked for among the user's own, since uploads are stored with the uploader
+   * (RFC 8620 6.1).
    *
    * @param budget is charged for all stored bytes that are read
    */
   public CompletionStage<Optional<OpenBlob>> open(
+      JmapPorts ports, Access access, BlobReadBudget budget) {
+    if (access.isOwn()) {
+      return openOwned(ports, access.owner(), budget);
+    }
+    return ports
+        .limitedTo(access, false)
+        .mails()
+        .emails(access.owner(), List.of(mail))
+        .thenCompose(
+            visible ->
+                openOwned(
+                    ports, visible.mails().isEmpty() ? access.user() : access.owner(), budget));
+  }
+
+  private CompletionStage<Optional<OpenBlob>> openOwned(
       JmapPorts ports, AccountId account, BlobReadBudget budget) {
     return ports
         .contents()

@@ -16,7 +16,7 @@ final class EmailBlobReader {
   static CompletionStage<Optional<EmailBlob.OpenBlob>> open(
       JmapCallContext context, String blobId) {
     return EmailBlob.of(context.created().resolve(blobId).orElse(blobId))
-        .map(blob -> blob.open(context.ports(), context.account(), context.readBudget()))
+        .map(blob -> blob.open(context.unrestrictedPorts(), context.access(), context.readBudget()))
         .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
   }
 

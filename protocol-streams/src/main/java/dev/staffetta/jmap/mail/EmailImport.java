@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** {@code Email/import} (RFC 8621 4.8). */
@@ -34,6 +36,15 @@ final class EmailImport implements JmapMethod {
   public CompletionStage<JmapMethodResult> invoke(
       MethodArguments arguments, JmapCallContext context) {
     SetArguments call = SetArguments.readCreations(arguments, context, "emails");
+    return createAll(call, context, (email, there) -> importOne(email, there, context))
+        .thenApply(JmapMethodResult::of);
+  }
+
+  /** Runs a call that only creates emails, one after another, and gives its response. */
+  static CompletionStage<ObjectNode> createAll(
+      SetArguments call,
+      JmapCallContext context,
+      BiFunction<ObjectNode, ExistingMailboxes, CompletionStage<EmailSaver.SavedEmail>> create) {
     SetResponse response = new SetResponse(context);
     return context
         .ports()
@@ -43,10 +54,10 @@ final class EmailImport implements JmapMethod {
             before -> {
               call.checkState(before.state());
               return ExistingMailboxes.of(call, context)
-                  .thenCompose(there -> importAll(call, response, there, context))
+                  .thenCompose(
+                      there -> saveAll(call, response, email -> create.apply(email, there)))
                   .thenCompose(created -> EmailSet.reportCreated(created, response, context))
-                  .thenApply(
-                      state -> JmapMethodResult.of(created(response.json(before.state(), state))));
+                  .thenApply(state -> created(response.json(before.state(), state)));
             });
   }
 
@@ -56,14 +67,15 @@ final class EmailImport implements JmapMethod {
     return json;
   }
 
-  private static CompletionStage<Map<String, EmailSaver.SavedEmail>> importAll(
-      SetArguments call, SetResponse response, ExistingMailboxes there, JmapCallContext context) {
+  private static CompletionStage<Map<String, EmailSaver.SavedEmail>> saveAll(
+      SetArguments call,
+      SetResponse response,
+      Function<ObjectNode, CompletionStage<EmailSaver.SavedEmail>> create) {
     Map<String, EmailSaver.SavedEmail> created = new LinkedHashMap<>();
     CompletionStage<Void> all = CompletableFuture.completedStage(null);
     for (Map.Entry<String, ObjectNode> entry : call.create().entrySet()) {
       all =
-          all.thenCompose(
-                  before -> EmailSet.each(() -> importOne(entry.getValue(), there, context)))
+          all.thenCompose(before -> EmailSet.each(() -> create.apply(entry.getValue())))
               .handle(
                   (saved, failure) -> {
                     if (failure == null) {

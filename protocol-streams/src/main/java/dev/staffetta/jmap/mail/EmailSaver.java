@@ -18,8 +18,13 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Saves messages as new emails. */
-record EmailSaver(JmapCallContext context) {
+/** Saves messages as new emails, where the user may add them. */
+record EmailSaver(JmapCallContext context, long maxSizeInBytes) {
+  /** For messages that a client has composed or uploaded. */
+  EmailSaver(JmapCallContext context) {
+    this(context, context.settings().maxUploadSizeInBytes());
+  }
+
   /** A new mail. */
   record SavedEmail(ContentId id, long size) {}
 
@@ -33,6 +38,7 @@ record EmailSaver(JmapCallContext context) {
       Set<Long> mailboxes,
       Set<String> keywords,
       Instant receivedAt) {
+    new EmailRights(context.access()).requireAdd(mailboxes, keywords);
     Spool.Writer writer = context.ports().spool().openMail();
     return bytes
         .runWith(
@@ -52,7 +58,7 @@ record EmailSaver(JmapCallContext context) {
   }
 
   private CompletionStage<Done> append(Spool.Writer writer, ByteString chunk) {
-    if (writer.size() + chunk.size() > context.settings().maxUploadSizeInBytes()) {
+    if (writer.size() + chunk.size() > maxSizeInBytes) {
       throw new CompletionException(
           new SetErrorException("tooLarge", "the message exceeds the size limit"));
     }

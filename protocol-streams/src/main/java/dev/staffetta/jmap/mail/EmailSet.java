@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -202,13 +203,14 @@ final class EmailSet implements JmapMethod {
         } else if (call.destroy().contains(id)) {
           throw new SetErrorException("willDestroy", "the email is destroyed by the same call");
         }
-        EmailPatch change = EmailPatch.of(entry.getValue(), context);
+        EmailPatch patch = EmailPatch.of(entry.getValue(), context);
         Set<Long> from =
             new TreeSet<>(mail.places().stream().map(MessageLocation::mailbox).toList());
-        Set<Long> to = change.mailboxesOf(mail);
+        Set<Long> to = patch.mailboxesOf(mail);
         if (!from.equals(to)) {
           mailboxes.require(to);
         }
+        EmailPatch change = new EmailRights(context.access()).requireUpdate(mail, patch);
         marks.computeIfAbsent(change, unmet -> new ArrayList<>()).add(mail);
         if (!from.equals(to)) {
           filings.computeIfAbsent(new MailboxMove(from, to), unmet -> new ArrayList<>()).add(mail);
@@ -284,10 +286,12 @@ final class EmailSet implements JmapMethod {
     Map<String, Email> there = byId(before);
     List<Email> mails = new ArrayList<>();
     for (String id : call.destroy()) {
-      if (there.containsKey(id)) {
-        mails.add(there.get(id));
-      } else {
-        response.notDestroyed(id, SetError.notFound());
+      try {
+        Email mail = Optional.ofNullable(there.get(id)).orElseThrow(SetErrorException::notFound);
+        new EmailRights(context.access()).requireDestroy(mail);
+        mails.add(mail);
+      } catch (SetErrorException e) {
+        response.notDestroyed(id, e.error());
       }
     }
     return destroy(mails, MAX_TRIES, context)
@@ -320,6 +324,7 @@ final class EmailSet implements JmapMethod {
               if (left.mails().isEmpty()) {
                 return CompletableFuture.completedStage(null);
               }
+              left.mails().forEach(new EmailRights(context.access())::requireDestroy);
               return tries > 1
                   ? destroy(left.mails(), tries - 1, context)
                   : CompletableFuture.failedStage(

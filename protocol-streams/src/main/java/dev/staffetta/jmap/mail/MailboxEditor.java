@@ -1,12 +1,17 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.SetArguments;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.jmap.sharing.MailboxShares;
+import dev.staffetta.jmap.sharing.ShareWithUpdate;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
@@ -58,7 +63,24 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
 
   /** What the client does not know of a new mailbox. */
   CompletionStage<ObjectNode> create(ObjectNode properties, FolderList now) {
-    checkServers(properties, MailboxJsonWriter.newMailbox());
+    long parent =
+        context
+            .created()
+            .resolve(properties.path("parentId").asText())
+            .flatMap(id -> find(id, now))
+            .map(Folder::id)
+            .orElse(0L);
+    return MailboxShares.load(context)
+        .thenCompose(
+            shares -> {
+              checkServers(properties, MailboxJsonWriter.newMailbox(shares.myRights(0)));
+              return ShareWithUpdate.read(properties, parent, true, shares, context);
+            })
+        .thenCompose(shareWith -> create(properties, shareWith, now));
+  }
+
+  private CompletionStage<ObjectNode> create(
+      ObjectNode properties, ShareWithUpdate shareWith, FolderList now) {
     if (!properties.has("name")) {
       throw SetErrorException.invalid("a mailbox must have a name", "name");
     }
@@ -74,31 +96,46 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
             id ->
                 (isSubscribed ? folders().subscribe(context.account(), name) : nothing())
                     .thenCompose(done -> arrangeNew(name, use, sortOrder))
+                    .thenCompose(
+                        done ->
+                            shareWith
+                                .apply(id.number(), context)
+                                .exceptionally(failure -> JmapJson.object()))
                     .thenCompose(done -> context.ports().mails().folders(context.account()))
-                    .thenApply(
-                        after -> created(JmapMailIds.ofFolder(id.number()), after, properties)));
+                    .thenCompose(
+                        after ->
+                            MailboxShares.load(context)
+                                .thenApply(
+                                    shares ->
+                                        created(
+                                            JmapMailIds.ofFolder(id.number()),
+                                            after,
+                                            shares,
+                                            properties))));
   }
 
-  /** The mailbox is there: where this has to wait, the client is told how it stands. */
+  /** The mailbox exists by now, so if this is refused the client is just told what it has. */
   private CompletionStage<Void> arrangeNew(
       String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
     return folders()
         .setUseAndSortOrder(context.account(), name, use, sortOrder)
         .exceptionally(
             failure -> {
-              if (Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE) {
+              Refusal.Code code = Refusal.of(failure).code();
+              if (code == Refusal.Code.UNAVAILABLE || code == Refusal.Code.NOPERM) {
                 return null;
               }
               throw new CompletionException(failure);
             });
   }
 
-  private static ObjectNode created(String id, FolderList after, ObjectNode given) {
+  private ObjectNode created(String id, FolderList after, MailboxShares shares, ObjectNode given) {
     ObjectNode all =
         new MailboxJsonWriter(after)
             .write(
                 find(id, after).orElseThrow(SetErrorException::notFound),
-                MailboxJsonWriter.PROPERTIES);
+                MailboxJsonWriter.properties(context),
+                shares);
     ObjectNode json = JmapJson.object();
     all.properties()
         .forEach(
@@ -113,9 +150,22 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
   /** Changes a mailbox as a patch says. */
   CompletionStage<ObjectNode> update(String id, ObjectNode patch, FolderList now) {
     Folder folder = find(id, now).orElseThrow(SetErrorException::notFound);
+    return MailboxShares.load(context)
+        .thenCompose(
+            shares -> {
+              checkServers(
+                  patch,
+                  new MailboxJsonWriter(now).write(folder, MailboxJsonWriter.PROPERTIES, shares));
+              return ShareWithUpdate.read(patch, folder.id(), false, shares, context);
+            })
+        .thenCompose(
+            shareWith ->
+                update(folder, patch, now)
+                    .thenCompose(done -> shareWith.apply(folder.id(), context)));
+  }
+
+  private CompletionStage<Void> update(Folder folder, ObjectNode patch, FolderList now) {
     MailboxJsonWriter writer = new MailboxJsonWriter(now);
-    ObjectNode is = writer.write(folder, MailboxJsonWriter.PROPERTIES);
-    checkServers(patch, is);
     boolean isInbox = folder.name().equals(INBOX);
     String before = isInbox ? MailboxJsonWriter.leafName(folder) : folder.name();
     String wanted = name(patch, Optional.of(folder), now, writer);
@@ -136,7 +186,9 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
     OptionalInt there =
         use.equals(folder.use()) ? folder.sortOrder() : OptionalInt.of(writer.sortOrder(folder));
     OptionalInt sortOrder =
-        patch.path("sortOrder").equals(is.get("sortOrder")) ? there : sortOrder(patch, there);
+        patch.path("sortOrder").equals(IntNode.valueOf(writer.sortOrder(folder)))
+            ? there
+            : sortOrder(patch, there);
     boolean isArranged = !use.equals(folder.use()) || !sortOrder.equals(folder.sortOrder());
     boolean isSubscribed = isSubscribed(patch, folder.isSubscribed());
     String after = isInbox ? INBOX : wanted;
@@ -158,8 +210,7 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
               return isSubscribed
                   ? folders().subscribe(context.account(), after)
                   : folders().unsubscribe(context.account(), after);
-            })
-        .thenApply(done -> JmapJson.object());
+            });
   }
 
   /** Destroys a mailbox in which no other is. */
@@ -232,7 +283,9 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
     List<String> changed = new ArrayList<>();
     for (Map.Entry<String, JsonNode> entry : given.properties()) {
       String name = entry.getKey();
-      if (SETTABLE.contains(name) || entry.getValue().equals(is.at("/" + name))) {
+      if (SETTABLE.contains(name)
+          || ShareWithUpdate.isPath(name)
+          || entry.getValue().equals(is.at("/" + name))) {
         continue;
       }
       if (name.equals("myRights") && entry.getValue() instanceof ObjectNode rights) {
@@ -265,7 +318,12 @@ record MailboxEditor(JmapCallContext context, SetArguments call) {
       return old.flatMap(Folder::use);
     }
     JsonNode given = properties.get("role");
-    if (old.isPresent() && given.equals(writer.write(old.get(), Set.of("role")).get("role"))) {
+    if (old.isPresent()
+        && given.equals(
+            writer
+                .role(old.get())
+                .<JsonNode>map(TextNode::valueOf)
+                .orElse(NullNode.getInstance()))) {
       return old.get().use();
     }
     if (old.filter(folder -> folder.name().equals(INBOX)).isPresent()) {

@@ -7,6 +7,7 @@ import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodResult;
 import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.sharing.MailboxShares;
 import dev.staffetta.ports.EmailIndex.FolderList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,27 +29,29 @@ final class MailboxGet implements JmapMethod {
   @Override
   public CompletionStage<JmapMethodResult> invoke(
       MethodArguments arguments, JmapCallContext context) {
-    GetArguments call =
-        GetArguments.read(
-            arguments,
-            context,
-            MailboxJsonWriter.PROPERTIES,
-            MailboxJsonWriter.PROPERTIES::contains);
+    Set<String> properties = MailboxJsonWriter.properties(context);
+    GetArguments call = GetArguments.read(arguments, context, properties, properties::contains);
     return context
         .ports()
         .mails()
         .folders(context.account())
-        .thenApply(all -> JmapMethodResult.of(response(all, call, context)));
+        // The rights come second: what changes in between is reported again as a change.
+        .thenCompose(
+            all ->
+                MailboxShares.load(context)
+                    .thenApply(
+                        shares -> JmapMethodResult.of(response(all, shares, call, context))));
   }
 
-  private static ObjectNode response(FolderList all, GetArguments call, JmapCallContext context) {
+  private static ObjectNode response(
+      FolderList all, MailboxShares shares, GetArguments call, JmapCallContext context) {
     MailboxJsonWriter writer = new MailboxJsonWriter(all);
     Set<String> missing = new LinkedHashSet<>(call.ids().orElse(List.of()));
     List<ObjectNode> list =
         all.folders().stream()
             .filter(
                 folder -> call.ids().isEmpty() || missing.remove(JmapMailIds.ofFolder(folder.id())))
-            .map(folder -> writer.write(folder, call.properties()))
+            .map(folder -> writer.write(folder, call.properties(), shares))
             .toList();
     return GetArguments.response(context, all.state(), list, missing);
   }

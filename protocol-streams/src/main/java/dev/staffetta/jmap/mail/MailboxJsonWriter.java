@@ -1,7 +1,11 @@
 package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
+import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.sharing.MailboxShares;
+import dev.staffetta.jmap.sharing.SharingCapability;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.ports.EmailIndex.Folder;
 import dev.staffetta.ports.EmailIndex.FolderList;
@@ -51,10 +55,10 @@ final class MailboxJsonWriter {
   }
 
   /** What the server sets of a mailbox that is new. */
-  static ObjectNode newMailbox() {
+  static ObjectNode newMailbox(ObjectNode myRights) {
     ObjectNode json = JmapJson.object();
     COUNTS.forEach(count -> json.put(count, 0));
-    json.set("myRights", rights(true, false));
+    json.set("myRights", myRights);
     return json;
   }
 
@@ -128,7 +132,7 @@ final class MailboxJsonWriter {
         .orElse(100);
   }
 
-  ObjectNode write(Folder folder, Set<String> wanted) {
+  ObjectNode write(Folder folder, Set<String> wanted, MailboxShares shares) {
     ObjectNode json = JmapJson.object().put("id", JmapMailIds.ofFolder(folder.id()));
     if (wanted.contains("name")) {
       json.put("name", leafName(folder));
@@ -147,7 +151,10 @@ final class MailboxJsonWriter {
     put(json, wanted, "totalThreads", folder.counts().threads());
     put(json, wanted, "unreadThreads", folder.counts().unreadThreads());
     if (wanted.contains("myRights")) {
-      json.set("myRights", rights(folder));
+      json.set("myRights", shares.myRights(folder.id()));
+    }
+    if (wanted.contains("shareWith")) {
+      json.set("shareWith", shares.shareWith(folder.id()));
     }
     if (wanted.contains("isSubscribed")) {
       json.put("isSubscribed", folder.isSubscribed());
@@ -161,20 +168,10 @@ final class MailboxJsonWriter {
     }
   }
 
-  private static ObjectNode rights(Folder folder) {
-    return rights(folder.id() > 0, folder.name().equals(INBOX));
-  }
-
-  private static ObjectNode rights(boolean hasMailbox, boolean isInbox) {
-    return JmapJson.object()
-        .put("mayReadItems", hasMailbox)
-        .put("mayAddItems", hasMailbox)
-        .put("mayRemoveItems", hasMailbox)
-        .put("maySetSeen", hasMailbox)
-        .put("maySetKeywords", hasMailbox)
-        .put("mayCreateChild", true)
-        .put("mayRename", !isInbox)
-        .put("mayDelete", !isInbox)
-        .put("maySubmit", hasMailbox);
+  /** The properties that a client knows. */
+  static Set<String> properties(JmapCallContext context) {
+    return context.uses(SharingCapability.MAIL_SHARE)
+        ? Sets.union(PROPERTIES, Set.of("shareWith"))
+        : PROPERTIES;
   }
 }

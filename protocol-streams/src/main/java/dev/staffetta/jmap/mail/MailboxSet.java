@@ -96,7 +96,13 @@ final class MailboxSet implements JmapMethod {
                 steps.add(
                     new Step(
                         now -> editor.update(id, patch, now),
-                        nothing -> response.updated(id),
+                        changed -> {
+                          if (changed.isEmpty()) {
+                            response.updated(id);
+                          } else {
+                            response.updated(id, changed);
+                          }
+                        },
                         error -> response.notUpdated(id, error))));
     for (String id : innermostFirst(call.destroy(), before)) {
       steps.add(

@@ -20,7 +20,7 @@ final class SieveScriptBlobReader {
   static CompletionStage<String> read(JmapCallContext context, String blobId) {
     return BlobResolver.open(
             context.ports(),
-            context.account(),
+            context.access(),
             context.created().resolveOrKeep(blobId),
             context.readBudget())
         .thenCompose(

@@ -84,6 +84,7 @@ final class JmapAccountFixture implements AutoCloseable {
             new MemorySieveScriptStore(),
             new MemoryVacationSettingsStore(),
             new MemorySenderListStore(),
+            mail.sharing(),
             SystemMaterializer.get(system).materializer());
     JmapSettings settings =
         new JmapSettings(

@@ -2,6 +2,8 @@ package dev.staffetta.ports.memory;
 
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.jmap.mail.index.EmailMetadataStore;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore.ThreadAssignment;
+import dev.staffetta.jmap.mail.index.EmailMetadataStore.Versions;
 import dev.staffetta.jmap.mail.index.EmailSearchTextCache;
 import dev.staffetta.jmap.mail.index.IndexMemoryLimiter;
 import dev.staffetta.model.AccountId;
@@ -17,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.Materializer;
 
@@ -31,12 +35,12 @@ final class MemoryEmailIndex implements EmailIndex {
   private static final long MAX_INDEXES = 100_000_000;
 
   private final MemoryMailSystem mail;
-  private final AccountEmailIndex.IndexEnvironment around;
-  private final Map<AccountId, AccountEmailIndex> indexes = new ConcurrentHashMap<>();
+
+  private final Function<AccountId, AccountEmailIndex> indexes;
 
   MemoryEmailIndex(MemoryMailSystem mail, Materializer materializer) {
     this.mail = mail;
-    this.around =
+    AccountEmailIndex.IndexEnvironment around =
         new AccountEmailIndex.IndexEnvironment(
             mail.folders(),
             mail.mailboxes(),
@@ -45,11 +49,30 @@ final class MemoryEmailIndex implements EmailIndex {
             new IndexMemoryLimiter(MAX_INDEXES),
             materializer,
             materializer.executionContext());
+    Map<AccountId, AccountEmailIndex> all = new ConcurrentHashMap<>();
+    this.indexes =
+        account ->
+            all.computeIfAbsent(
+                account, unmet -> new AccountEmailIndex(account, new Memory(account), around));
+  }
+
+  private MemoryEmailIndex(MemoryMailSystem mail, Function<AccountId, AccountEmailIndex> indexes) {
+    this.mail = mail;
+    this.indexes = indexes;
   }
 
   private AccountEmailIndex index(AccountId account) {
-    return indexes.computeIfAbsent(
-        account, unmet -> new AccountEmailIndex(account, new Memory(account), around));
+    return indexes.apply(account);
+  }
+
+  @Override
+  public EmailIndex restrictedTo(Set<Long> mailboxes) {
+    return new MemoryEmailIndex(mail, indexes.andThen(index -> index.restrictedTo(mailboxes)));
+  }
+
+  @Override
+  public CompletionStage<AccountStates> states(AccountId account) {
+    return index(account).states();
   }
 
   /** Hears of messages, not of folders that come or go. */

@@ -1,5 +1,7 @@
 package dev.staffetta.jmap.mail.index;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.staffetta.jmap.mail.index.EmailStateToken.AccountPosition;
 import dev.staffetta.jmap.mail.index.EmailStateToken.MailboxPosition;
 import dev.staffetta.model.AccountId;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.Materializer;
 
@@ -50,12 +53,18 @@ public final class AccountEmailIndex {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
+  /** Each takes a few bytes per email, and is rebuilt in one pass over the rows. */
+  private static final int MAX_RESTRICTED_INDEXES = 16;
+
   private final EmailMetadataStore memory;
   private final EmailQueryExecutor finder;
   private final Executor work;
   private final Supplier<MailboxScanner> newLook;
   private final AtomicReference<ScanState> last;
   private final ScanCoalescer<ScanState> looks;
+  private final Predicate<Long> isReadable;
+  private final Cache<Set<Long>, AccountEmailIndex> restricted =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_RESTRICTED_INDEXES).build();
 
   /** What was found last. */
   private final AtomicReference<CachedQueryResult> inOrder =
@@ -97,6 +106,39 @@ public final class AccountEmailIndex {
                 around.materializer());
     this.last = new AtomicReference<>(nothing());
     this.looks = new ScanCoalescer<>(() -> look(around.room()), around.work());
+    this.isReadable = mailbox -> true;
+  }
+
+  /** An index that scans nothing itself, but filters the snapshots of another. */
+  private AccountEmailIndex(AccountEmailIndex whole, Set<Long> readable) {
+    this.memory = whole.memory;
+    this.work = whole.work;
+    this.finder = whole.finder;
+    this.newLook = whole.newLook;
+    this.last = new AtomicReference<>(nothing());
+    this.looks =
+        new ScanCoalescer<>(
+            () ->
+                whole
+                    .now()
+                    .thenApplyAsync(
+                        all -> advance(last.get(), all.restrictedTo(readable, last.get().mails())),
+                        whole.work),
+            work);
+    this.isReadable = whole.isReadable.and(readable::contains);
+  }
+
+  /** As {@link dev.staffetta.ports.EmailIndex#restrictedTo}. */
+  public AccountEmailIndex restrictedTo(Set<Long> mailboxes) {
+    return restricted
+        .asMap()
+        .computeIfAbsent(Set.copyOf(mailboxes), readable -> new AccountEmailIndex(this, readable));
+  }
+
+  private ScanState advance(ScanState known, AccountEmailSnapshot now) {
+    ScanState next = new ScanState(known.look(), now, known.delivery().next(known.mails(), now));
+    last.set(next);
+    return next;
   }
 
   private ScanState nothing() {
@@ -110,9 +152,7 @@ public final class AccountEmailIndex {
         .scan(known.mails())
         .thenApply(
             now -> {
-              ScanState next =
-                  new ScanState(known.look(), now, known.delivery().next(known.mails(), now));
-              last.set(next);
+              ScanState next = advance(known, now);
               room.recordUse(this, now.rows().size());
               return next;
             });
@@ -122,6 +162,7 @@ public final class AccountEmailIndex {
   void evict() {
     last.set(nothing());
     inOrder.set(CachedQueryResult.EMPTY);
+    restricted.invalidateAll();
   }
 
   private CompletionStage<AccountEmailSnapshot> now() {
@@ -269,7 +310,9 @@ public final class AccountEmailIndex {
   /** Of all mailboxes that do not stand as they did then. */
   private CompletionStage<Map<Long, List<VisibilityChange>>> passages(
       AccountEmailSnapshot now, AccountPosition then) {
-    if (then.incarnation() != now.moment().incarnation()) {
+    // A state is the client's input, and the history of an unreadable mailbox must stay hidden.
+    if (then.incarnation() != now.moment().incarnation()
+        || !then.mailboxes().keySet().stream().allMatch(isReadable)) {
       throw EmailStateToken.unknownStateRefusal();
     }
     Set<Long> changed = new TreeSet<>(then.mailboxes().keySet());

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -61,6 +62,15 @@ final class AccountEmailSnapshot {
       FolderTree tree,
       SortedMap<Long, MailboxEntry> mailboxes,
       EmailRowTable rows) {
+    this(versions, tree, mailboxes, rows, incarnation(mailboxes));
+  }
+
+  private AccountEmailSnapshot(
+      Versions versions,
+      FolderTree tree,
+      SortedMap<Long, MailboxEntry> mailboxes,
+      EmailRowTable rows,
+      long incarnation) {
     this.versions = versions;
     this.tree = tree;
     this.mailboxes = mailboxes;
@@ -72,8 +82,29 @@ final class AccountEmailSnapshot {
             standings.put(number, known.standing());
           }
         });
+    this.moment = new AccountPosition(incarnation, standings);
+  }
+
+  private static long incarnation(Map<Long, MailboxEntry> mailboxes) {
     MailboxEntry inbox = mailboxes.get(MailboxId.INBOX);
-    this.moment = new AccountPosition(inbox == null ? 0 : inbox.view().incarnation(), standings);
+    return inbox == null ? 0 : inbox.view().incarnation();
+  }
+
+  /**
+   * The snapshot without the messages of other mailboxes.
+   *
+   * @param previous the last result for the same mailboxes, which is reused if they are unchanged
+   */
+  AccountEmailSnapshot restrictedTo(Set<Long> readable, AccountEmailSnapshot previous) {
+    SortedMap<Long, MailboxEntry> kept = new TreeMap<>(mailboxes);
+    kept.keySet().retainAll(readable);
+    AccountEmailSnapshot withOldRows =
+        new AccountEmailSnapshot(versions, tree, kept, previous.rows, moment.incarnation());
+    if (withOldRows.moment.equals(previous.moment)) {
+      return tree.equals(previous.tree) ? previous : withOldRows;
+    }
+    return new AccountEmailSnapshot(
+        versions, tree, kept, rows.restrictedTo(readable), moment.incarnation());
   }
 
   Versions versions() {

@@ -5,6 +5,8 @@ import dev.staffetta.ports.EmailIndex.MessageLocation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * An email of the account and its locations, visible or not, since \Deleted can be removed again.
@@ -92,6 +94,16 @@ final class EmailRow {
       }
     }
     return false;
+  }
+
+  /** With its locations in these mailboxes only; empty if it has none there. */
+  Optional<EmailRow> restrictedTo(Set<Long> mailboxes) {
+    if (size() == 1) {
+      return mailboxes.contains(mailbox(0)) ? Optional.of(this) : Optional.empty();
+    }
+    List<MessageLocation> kept = locations();
+    kept.removeIf(location -> !mailboxes.contains(location.mailbox()));
+    return kept.isEmpty() ? Optional.empty() : Optional.of(of(id(), thread, kept));
   }
 
   /** As ids are ordered. */

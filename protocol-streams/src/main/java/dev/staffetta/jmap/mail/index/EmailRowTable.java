@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
@@ -69,6 +70,22 @@ final class EmailRowTable {
       }
     }
     return Optional.empty();
+  }
+
+  /** Only the emails in these mailboxes, without their locations in others. */
+  EmailRowTable restrictedTo(Set<Long> mailboxes) {
+    List<EmailRow[]> result = new ArrayList<>();
+    List<EmailRow> kept = new ArrayList<>(SEGMENT_CAPACITY);
+    for (EmailRow[] piece : pieces) {
+      for (EmailRow row : piece) {
+        row.restrictedTo(mailboxes).ifPresent(kept::add);
+      }
+      if (!kept.isEmpty()) {
+        result.add(kept.toArray(EmailRow[]::new));
+        kept.clear();
+      }
+    }
+    return new EmailRowTable(result);
   }
 
   /** With other rows for some ids; empty: without one. */

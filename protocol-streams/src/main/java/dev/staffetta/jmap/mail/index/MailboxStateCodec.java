@@ -25,8 +25,9 @@ import java.util.TreeSet;
  * folder in a few bytes, so changes can be computed from any state, however old.
  *
  * @param folders by name
+ * @param sharing by folder id, a text that changes with the folder's rights; absent if not shared
  */
-record MailboxStateCodec(List<Folder> folders) {
+public record MailboxStateCodec(List<Folder> folders, Map<Long, String> sharing) {
   private static final byte KIND = 3;
   private static final int MAX_STATE_LENGTH = 400_000;
 
@@ -49,7 +50,7 @@ record MailboxStateCodec(List<Folder> folders) {
                       tree.subscriptions().contains(name),
                       mails.counts().getOrDefault(id, Counts.NONE)));
             });
-    return new MailboxStateCodec(folders);
+    return new MailboxStateCodec(folders, Map.of());
   }
 
   /** Of a name that has no mailbox. */
@@ -58,7 +59,8 @@ record MailboxStateCodec(List<Folder> folders) {
     return -1 - (hash & Long.MAX_VALUE >>> 1);
   }
 
-  FolderList list() {
+  /** The folders with their state. */
+  public FolderList list() {
     return new FolderList(state(remembered()), folders);
   }
 
@@ -86,7 +88,8 @@ record MailboxStateCodec(List<Folder> folders) {
               + folder.use()
               + "\0"
               + folder.isSubscribed()
-              + (folder.sortOrder().isPresent() ? "\0" + folder.sortOrder().getAsInt() : "");
+              + (folder.sortOrder().isPresent() ? "\0" + folder.sortOrder().getAsInt() : "")
+              + (sharing.containsKey(folder.id()) ? "\0\0" + sharing.get(folder.id()) : "");
       remembered.put(
           folder.id(),
           new FolderFingerprint(
@@ -131,7 +134,7 @@ record MailboxStateCodec(List<Folder> folders) {
    *
    * @param most folders in the answer; what is left comes after the state that it has
    */
-  FolderChanges changesSince(String state, int most) {
+  public FolderChanges changesSince(String state, int most) {
     Map<Long, FolderFingerprint> told = read(state);
     Map<Long, FolderFingerprint> now = remembered();
     SortedSet<Long> changed = new TreeSet<>(told.keySet());

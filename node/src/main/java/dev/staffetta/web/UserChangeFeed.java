@@ -1,0 +1,238 @@
+package dev.staffetta.web;
+
+import dev.staffetta.jmap.DataTypeStates;
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.PushStates;
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ShareNotifications;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Reports the states of all accounts of one user to one push client, and follows the user's grants.
+ * A change in a shared account is reported only if it alters what the user sees. Thread-safe: all
+ * fields are guarded by this object's lock, under which the listener is called.
+ */
+final class UserChangeFeed {
+  /** How long the first report waits for shared accounts, whose partitions may be unavailable. */
+  private static final Executor FIRST_REPORT_TIMEOUT =
+      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+
+  private final AccountChangeFeeds feeds;
+  private final JmapPorts ports;
+  private final AccountId user;
+  private final Consumer<PushStates> listener;
+  private final CoalescingTask grantsReader = new CoalescingTask(this::readGrants);
+  private final CoalescingTask noticesReader = new CoalescingTask(this::readNotices);
+  private final Map<AccountId, SharedAccount> shared = new HashMap<>();
+  private Optional<DataTypeStates> own = Optional.empty();
+  private PushStates reported = PushStates.UNKNOWN;
+  private long notificationState;
+
+  /** What the user has granted to others; empty until it is read. */
+  private Optional<List<Access>> granted = Optional.empty();
+
+  /** The Mailbox state after a change of shareWith, until the mailboxes change again. */
+  private Optional<String> mailboxState = Optional.empty();
+
+  private boolean knowsGrants;
+  private boolean isWaitingOver;
+  private boolean isClosed;
+
+  private UserChangeFeed(
+      AccountChangeFeeds feeds, JmapPorts ports, AccountId user, Consumer<PushStates> listener) {
+    this.feeds = feeds;
+    this.ports = ports;
+    this.user = user;
+    this.listener = listener;
+  }
+
+  /**
+   * Starts a feed.
+   *
+   * @param listener gets the states soon, and again when they change; must not block
+   * @return ends it
+   */
+  static Runnable start(
+      AccountChangeFeeds feeds, JmapPorts ports, AccountId user, Consumer<PushStates> listener) {
+    UserChangeFeed feed = new UserChangeFeed(feeds, ports, user, listener);
+    Runnable stopGrants =
+        ports
+            .sharing()
+            .subscribe(
+                user,
+                () -> {
+                  feed.grantsReader.request();
+                  feed.noticesReader.request();
+                });
+    feed.grantsReader.request();
+    feed.noticesReader.request();
+    Runnable stopOwn = feeds.listen(user, feed::onOwnStates);
+    FIRST_REPORT_TIMEOUT.execute(feed::stopWaiting);
+    return () -> {
+      stopGrants.run();
+      stopOwn.run();
+      feed.close();
+    };
+  }
+
+  private synchronized void onOwnStates(DataTypeStates states) {
+    if (own.filter(before -> before.changedSince(states, "Mailbox"::equals).isEmpty()).isEmpty()) {
+      mailboxState = Optional.empty();
+    }
+    own = Optional.of(states);
+    report();
+  }
+
+  private synchronized void stopWaiting() {
+    isWaitingOver = true;
+    report();
+  }
+
+  private void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    grantsReader.stop();
+    noticesReader.stop();
+    follow(List.of());
+  }
+
+  private CompletionStage<Void> readGrants() {
+    return ports.sharing().sharedWith(user).thenAccept(this::follow);
+  }
+
+  private void follow(List<Access> grants) {
+    List<Runnable> actions = new ArrayList<>();
+    synchronized (this) {
+      Map<AccountId, SharedAccount> ended = new HashMap<>(shared);
+      for (Access access : isClosed ? List.<Access>of() : grants) {
+        SharedAccount known = shared.get(access.owner());
+        if (known != null && known.access.equals(access)) {
+          ended.remove(access.owner());
+        } else {
+          SharedAccount account = new SharedAccount(access);
+          shared.put(access.owner(), account);
+          actions.add(account::start);
+        }
+      }
+      ended.forEach(
+          (owner, account) -> {
+            shared.remove(owner, account);
+            actions.add(account.stopped::fire);
+          });
+      knowsGrants = true;
+      report();
+    }
+    actions.forEach(Runnable::run);
+  }
+
+  private CompletionStage<Void> readNotices() {
+    return ports
+        .sharing()
+        .notifications(user)
+        .thenAccept(this::onNotifications)
+        .thenCompose(done -> ports.sharing().grantsBy(user))
+        .thenCompose(
+            grants ->
+                noteIfUnchanged(grants)
+                    ? CompletableFuture.completedStage(null)
+                    : ports
+                        .limitedTo(Access.own(user), true)
+                        .mails()
+                        .folders(user)
+                        .thenAccept(folders -> onGranted(grants, folders.state())));
+  }
+
+  private synchronized void onNotifications(ShareNotifications notifications) {
+    notificationState = notifications.state();
+    report();
+  }
+
+  /** Whether these are the known grants; the first that are read become the known ones. */
+  private synchronized boolean noteIfUnchanged(List<Access> grants) {
+    granted = granted.or(() -> Optional.of(grants));
+    report();
+    return granted.get().equals(grants);
+  }
+
+  private synchronized void onGranted(List<Access> grants, String state) {
+    granted = Optional.of(grants);
+    mailboxState = Optional.of(state);
+    report();
+  }
+
+  private synchronized void report() {
+    isWaitingOver |=
+        knowsGrants
+            && granted.isPresent()
+            && own.isPresent()
+            && shared.values().stream().allMatch(each -> each.visible.isPresent());
+    if (isClosed || own.isEmpty() || !isWaitingOver) {
+      return;
+    }
+    DataTypeStates states =
+        mailboxState.map(state -> own.get().plus("Mailbox", state, ports)).orElse(own.get());
+    SortedMap<String, DataTypeStates> all = new TreeMap<>();
+    all.put(
+        JmapIds.of(user),
+        notificationState == 0
+            ? states
+            : states.plus("ShareNotification", Long.toString(notificationState), ports));
+    shared.forEach(
+        (owner, account) ->
+            account.visible.ifPresent(visible -> all.put(JmapIds.of(owner), visible)));
+    if (!all.equals(reported.byAccountId())) {
+      reported = new PushStates(all);
+      listener.accept(reported);
+    }
+  }
+
+  /** One shared account, as long as the user's access to it stays the same. */
+  private final class SharedAccount {
+    private final Access access;
+    private final CloseSignal stopped = new CloseSignal();
+    private final CoalescingTask reader = new CoalescingTask(this::read);
+    private volatile DataTypeStates whole = DataTypeStates.UNKNOWN;
+    private Optional<DataTypeStates> visible = Optional.empty();
+
+    SharedAccount(Access access) {
+      this.access = access;
+    }
+
+    void start() {
+      stopped.listen(reader::stop);
+      stopped.listen(
+          feeds.listen(
+              access.owner(),
+              states -> {
+                whole = states;
+                reader.request();
+              }));
+    }
+
+    private CompletionStage<Void> read() {
+      return whole
+          .visibleWith(access, ports)
+          .thenAccept(
+              states -> {
+                synchronized (UserChangeFeed.this) {
+                  visible = Optional.of(states);
+                  report();
+                }
+              });
+    }
+  }
+}

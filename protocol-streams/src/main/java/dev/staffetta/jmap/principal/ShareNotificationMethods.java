@@ -1,0 +1,289 @@
+package dev.staffetta.jmap.principal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
+import dev.staffetta.imap.ImapObjectIds;
+import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.FunctionMethod;
+import dev.staffetta.jmap.GetArguments;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.MethodArguments;
+import dev.staffetta.jmap.QueryArguments;
+import dev.staffetta.jmap.QueryChangesArguments;
+import dev.staffetta.jmap.QueryFilterParser;
+import dev.staffetta.jmap.SetArguments;
+import dev.staffetta.jmap.SetError;
+import dev.staffetta.jmap.SetResponse;
+import dev.staffetta.jmap.sharing.MailboxRights;
+import dev.staffetta.jmap.sharing.PrincipalIds;
+import dev.staffetta.jmap.sharing.SharingCapability;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.ShareNotification;
+import dev.staffetta.model.ShareNotifications;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The methods for share notifications (RFC 9670 3). The server creates them; users dismiss them.
+ */
+public final class ShareNotificationMethods {
+  public static final List<JmapMethod> ALL =
+      List.of(
+          new FunctionMethod(
+              "ShareNotification/get", SharingCapability.PRINCIPALS, ShareNotificationMethods::get),
+          new FunctionMethod(
+              "ShareNotification/changes",
+              SharingCapability.PRINCIPALS,
+              ShareNotificationMethods::changes),
+          new FunctionMethod(
+              "ShareNotification/set", SharingCapability.PRINCIPALS, ShareNotificationMethods::set),
+          new FunctionMethod(
+              "ShareNotification/query",
+              SharingCapability.PRINCIPALS,
+              ShareNotificationMethods::query),
+          new FunctionMethod(
+              "ShareNotification/queryChanges",
+              SharingCapability.PRINCIPALS,
+              ShareNotificationMethods::queryChanges));
+
+  private static final List<String> PROPERTIES =
+      List.of(
+          "id",
+          "created",
+          "changedBy",
+          "objectType",
+          "objectAccountId",
+          "objectId",
+          "oldRights",
+          "newRights",
+          "name");
+
+  private static final String OBJECT_TYPE = "Mailbox";
+
+  private ShareNotificationMethods() {}
+
+  private static CompletionStage<ShareNotifications> load(JmapCallContext context) {
+    return context.ports().sharing().notifications(context.user());
+  }
+
+  private static String id(long notification) {
+    return "N" + notification;
+  }
+
+  private static String state(ShareNotifications all) {
+    return Long.toString(all.state());
+  }
+
+  private static CompletionStage<ObjectNode> get(
+      MethodArguments arguments, JmapCallContext context) {
+    GetArguments call = GetArguments.read(arguments, context, PROPERTIES, PROPERTIES::contains);
+    return load(context)
+        .thenApply(
+            all -> {
+              Map<String, ObjectNode> objects = new LinkedHashMap<>();
+              all.list().forEach(each -> objects.put(id(each.id()), json(each)));
+              return call.response(context, state(all), objects);
+            });
+  }
+
+  private static ObjectNode json(ShareNotification notification) {
+    ObjectNode json =
+        JmapJson.object()
+            .put("id", id(notification.id()))
+            .put("created", created(notification).toString())
+            .put("objectType", OBJECT_TYPE)
+            .put("objectAccountId", JmapIds.of(notification.folder().account()))
+            .put("objectId", ImapObjectIds.of(notification.folder()))
+            // The names of its ancestors may be hidden from the user.
+            .put(
+                "name",
+                notification
+                    .name()
+                    .substring(notification.name().lastIndexOf(FolderTree.DELIMITER) + 1));
+    Optional<AccountId> by = notification.changedBy();
+    json.putObject("changedBy")
+        .put("name", by.map(AccountId::address).orElse("Administrator"))
+        .put("email", by.map(AccountId::address).orElse(null))
+        .put("principalId", by.map(PrincipalIds::of).orElse(null));
+    json.set("oldRights", rights(notification.oldRights()));
+    return json.set("newRights", rights(notification.newRights()));
+  }
+
+  private static Instant created(ShareNotification notification) {
+    return notification.created().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private static JsonNode rights(Rights rights) {
+    return rights.isEmpty() ? NullNode.getInstance() : MailboxRights.json(rights);
+  }
+
+  /** A creation or a removal, and the state that it led to. */
+  private record Event(long state, String id, boolean isCreation) {}
+
+  /** Oldest first. */
+  private static List<Event> eventsSince(String state, ShareNotifications all) {
+    Long since = Longs.tryParse(state);
+    if (since == null || since < all.oldestState() || since > all.state()) {
+      throw ChangesArguments.cannotCalculate();
+    }
+    return Stream.concat(
+            all.list().stream().map(each -> new Event(each.id(), id(each.id()), true)),
+            all.removed().stream()
+                .filter(each -> each.id() <= since)
+                .map(each -> new Event(each.state(), id(each.id()), false)))
+        .filter(event -> event.state() > since)
+        .sorted(Comparator.comparingLong(Event::state))
+        .toList();
+  }
+
+  private static Set<String> ids(List<Event> events, boolean isCreation) {
+    return events.stream()
+        .filter(event -> event.isCreation() == isCreation)
+        .map(Event::id)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  private static CompletionStage<ObjectNode> changes(
+      MethodArguments arguments, JmapCallContext context) {
+    ChangesArguments call = ChangesArguments.read(arguments, context);
+    return load(context)
+        .thenApply(
+            all -> {
+              List<Event> events = eventsSince(call.sinceState(), all);
+              List<Event> page = events.subList(0, call.limit(events.size()));
+              boolean hasMore = page.size() < events.size();
+              String state =
+                  hasMore ? Long.toString(page.get(page.size() - 1).state()) : state(all);
+              return call.response(
+                  context, state, hasMore, ids(page, true), List.of(), ids(page, false));
+            });
+  }
+
+  private static CompletionStage<ObjectNode> set(
+      MethodArguments arguments, JmapCallContext context) {
+    SetArguments call = SetArguments.read(arguments, context);
+    return load(context)
+        .thenCompose(
+            before -> {
+              call.checkState(state(before));
+              SetResponse response = new SetResponse(context);
+              SetError forbidden =
+                  new SetError("forbidden", "a notification can only be destroyed");
+              call.create().keySet().forEach(id -> response.notCreated(id, forbidden));
+              call.update().keySet().forEach(id -> response.notUpdated(id, forbidden));
+              Map<String, Long> known =
+                  before.list().stream()
+                      .collect(Collectors.toMap(each -> id(each.id()), ShareNotification::id));
+              Set<Long> dismissed = new HashSet<>();
+              for (String id : call.destroy()) {
+                if (known.containsKey(id)) {
+                  dismissed.add(known.get(id));
+                  response.destroyed(id);
+                } else {
+                  response.notDestroyed(id, SetError.notFound());
+                }
+              }
+              CompletionStage<ShareNotifications> after =
+                  dismissed.isEmpty()
+                      ? CompletableFuture.completedStage(before)
+                      : context
+                          .ports()
+                          .sharing()
+                          .dismiss(context.user(), dismissed)
+                          .thenCompose(done -> load(context));
+              return after.thenApply(now -> response.json(state(before), state(now)));
+            });
+  }
+
+  private static CompletionStage<ObjectNode> query(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryArguments call = QueryArguments.read(arguments, context);
+    return load(context)
+        .thenApply(
+            all -> call.response(context, state(all), true, find(all, call.filter(), call.sort())));
+  }
+
+  private static CompletionStage<ObjectNode> queryChanges(
+      MethodArguments arguments, JmapCallContext context) {
+    QueryChangesArguments call = QueryChangesArguments.read(arguments, context);
+    return load(context)
+        .thenApply(
+            all -> {
+              List<Event> events = eventsSince(call.sinceQueryState(), all);
+              return call.response(
+                  context,
+                  state(all),
+                  ids(events, true),
+                  ids(events, false),
+                  find(all, call.filter(), call.sort()));
+            });
+  }
+
+  private static List<String> find(
+      ShareNotifications all, Optional<ObjectNode> filter, List<ObjectNode> sort) {
+    if (!sort.stream().allMatch(by -> by.path("property").asText().equals("created"))) {
+      throw new JmapMethodException(
+          "unsupportedSort", "notifications can be sorted only by created");
+    }
+    Predicate<ShareNotification> wanted =
+        filter
+            .map(
+                given ->
+                    QueryFilterParser.readByProperty(given, ShareNotificationMethods::condition))
+            .orElse(each -> true);
+    List<String> ids = all.list().stream().filter(wanted).map(each -> id(each.id())).toList();
+    return sort.isEmpty() || sort.get(0).path("isAscending").asBoolean(true)
+        ? ids
+        : Lists.reverse(ids);
+  }
+
+  /** One condition of RFC 9670 3.4.1. */
+  private static Predicate<ShareNotification> condition(String name, JsonNode value) {
+    return switch (name) {
+      case "after", "before" -> {
+        if (value.isNull()) {
+          yield each -> true;
+        }
+        Instant time = time(name, value);
+        yield each -> created(each).isBefore(time) == name.equals("before");
+      }
+      case "objectType" -> each -> value.asText().equals(OBJECT_TYPE);
+      case "objectAccountId" -> each -> value.asText().equals(JmapIds.of(each.folder().account()));
+      default ->
+          throw new JmapMethodException(
+              "unsupportedFilter", "unsupported filter condition " + name);
+    };
+  }
+
+  private static Instant time(String name, JsonNode value) {
+    try {
+      return Instant.parse(value.asText());
+    } catch (DateTimeParseException e) {
+      throw JmapMethodException.invalidArguments(
+          name + " must be a time such as 2026-01-02T03:04:05Z");
+    }
+  }
+}

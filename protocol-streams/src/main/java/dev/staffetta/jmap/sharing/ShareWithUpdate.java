@@ -1,0 +1,175 @@
+package dev.staffetta.jmap.sharing;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.PatchObject;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Rights;
+import dev.staffetta.ports.Sharing;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * A validated change to a mailbox's {@code shareWith}. It changes grants of that folder only; a
+ * team grant is the administrator's, and stays.
+ */
+public final class ShareWithUpdate {
+  private static final String PROPERTY = "shareWith";
+  private static final ShareWithUpdate NONE =
+      new ShareWithUpdate(List.of(), NullNode.getInstance());
+
+  private record Change(AccountId grantee, UnaryOperator<Rights> rights) {}
+
+  private final List<Change> changes;
+  private final JsonNode wanted;
+
+  private ShareWithUpdate(List<Change> changes, JsonNode wanted) {
+    this.changes = changes;
+    this.wanted = wanted;
+  }
+
+  /** Whether a property of a patch is {@code shareWith} or a path into it. */
+  public static boolean isPath(String path) {
+    return path.equals(PROPERTY) || path.startsWith(PROPERTY + "/");
+  }
+
+  /**
+   * Reads the change from a patch or a new mailbox; fails with {@link SetErrorException}.
+   *
+   * @param folder as the index numbers it; for a new mailbox, its parent's or 0
+   */
+  public static CompletionStage<ShareWithUpdate> read(
+      ObjectNode patch, long folder, boolean isNew, MailboxShares shares, JmapCallContext context) {
+    ObjectNode paths = JmapJson.object();
+    patch.properties().stream()
+        .filter(path -> isPath(path.getKey()))
+        .forEach(path -> paths.set(path.getKey(), path.getValue()));
+    if (paths.isEmpty()) {
+      return CompletableFuture.completedStage(NONE);
+    }
+    if (!shares.usesSharing()) {
+      throw SetErrorException.invalid(
+          "requires the capability " + SharingCapability.MAIL_SHARE.uri(), PROPERTY);
+    }
+    Map<String, Rights> shown = isNew ? Map.of() : shares.grantees(folder);
+    JsonNode wanted = patched(shown, paths);
+    Map<String, UnaryOperator<Rights>> changed = changed(shown, wanted);
+    if (changed.isEmpty()) {
+      return CompletableFuture.completedStage(NONE);
+    }
+    if (!shares.myRights(isNew ? Math.max(0, folder) : folder).path("mayShare").asBoolean()) {
+      throw new SetErrorException("forbidden", "you may not share this mailbox");
+    }
+    CompletionStage<List<Change>> all = CompletableFuture.completedStage(new ArrayList<>());
+    for (Map.Entry<String, UnaryOperator<Rights>> each : changed.entrySet()) {
+      all =
+          all.thenCompose(
+              list ->
+                  grantee(each.getKey(), shown.containsKey(each.getKey()), context)
+                      .thenApply(
+                          grantee -> {
+                            list.add(new Change(grantee, each.getValue()));
+                            return list;
+                          }));
+    }
+    return all.thenApply(list -> new ShareWithUpdate(list, wanted));
+  }
+
+  private static JsonNode patched(Map<String, Rights> shown, ObjectNode paths) {
+    ObjectNode mailbox = JmapJson.object();
+    ObjectNode before = mailbox.putObject(PROPERTY);
+    shown.forEach((id, rights) -> before.set(id, MailboxRights.json(rights)));
+    JsonNode wanted;
+    try {
+      wanted = PatchObject.apply(mailbox, paths).get(PROPERTY);
+    } catch (PatchObject.InvalidPatchException e) {
+      throw new SetErrorException(e.error());
+    }
+    if (!(wanted.isNull() || wanted.isObject()) || !Iterables.all(wanted, MailboxRights::isValid)) {
+      throw SetErrorException.invalid("must map principal ids to mailbox rights", PROPERTY);
+    }
+    if (wanted.size() > Sharing.MAX_GRANTEES) {
+      throw SetErrorException.invalid("at most " + Sharing.MAX_GRANTEES + " principals", PROPERTY);
+    }
+    return wanted;
+  }
+
+  private static Map<String, UnaryOperator<Rights>> changed(
+      Map<String, Rights> shown, JsonNode wanted) {
+    Map<String, UnaryOperator<Rights>> changed = new LinkedHashMap<>();
+    shown.keySet().stream()
+        .filter(id -> !wanted.has(id))
+        .forEach(id -> changed.put(id, old -> Rights.NONE));
+    for (Map.Entry<String, JsonNode> each : wanted.properties()) {
+      Rights before = shown.getOrDefault(each.getKey(), Rights.NONE);
+      if (!each.getValue().equals(MailboxRights.json(before))) {
+        changed.put(each.getKey(), old -> MailboxRights.change(old, before, each.getValue()));
+      }
+    }
+    return changed;
+  }
+
+  /** An existing grantee is not looked up: their grant can be removed after the policy changed. */
+  private static CompletionStage<AccountId> grantee(
+      String id, boolean hasGrant, JmapCallContext context) {
+    AccountId named = PrincipalIds.parse(id).orElseThrow(ShareWithUpdate::unknownPrincipal);
+    if (named.equals(context.account())) {
+      throw SetErrorException.invalid("the owner's rights cannot be changed", PROPERTY);
+    }
+    return hasGrant
+        ? CompletableFuture.completedStage(named)
+        : context
+            .ports()
+            .sharing()
+            .principal(context.account(), named)
+            .thenApply(found -> found.orElseThrow(ShareWithUpdate::unknownPrincipal));
+  }
+
+  private static SetErrorException unknownPrincipal() {
+    return SetErrorException.invalid("no such principal", PROPERTY);
+  }
+
+  /**
+   * Stores the change.
+   *
+   * @return the mailbox's properties that are not as the client asked
+   */
+  public CompletionStage<ObjectNode> apply(long folder, JmapCallContext context) {
+    if (changes.isEmpty()) {
+      return CompletableFuture.completedStage(JmapJson.object());
+    }
+    MailboxId mailbox = new MailboxId(context.account(), folder);
+    // The user's own grant comes last, as it may take the right to change the others.
+    List<Change> ordered = new ArrayList<>(changes);
+    ordered.sort(Comparator.comparing(change -> change.grantee().equals(context.user())));
+    CompletionStage<Void> all = CompletableFuture.completedStage(null);
+    for (Change change : ordered) {
+      all =
+          all.thenCompose(
+              done ->
+                  context
+                      .ports()
+                      .sharing()
+                      .changeRights(context.user(), mailbox, change.grantee(), change.rights()));
+    }
+    return all.thenCompose(done -> MailboxShares.load(context))
+        .thenApply(
+            after -> {
+              JsonNode stored = after.shareWith(folder);
+              boolean isAsWanted = stored.equals(wanted) || (stored.isEmpty() && wanted.isEmpty());
+              return isAsWanted ? JmapJson.object() : JmapJson.object().set(PROPERTY, stored);
+            });
+  }
+}

@@ -1,0 +1,104 @@
+package dev.staffetta.jmap.sharing;
+
+import dev.staffetta.jmap.CoreCapability;
+import dev.staffetta.jmap.JmapCapability;
+import dev.staffetta.jmap.JmapMethod;
+import dev.staffetta.jmap.JmapMethodException;
+import dev.staffetta.jmap.blob.BlobCapability;
+import dev.staffetta.jmap.mail.MailCapability;
+import dev.staffetta.jmap.quota.QuotaMethods;
+import dev.staffetta.jmap.submission.SubmissionCapability;
+import dev.staffetta.model.Access;
+import dev.staffetta.model.Rights;
+import java.util.Set;
+
+/**
+ * Decides which methods run in another user's account. A method that is not listed here reaches
+ * only the user's own account.
+ */
+public final class SharedAccountPolicy {
+  private static final Set<String> WRITING =
+      Set.of("Email/set", "Email/copy", "Email/import", "Blob/copy", "Blob/upload");
+
+  /** Mailbox/set is among them because even a reader has subscriptions. */
+  private static final Set<String> ALWAYS =
+      Set.of(
+          "Mailbox/get",
+          "Mailbox/changes",
+          "Mailbox/query",
+          "Mailbox/queryChanges",
+          "Mailbox/set",
+          "Thread/get",
+          "Thread/changes",
+          "Email/get",
+          "Email/changes",
+          "Email/query",
+          "Email/queryChanges",
+          "Email/parse",
+          "SearchSnippet/get",
+          "Blob/get",
+          "Blob/lookup",
+          "Identity/get",
+          "Identity/changes",
+          "EmailSubmission/get",
+          "EmailSubmission/changes",
+          "EmailSubmission/query",
+          "EmailSubmission/queryChanges",
+          "EmailSubmission/set",
+          "Quota/get",
+          "Quota/changes",
+          "Quota/query",
+          "Quota/queryChanges");
+
+  private static final Rights READING = Rights.of("lrp");
+
+  private SharedAccountPolicy() {}
+
+  /** Whether the account has this capability for the user. */
+  public static boolean supports(Access access, JmapCapability capability) {
+    if (capability.equals(SubmissionCapability.SUBMISSION)) {
+      return access.maySendAs();
+    }
+    if (capability.equals(QuotaMethods.CAPABILITY)) {
+      // The usage includes all folders.
+      return access.accountRights().has(Rights.READ);
+    }
+    return access.isOwn()
+        || Set.of(
+                CoreCapability.CORE,
+                MailCapability.MAIL,
+                BlobCapability.BLOB,
+                SharingCapability.MAIL_SHARE)
+            .contains(capability);
+  }
+
+  /** Whether the user can change no mail in the account (RFC 8620 2). */
+  public static boolean isReadOnly(Access access) {
+    return READING.has(access.accountRights())
+        && access.folders().values().stream().allMatch(READING::has);
+  }
+
+  /**
+   * Checks that a method may run.
+   *
+   * @throws JmapMethodException if it may not
+   */
+  public static void check(JmapMethod method, Access access) {
+    if (access.isOwn()) {
+      return;
+    }
+    if (!supports(access, method.capability())) {
+      throw new JmapMethodException(
+          "accountNotSupportedByMethod",
+          method.name() + " is not available in this shared account");
+    }
+    if (WRITING.contains(method.name())) {
+      if (isReadOnly(access)) {
+        throw new JmapMethodException("accountReadOnly", "this account is shared read-only");
+      }
+    } else if (!ALWAYS.contains(method.name())) {
+      throw new JmapMethodException(
+          "forbidden", "only the account's owner may call " + method.name());
+    }
+  }
+}

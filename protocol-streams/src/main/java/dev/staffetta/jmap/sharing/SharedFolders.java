@@ -1,0 +1,199 @@
+package dev.staffetta.jmap.sharing;
+
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.Rights;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.SharedSubscriptions;
+import dev.staffetta.ports.Sharing;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Another account's folder tree as one user sees it: only what they may look up, under the names of
+ * {@link VisibleFolderNames}. Each change is checked against their current rights (RFC 4314 4).
+ * Subscriptions are the user's own.
+ */
+public record SharedFolders(
+    Folders folders, AccountNoteStore notes, Sharing sharing, AccountId user) implements Folders {
+  /** The owner's tree and the user's rights at one moment. */
+  private record View(FolderTree tree, Access access, VisibleFolderNames names) {
+    static View of(FolderTree tree, Access access) {
+      Set<String> visible =
+          tree.folders().keySet().stream()
+              .filter(name -> rights(tree, access, name).has(Rights.LOOKUP))
+              .collect(Collectors.toSet());
+      return new View(tree, access, new VisibleFolderNames(visible));
+    }
+
+    private static Rights rights(FolderTree tree, Access access, String real) {
+      return tree.mailbox(real).map(access::rightsOn).orElseGet(access::accountRights);
+    }
+
+    /** The real name of a folder on which the user has these rights; empty names the top level. */
+    String require(String shown, Rights needed, String action) {
+      String real =
+          shown.isEmpty()
+              ? ""
+              : names
+                  .real(shown)
+                  .or(() -> names.real(FolderTree.toNfc(shown)))
+                  .orElseThrow(() -> new Refusal(Refusal.Code.NONEXISTENT, "no such mailbox"));
+      if (!rights(tree, access, real).has(needed)) {
+        throw new Refusal(Refusal.Code.NOPERM, "you may not " + action);
+      }
+      return real;
+    }
+
+    /** The real name for a folder that is to appear under this name. */
+    String requireNew(String shown) {
+      String parent =
+          require(VisibleFolderNames.parent(shown), Rights.CREATE, "create a mailbox there");
+      return VisibleFolderNames.child(parent, VisibleFolderNames.leaf(shown));
+    }
+
+    String requireRenamable(String shown) {
+      return require(shown, Rights.DELETE_FOLDER, "change this mailbox");
+    }
+
+    /** A role may be taken from any other folder, so it needs rights on all of them. */
+    void requireRoleChange() {
+      require("", Rights.DELETE_FOLDER, "change the roles of this account's mailboxes");
+    }
+  }
+
+  private <T> CompletionStage<T> with(AccountId owner, Function<View, CompletionStage<T>> action) {
+    return folders
+        .tree(owner)
+        .thenCombine(sharing.access(user, owner), View::of)
+        .thenCompose(action);
+  }
+
+  /** Without subscriptions, which {@link SharedEmailIndex#folders} has. */
+  @Override
+  public CompletionStage<FolderTree> tree(AccountId owner) {
+    return with(
+        owner,
+        view -> {
+          SortedMap<String, FolderTree.Folder> shown = new TreeMap<>();
+          view.tree()
+              .folders()
+              .forEach(
+                  (real, folder) ->
+                      view.names().shown(real).ifPresent(name -> shown.put(name, folder)));
+          return CompletableFuture.completedStage(new FolderTree(shown, new TreeSet<>()));
+        });
+  }
+
+  @Override
+  public CompletionStage<MailboxId> create(AccountId owner, String name, Optional<SpecialUse> use) {
+    return with(
+        owner,
+        view -> {
+          use.ifPresent(role -> view.requireRoleChange());
+          return folders.create(owner, view.requireNew(name), use);
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> delete(AccountId owner, String name) {
+    return with(owner, view -> folders.delete(owner, view.requireRenamable(name)));
+  }
+
+  @Override
+  public CompletionStage<Boolean> destroy(
+      AccountId owner, String name, Optional<MailboxId> mailbox, boolean withMessages) {
+    return with(
+        owner,
+        view -> {
+          String real = view.require(name, Rights.DELETE_FOLDER, "delete this mailbox");
+          if (!view.tree().mailbox(real).equals(mailbox)) {
+            throw new Refusal(Refusal.Code.INUSE, "the mailbox has just been renamed; try again");
+          }
+          return folders.destroy(owner, real, mailbox, withMessages);
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> rename(AccountId owner, String from, String to) {
+    return with(
+        owner,
+        view -> {
+          String source = view.requireRenamable(from);
+          String target =
+              VisibleFolderNames.parent(from).equals(VisibleFolderNames.parent(to))
+                  ? VisibleFolderNames.child(
+                      VisibleFolderNames.parent(source), VisibleFolderNames.leaf(to))
+                  : view.requireNew(to);
+          return folders.rename(owner, source, target);
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> swapNames(AccountId owner, String one, String other) {
+    return with(
+        owner,
+        view -> {
+          String first = view.requireRenamable(one);
+          String second = view.requireRenamable(other);
+          if (!VisibleFolderNames.parent(first).equals(VisibleFolderNames.parent(second))) {
+            throw new Refusal(Refusal.Code.NOPERM, "rename these mailboxes one at a time");
+          }
+          return folders.swapNames(owner, first, second);
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> setUseAndSortOrder(
+      AccountId owner, String name, Optional<SpecialUse> use, OptionalInt sortOrder) {
+    return with(
+        owner,
+        view -> {
+          String real = view.requireRenamable(name);
+          if (!view.tree().folders().get(real).use().equals(use)) {
+            view.requireRoleChange();
+          }
+          return folders.setUseAndSortOrder(owner, real, use, sortOrder);
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> subscribe(AccountId owner, String name) {
+    return setSubscribed(owner, name, true);
+  }
+
+  @Override
+  public CompletionStage<Void> unsubscribe(AccountId owner, String name) {
+    return setSubscribed(owner, name, false);
+  }
+
+  private CompletionStage<Void> setSubscribed(AccountId owner, String name, boolean isSubscribed) {
+    return with(
+        owner,
+        view -> {
+          MailboxId mailbox =
+              view.tree()
+                  .mailbox(view.require(name, Rights.LOOKUP, "see this mailbox"))
+                  .orElseThrow(
+                      () ->
+                          new Refusal(
+                              Refusal.Code.NOPERM,
+                              "only a mailbox that holds emails can be subscribed to"));
+          return SharedSubscriptions.set(notes, user, mailbox, isSubscribed)
+              .thenAccept(stored -> {});
+        });
+  }
+}
