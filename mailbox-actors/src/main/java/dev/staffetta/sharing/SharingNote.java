@@ -116,6 +116,12 @@ public final class SharingNote {
         .toList();
   }
 
+  /** Whether anybody may have been allowed to send as this account. */
+  boolean hasSenders() {
+    return stored.getGrantsMap().values().stream()
+        .anyMatch(grant -> grant.getTeam().getMaySendAs());
+  }
+
   int folderGrantCount() {
     return stored.getGrantsMap().values().stream()
         .mapToInt(SharingProto.Grant::getFoldersCount)

@@ -199,6 +199,11 @@ public final class StoredSharing implements Sharing {
     return watcher.subscribe(user, changed);
   }
 
+  /** See {@link SharingNote#hasSenders}. */
+  CompletionStage<Boolean> hasSenders(AccountId account) {
+    return notes.cached(account).thenApply(SharingNote::hasSenders);
+  }
+
   private CompletionStage<Boolean> administer(
       AccountId account, AccountId grantee, UnaryOperator<Access> edit) {
     return write(

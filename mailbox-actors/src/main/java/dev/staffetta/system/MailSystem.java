@@ -34,6 +34,7 @@ import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.SendAs;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SendingLimits;
 import dev.staffetta.ports.SieveScriptStore;
@@ -210,9 +211,14 @@ public final class MailSystem implements AutoCloseable {
     return parts.sharing;
   }
 
+  /** As whom users may send, and the filing of such mail. */
+  public SendAs sendAs() {
+    return parts.teamSent;
+  }
+
   /** Those of people, who teach by what they do with their mail. */
   public Mailboxes mailboxes() {
-    return new SpamTrainingMailboxes(parts.mailboxes, parts.folders, parts.readers);
+    return new SpamTrainingMailboxes(parts.teamSent, parts.folders, parts.readers);
   }
 
   /** Adds messages from other servers to mailboxes, with their UIDs. */

@@ -77,6 +77,7 @@ import dev.staffetta.sharding.PartitionLeaderRegistry;
 import dev.staffetta.sharding.ResidentEntities;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.sharing.StoredSharing;
+import dev.staffetta.sharing.TeamSentFolder;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import dev.staffetta.split.SplitDelivery;
 import dev.staffetta.store.Store;
@@ -122,6 +123,7 @@ final class MailSystemWiring implements AutoCloseable {
   final Folders folders;
   final Folders unsharedFolders;
   final StoredSharing sharing;
+  final TeamSentFolder teamSent;
   final ShardedMailboxes mailboxes;
   final MailboxImports imports;
   final EmailIndex mails;
@@ -246,6 +248,7 @@ final class MailSystemWiring implements AutoCloseable {
             clock,
             metering.registry());
     DomainQuotas quotas = limits.quotas;
+    this.teamSent = new TeamSentFolder(sharing, folders, mailboxes, quotas, notes, clock);
     this.imports = new ShardedMailboxImports(system, shards, store, contents, mailboxes, quotas);
     this.readers =
         SpamFilterService.start(

@@ -41,6 +41,7 @@ final class AdminRoutes {
     all.addAll(new SieveScriptRoutes(operations.scripts()).endpoints());
     all.addAll(new SenderListRoutes(operations.senderLists()).endpoints());
     all.addAll(new IdentityRoutes(directory, services.supplier(Identities.class)).endpoints());
+    all.addAll(new SharingRoutes(directory, services).endpoints());
     all.addAll(new ApplyRoutes(directory, services).endpoints());
     all.addAll(new AliasRoutes(directory).endpoints());
     all.addAll(new DomainSettingsRoutes(services).endpoints());

@@ -26,6 +26,9 @@ import picocli.CommandLine.Spec;
     description = "Manage accounts: users who have mailboxes here and can log in.",
     subcommands = {
       AccountRenameCommand.class,
+      SharingCommands.Share.class,
+      SharingCommands.Unshare.class,
+      SharingCommands.Shares.class,
       SuspensionCommands.SuspendAccount.class,
       SuspensionCommands.ResumeAccount.class,
       UsageCommands.OfAccounts.class,

@@ -33,7 +33,8 @@ final class DirectSubmissionFactory {
             mail.spool(),
             mail.directory(),
             mail.signatures(),
-            Optional.empty()),
+            Optional.empty(),
+            mail.sendAs()),
         Materializer.matFromSystem(system),
         Clock.systemUTC());
   }

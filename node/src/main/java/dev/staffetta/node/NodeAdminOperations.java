@@ -27,11 +27,13 @@ import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.DkimRotation;
 import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SendingLimits;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.UsageReport;
@@ -119,6 +121,8 @@ final class NodeAdminOperations implements AdminOperations {
   /** Accounts are there, and what comes from other servers is judged, from now on. */
   void onMailSystemStarted(MailSystem mail) {
     services.bind(Identities.class, mail.identities());
+    services.bind(Sharing.class, mail.sharing());
+    services.bind(Folders.class, mail.folders());
     services.bind(DeclaredPasswords.class, mail.declaredPasswords());
     services.bind(DeliveryService.class, mail.deliveries());
     services.bind(DomainSettingsStore.class, mail.domainSettings());

@@ -168,7 +168,8 @@ final class SessionFactories {
             mail.directory(),
             mail.signatures(),
             // By LMTP the client is the MTA in front, which has checked the real sender.
-            mail.inboundChecker().filter(checker -> role != SmtpRole.LMTP));
+            mail.inboundChecker().filter(checker -> role != SmtpRole.LMTP),
+            mail.sendAs());
     SmtpReplyCounter replies = new SmtpReplyCounter(name, meters);
     return factory(
         "421 4.7.0 " + hostName + " no more connections now, try again later\r\n",

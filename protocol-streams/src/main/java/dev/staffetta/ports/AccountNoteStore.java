@@ -37,6 +37,7 @@ public interface AccountNoteStore {
           "search",
           "sending-limits",
           SharedSubscriptions.NOTE_NAME,
+          "sent-copies",
           "share-notifications",
           "sharing",
           "submissions");

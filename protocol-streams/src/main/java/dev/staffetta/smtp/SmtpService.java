@@ -6,6 +6,7 @@ import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.SendAs;
 import dev.staffetta.ports.Spool;
 import java.util.Optional;
 
@@ -26,4 +27,29 @@ public record SmtpService(
     Spool spool,
     Directory directory,
     DkimSigningService signatures,
-    Optional<InboundChecker> examiner) {}
+    Optional<InboundChecker> examiner,
+    SendAs sendAs) {
+  /** One whose users send only as themselves. */
+  public SmtpService(
+      SmtpRole role,
+      String hostName,
+      SmtpSettings settings,
+      Accounts accounts,
+      DeliveryService deliveries,
+      Spool spool,
+      Directory directory,
+      DkimSigningService signatures,
+      Optional<InboundChecker> examiner) {
+    this(
+        role,
+        hostName,
+        settings,
+        accounts,
+        deliveries,
+        spool,
+        directory,
+        signatures,
+        examiner,
+        SendAs.NONE);
+  }
+}

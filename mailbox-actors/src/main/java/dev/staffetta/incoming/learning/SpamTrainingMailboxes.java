@@ -1,21 +1,15 @@
 package dev.staffetta.incoming.learning;
 
+import dev.staffetta.mailbox.ForwardingMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FolderTree;
-import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.model.MailboxStatus;
-import dev.staffetta.model.MailboxView;
-import dev.staffetta.model.Message;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.OpenMailbox;
-import dev.staffetta.ports.SpooledMessage;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.slf4j.Logger;
@@ -35,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Junk, or sets the keywords that mail clients use for spam.
  */
 public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFilterService readers)
-    implements Mailboxes {
+    implements ForwardingMailboxes {
   private static final Logger log = LoggerFactory.getLogger(SpamTrainingMailboxes.class);
 
   /** Of one command: who moves thousands tidies up. */
@@ -47,55 +40,6 @@ public record SpamTrainingMailboxes(Mailboxes mailboxes, Folders folders, SpamFi
   private static final Set<String> JUNK = Set.of("$junk", "junk");
   private static final Set<String> ANSWERED = Set.of("\\answered");
   private static final Set<String> GOOD = Set.of("$notjunk", "notjunk", "nonjunk");
-
-  @Override
-  public CompletionStage<OpenMailbox> open(
-      MailboxId id, Access access, Consumer<MailboxEvent> listener) {
-    return mailboxes.open(id, access, listener);
-  }
-
-  @Override
-  public CompletionStage<MailboxView> view(MailboxId id) {
-    return mailboxes.view(id);
-  }
-
-  @Override
-  public CompletionStage<Long> highestModseq(MailboxId id) {
-    return mailboxes.highestModseq(id);
-  }
-
-  @Override
-  public CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int most) {
-    return mailboxes.contents(id, uids, most);
-  }
-
-  @Override
-  public CompletionStage<MailboxStatus> status(MailboxId id) {
-    return mailboxes.status(id);
-  }
-
-  @Override
-  public CompletionStage<Appended> append(
-      MailboxId id, SpooledMessage message, Set<String> flags, Instant internalDate) {
-    return mailboxes.append(id, message, flags, internalDate);
-  }
-
-  @Override
-  public CompletionStage<Appended> replace(
-      MailboxId id, long uid, SpooledMessage message, Set<String> flags, Instant internalDate) {
-    return mailboxes.replace(id, uid, message, flags, internalDate);
-  }
-
-  @Override
-  public CompletionStage<Appended> append(
-      MailboxId id, List<Message> messages, ContentId operation) {
-    return mailboxes.append(id, messages, operation);
-  }
-
-  @Override
-  public CompletionStage<Expunged> expunge(MailboxId id, Expunge which) {
-    return mailboxes.expunge(id, which);
-  }
 
   @Override
   public CompletionStage<Stored> store(

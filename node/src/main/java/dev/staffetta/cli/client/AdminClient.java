@@ -53,6 +53,10 @@ public final class AdminClient {
     return new AccessClient(node);
   }
 
+  public SharingClient sharing() {
+    return new SharingClient(node);
+  }
+
   public IdentitiesClient identities() {
     return new IdentitiesClient(node);
   }

@@ -5,6 +5,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.SendAs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,8 +22,15 @@ public final class AuthorVerifier {
 
   private final Directory directory;
   private final DeliveryService deliveries;
+  private final SendAs sendAs;
 
+  /** For what an account sends automatically, which is never in a team's name. */
   public AuthorVerifier(Directory directory, DeliveryService deliveries) {
+    this(directory, deliveries, SendAs.NONE);
+  }
+
+  AuthorVerifier(Directory directory, DeliveryService deliveries, SendAs sendAs) {
+    this.sendAs = sendAs;
     this.directory = directory;
     this.deliveries = deliveries;
   }
@@ -82,7 +90,8 @@ public final class AuthorVerifier {
     for (MailAddress address : field.addresses()) {
       checked =
           checked
-              .thenCompose(before -> SenderAuthorization.mayUse(address, account, directory))
+              .thenCompose(
+                  before -> SenderAuthorization.mayUse(address, account, directory, sendAs))
               .thenAccept(isOwn -> require(isOwn, field.name() + " names <", address, account));
     }
     for (MailAddress address : field.shown()) {
@@ -99,7 +108,7 @@ public final class AuthorVerifier {
 
   /** Whether an address in somebody's name is not that of another one here. */
   private CompletionStage<Boolean> isNobodyElse(MailAddress address, AccountId account) {
-    return SenderAuthorization.mayUse(address, account, directory)
+    return SenderAuthorization.mayUse(address, account, directory, sendAs)
         .thenCompose(
             isOwn ->
                 isOwn

@@ -3,6 +3,9 @@ package dev.staffetta.smtp.message;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.SendAs;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -25,5 +28,46 @@ public final class SenderAuthorization {
     return isOwn(address, account)
         ? CompletableFuture.completedStage(true)
         : directory.resolvesTo(address, account);
+  }
+
+  /**
+   * As the other {@code mayUse}, or the address is that of a team which the account may send as.
+   */
+  public static CompletionStage<Boolean> mayUse(
+      MailAddress address, AccountId account, Directory directory, SendAs sendAs) {
+    return identityOf(address, account, directory, sendAs).thenApply(Optional::isPresent);
+  }
+
+  /**
+   * As whom an account sends with an address: itself if it can, otherwise a team; empty: nobody.
+   */
+  static CompletionStage<Optional<AccountId>> identityOf(
+      MailAddress address, AccountId account, Directory directory, SendAs sendAs) {
+    return mayUse(address, account, directory)
+        .thenCompose(
+            isOwn ->
+                isOwn
+                    ? CompletableFuture.completedStage(Optional.of(account))
+                    : sendAs
+                        .teamsOf(account)
+                        .thenCompose(teams -> firstUser(address, teams, directory)));
+  }
+
+  private static CompletionStage<Optional<AccountId>> firstUser(
+      MailAddress address, List<AccountId> teams, Directory directory) {
+    CompletionStage<Optional<AccountId>> first =
+        CompletableFuture.completedStage(
+            teams.stream().filter(team -> isOwn(address, team)).findFirst());
+    for (AccountId team : teams) {
+      first =
+          first.thenCompose(
+              found ->
+                  found.isPresent()
+                      ? CompletableFuture.completedStage(found)
+                      : directory
+                          .resolvesTo(address, team)
+                          .thenApply(isAlias -> isAlias ? Optional.of(team) : found));
+    }
+    return first;
   }
 }

@@ -1,6 +1,7 @@
 package dev.staffetta.smtp.message;
 
 import dev.staffetta.config.SmtpSettings;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailClient;
@@ -56,7 +57,8 @@ public final class SmtpMessageReceiver {
   public SmtpMessageReceiver(SmtpService service) {
     this.spool = service.spool();
     this.deliveries = service.deliveries();
-    this.authorCheck = new AuthorVerifier(service.directory(), service.deliveries());
+    this.authorCheck =
+        new AuthorVerifier(service.directory(), service.deliveries(), service.sendAs());
     this.submission = new SubmissionFinalizer(service);
     this.settings = service.settings();
     this.examiner = service.examiner();
@@ -207,16 +209,31 @@ public final class SmtpMessageReceiver {
                         .submitter()
                         .filter(account -> !settings.submissionFromAnyAuthor()),
                     header.authors()))
-        .thenCompose(allowed -> submission.prepare(delivery.envelope(), header.authors(), message))
+        .thenCompose(allowed -> submission.teamOf(delivery.envelope(), header.authors()))
+        .thenCompose(team -> send(delivery, header, message, team))
+        .thenRun(() -> log(delivery, message))
+        .whenComplete((done, failure) -> message.release())
+        .thenApply(done -> SmtpReply.of(250, "2.0.0", "ok: accepted " + message.content()));
+  }
+
+  private CompletionStage<Void> send(
+      Delivery delivery,
+      IncomingHeaderFilter header,
+      SpooledMessage message,
+      Optional<AccountId> team) {
+    Envelope envelope = delivery.envelope();
+    return submission
+        .prepare(envelope, header.authors(), message)
         .thenCompose(
             finished ->
                 delivery
                     .action()
-                    .apply(delivery.envelope(), finished)
-                    .whenComplete((done, failure) -> finished.release()))
-        .thenRun(() -> log(delivery, message))
-        .whenComplete((done, failure) -> message.release())
-        .thenApply(done -> SmtpReply.of(250, "2.0.0", "ok: accepted " + message.content()));
+                    .apply(envelope, finished)
+                    .thenCompose(
+                        sent ->
+                            team.map(as -> submission.sentAs(as, delivery.id(), envelope, finished))
+                                .orElse(NOTHING))
+                    .whenComplete((done, failure) -> finished.release()));
   }
 
   private static void log(Delivery delivery, SpooledMessage message) {

@@ -1,20 +1,26 @@
 package dev.staffetta.smtp.message;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.smtp.SmtpService;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prepares a complete submitted message for delivery: re-encodes overlong lines and signs it for
- * the author's domain (RFC 6376).
+ * the author's domain (RFC 6376). Afterwards it records a message that was sent as a team.
  */
 final class SubmissionFinalizer {
+  private static final Logger LOG = LoggerFactory.getLogger(SubmissionFinalizer.class);
+
   private final SmtpService service;
 
   SubmissionFinalizer(SmtpService service) {
@@ -43,6 +49,26 @@ final class SubmissionFinalizer {
                             sent.release();
                           }
                         }));
+  }
+
+  /** The team in whose name a message is submitted, by its From field. */
+  CompletionStage<Optional<AccountId>> teamOf(Envelope envelope, List<AuthorField> authors) {
+    Optional<AccountId> submitter = envelope.options().submitter();
+    return submitter.isEmpty()
+        ? CompletableFuture.completedStage(Optional.empty())
+        : SenderAuthorization.identityOf(
+                authors.get(0).addresses().get(0),
+                submitter.get(),
+                service.directory(),
+                service.sendAs())
+            .thenApply(identity -> identity.equals(submitter) ? Optional.empty() : identity);
+  }
+
+  /** Logs who has sent a message as a team, and files the team's copy. */
+  CompletionStage<Void> sentAs(
+      AccountId team, String id, Envelope envelope, SpooledMessage message) {
+    LOG.info("{}: {} sent as {}", id, envelope.options().submitter().orElseThrow(), team);
+    return service.sendAs().fileCopy(team, message);
   }
 
   /** The signature stands behind Return-Path, which does not go on and so cannot be signed. */

@@ -41,7 +41,8 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
   record CheckSender(AccountId account, MailAddress sender) implements SmtpEffect<Boolean> {
     @Override
     public CompletionStage<Boolean> run(SmtpEnvironment with) {
-      return SenderAuthorization.mayUse(sender, account, with.service().directory());
+      return SenderAuthorization.mayUse(
+          sender, account, with.service().directory(), with.service().sendAs());
     }
   }
 

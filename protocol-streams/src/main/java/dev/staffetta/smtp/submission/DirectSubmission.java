@@ -13,6 +13,7 @@ import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.ports.SendAs;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.smtp.SmtpService;
 import dev.staffetta.smtp.grammar.SmtpPathSyntax;
@@ -48,8 +49,17 @@ public final class DirectSubmission {
   private final Materializer materializer;
   private final Clock clock;
 
+  /** Who sends, where that is not the account itself. */
+  private final Optional<AccountId> login;
+
   /** By the rules of a service for {@link dev.staffetta.smtp.SmtpRole#SUBMISSION}. */
   public DirectSubmission(SmtpService service, Materializer materializer, Clock clock) {
+    this(service, materializer, clock, Optional.empty());
+  }
+
+  private DirectSubmission(
+      SmtpService service, Materializer materializer, Clock clock, Optional<AccountId> login) {
+    this.login = login;
     this.service = service;
     this.materializer = materializer;
     this.clock = clock;
@@ -98,6 +108,14 @@ public final class DirectSubmission {
     }
   }
 
+  /**
+   * Submission for other accounts, by a user who must have send-as on them at each call. The user's
+   * sending limit counts, the log names the user, and the caller files the sent copy.
+   */
+  public DirectSubmission by(AccountId user) {
+    return new DirectSubmission(service, materializer, clock, Optional.of(user));
+  }
+
   /** This server's name in what it writes. */
   public String hostName() {
     return service.hostName();
@@ -110,7 +128,13 @@ public final class DirectSubmission {
 
   /** Whether an account may write under an address. */
   public CompletionStage<Boolean> mayUse(AccountId account, MailAddress address) {
-    return SenderAuthorization.mayUse(address, account, service.directory());
+    return mayActFor(account)
+        .thenCompose(
+            isAllowed ->
+                isAllowed
+                    ? SenderAuthorization.mayUse(
+                        address, account, service.directory(), sendAs(account))
+                    : CompletableFuture.completedStage(false));
   }
 
   /**
@@ -122,7 +146,7 @@ public final class DirectSubmission {
       AccountId account, MailAddress sender, List<MailAddress> recipients, long size) {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(mayUse -> checkRecipients(account, sender, false, recipients));
+        .thenCompose(mayUse -> checkRecipients(submitter(account), sender, false, recipients));
   }
 
   /**
@@ -143,12 +167,12 @@ public final class DirectSubmission {
       Source<ByteString, NotUsed> message) {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(mayUse -> checkRecipients(account, sender, true, recipients))
+        .thenCompose(mayUse -> checkRecipients(submitter(account), sender, true, recipients))
         .thenCompose(there -> deliver(account, id, sender, recipients, message))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                recordRefusal(account, id, sender, recipients, failure);
+                recordRefusal(submitter(account), id, sender, recipients, failure);
               }
             });
   }
@@ -220,13 +244,34 @@ public final class DirectSubmission {
             isSuspended ->
                 isSuspended
                     ? refused(RejectionReason.SENDER, Accounts.SUSPENDED)
-                    : checkAddress(account, sender));
+                    : mayActFor(account)
+                        .thenCompose(
+                            isAllowed ->
+                                isAllowed
+                                    ? checkAddress(account, sender)
+                                    : refused(
+                                        RejectionReason.SENDER, "you may not send as " + account)));
+  }
+
+  private AccountId submitter(AccountId account) {
+    return login.filter(user -> !user.equals(account)).orElse(account);
+  }
+
+  private CompletionStage<Boolean> mayActFor(AccountId account) {
+    return submitter(account).equals(account)
+        ? CompletableFuture.completedStage(true)
+        : service.sendAs().teamsOf(submitter(account)).thenApply(teams -> teams.contains(account));
+  }
+
+  /** A team's own grants do not pass to its members. */
+  private SendAs sendAs(AccountId account) {
+    return submitter(account).equals(account) ? service.sendAs() : SendAs.only(List.of(account));
   }
 
   private CompletionStage<Void> checkAddress(AccountId account, MailAddress sender) {
     return service.settings().submissionFromAnySender()
         ? CompletableFuture.completedStage(null)
-        : SenderAuthorization.mayUse(sender, account, service.directory())
+        : SenderAuthorization.mayUse(sender, account, service.directory(), sendAs(account))
             .thenCompose(
                 mayUse ->
                     mayUse
@@ -295,7 +340,7 @@ public final class DirectSubmission {
       MailAddress sender,
       List<MailAddress> recipients,
       Source<ByteString, NotUsed> message) {
-    SmtpMessageReceiver incoming = new SmtpMessageReceiver(named(id));
+    SmtpMessageReceiver incoming = new SmtpMessageReceiver(named(id, sendAs(account)));
     return incoming
         .open(
             trace(id, sender),
@@ -314,7 +359,8 @@ public final class DirectSubmission {
             taken ->
                 incoming.deliver(
                     "web-" + id,
-                    new Envelope(Optional.of(sender), recipients, options(account, recipients))))
+                    new Envelope(
+                        Optional.of(sender), recipients, options(submitter(account), recipients))))
         .handle(this::outcome)
         .thenCompose(outcome -> outcome);
   }
@@ -362,7 +408,7 @@ public final class DirectSubmission {
   }
 
   /** The same service, whose messages have this id. */
-  private SmtpService named(ContentId id) {
+  private SmtpService named(ContentId id, SendAs sendAs) {
     DeliveryService deliveries = service.deliveries();
     return new SmtpService(
         service.role(),
@@ -391,6 +437,7 @@ public final class DirectSubmission {
         service.spool(),
         service.directory(),
         service.signatures(),
-        Optional.empty());
+        Optional.empty(),
+        sendAs);
   }
 }

@@ -1,0 +1,92 @@
+package dev.staffetta.mailbox;
+
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxEvent;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.StoreMode;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.SpooledMessage;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** Passes every call on, so that a decorator overrides only what it changes. */
+public interface ForwardingMailboxes extends Mailboxes {
+  /** Where the calls go. */
+  Mailboxes mailboxes();
+
+  @Override
+  default CompletionStage<OpenMailbox> open(
+      MailboxId id, Access access, Consumer<MailboxEvent> listener) {
+    return mailboxes().open(id, access, listener);
+  }
+
+  @Override
+  default CompletionStage<MailboxView> view(MailboxId id) {
+    return mailboxes().view(id);
+  }
+
+  @Override
+  default CompletionStage<Long> highestModseq(MailboxId id) {
+    return mailboxes().highestModseq(id);
+  }
+
+  @Override
+  default CompletionStage<List<ContentId>> contents(MailboxId id, UidSet uids, int most) {
+    return mailboxes().contents(id, uids, most);
+  }
+
+  @Override
+  default CompletionStage<MailboxStatus> status(MailboxId id) {
+    return mailboxes().status(id);
+  }
+
+  @Override
+  default CompletionStage<Appended> append(
+      MailboxId id, SpooledMessage message, Set<String> flags, Instant internalDate) {
+    return mailboxes().append(id, message, flags, internalDate);
+  }
+
+  @Override
+  default CompletionStage<Appended> replace(
+      MailboxId id, long uid, SpooledMessage message, Set<String> flags, Instant internalDate) {
+    return mailboxes().replace(id, uid, message, flags, internalDate);
+  }
+
+  @Override
+  default CompletionStage<Appended> append(
+      MailboxId id, List<Message> messages, ContentId operation) {
+    return mailboxes().append(id, messages, operation);
+  }
+
+  @Override
+  default CompletionStage<Expunged> expunge(MailboxId id, Expunge which) {
+    return mailboxes().expunge(id, which);
+  }
+
+  @Override
+  default CompletionStage<Stored> store(
+      MailboxId id, UidSet uids, StoreMode mode, Set<String> flags, Optional<Long> unchangedSince) {
+    return mailboxes().store(id, uids, mode, flags, unchangedSince);
+  }
+
+  @Override
+  default CompletionStage<Copied> copy(
+      MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
+    return mailboxes().copy(from, uids, to, operation);
+  }
+
+  @Override
+  default CompletionStage<Copied> move(
+      MailboxId from, UidSet uids, MailboxId to, ContentId operation) {
+    return mailboxes().move(from, uids, to, operation);
+  }
+}

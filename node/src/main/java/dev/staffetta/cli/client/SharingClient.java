@@ -1,0 +1,39 @@
+package dev.staffetta.cli.client;
+
+import static dev.staffetta.cli.client.AdminConnection.segment;
+
+import dev.staffetta.admin.AdminJson;
+import dev.staffetta.admin.IdentityRoutes.ChangeResponse;
+import dev.staffetta.admin.SharingRoutes.SharesResponse;
+import java.util.Map;
+
+/** The admin API client for grants between accounts. A change tells whether it changed anything. */
+public final class SharingClient {
+  private final AdminConnection node;
+
+  SharingClient(AdminConnection node) {
+    this.node = node;
+  }
+
+  public boolean share(String owner, String grantee, boolean isReadOnly, boolean maySendAs)
+      throws CommandFailedException {
+    Map<String, Boolean> body = Map.of("readOnly", isReadOnly, "sendAs", maySendAs);
+    return isChanged(node.call("PUT", path(owner) + "/" + segment(grantee), body));
+  }
+
+  public boolean unshare(String owner, String grantee) throws CommandFailedException {
+    return isChanged(node.call("DELETE", path(owner) + "/" + segment(grantee)));
+  }
+
+  public SharesResponse list(String account) throws CommandFailedException {
+    return AdminJson.read(node.call("GET", path(account)), SharesResponse.class);
+  }
+
+  private static String path(String account) {
+    return "/v1/accounts/" + segment(account) + "/shares";
+  }
+
+  private static boolean isChanged(String response) {
+    return AdminJson.read(response, ChangeResponse.class).changed();
+  }
+}

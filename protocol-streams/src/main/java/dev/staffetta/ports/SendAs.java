@@ -1,0 +1,38 @@
+package dev.staffetta.ports;
+
+import dev.staffetta.model.AccountId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** What submission needs of {@link Sharing}: as whom a user may send, and where the copy goes. */
+public interface SendAs {
+  /** Nobody sends as another account. */
+  SendAs NONE = only(List.of());
+
+  /** The other accounts that the user may send as now. */
+  CompletionStage<List<AccountId>> teamsOf(AccountId user);
+
+  /**
+   * Files a message that was sent as a team in its Sent folder, unless it is there already. Never
+   * fails: the message has been sent.
+   *
+   * @param message stays the caller's to release
+   */
+  CompletionStage<Void> fileCopy(AccountId team, SpooledMessage message);
+
+  /** For a caller that has checked the user's grants, and files the copy itself. */
+  static SendAs only(List<AccountId> teams) {
+    return new SendAs() {
+      @Override
+      public CompletionStage<List<AccountId>> teamsOf(AccountId user) {
+        return CompletableFuture.completedStage(teams);
+      }
+
+      @Override
+      public CompletionStage<Void> fileCopy(AccountId team, SpooledMessage message) {
+        return CompletableFuture.completedStage(null);
+      }
+    };
+  }
+}
