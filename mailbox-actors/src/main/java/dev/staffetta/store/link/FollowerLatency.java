@@ -24,6 +24,9 @@ record FollowerLatency(long sentNanos, boolean isAwaited, long roundTripNanos) {
   /** A follower that takes longer for a piece is not relied on. */
   static final Duration SLOW_FOLLOWER_THRESHOLD = Duration.ofMillis(50);
 
+  /** A follower that takes this much more than twice as long as the other is at a distant site. */
+  private static final Duration DISTANT_MARGIN = Duration.ofMillis(10);
+
   /** The last answer counts as one of so many. */
   private static final int SMOOTHING = 4;
 
@@ -51,6 +54,11 @@ record FollowerLatency(long sentNanos, boolean isAwaited, long roundTripNanos) {
    */
   long delayNanos(FollowerLatency other, boolean isAsFar, long nowNanos) {
     if (isAsFar && roundTripNanos <= other.roundTripNanos) {
+      return 0;
+    }
+    // Else one slow fsync here would make every commit wait for the distant site until the batch
+    // is due, since that site is then always ahead.
+    if (other.roundTripNanos > 2 * roundTripNanos + DISTANT_MARGIN.toNanos()) {
       return 0;
     }
     long reliedOn =

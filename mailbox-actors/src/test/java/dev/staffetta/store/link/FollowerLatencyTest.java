@@ -25,6 +25,19 @@ class FollowerLatencyTest {
   }
 
   @Test
+  void aNearFollowerThatFellBehindIsNotBatchedInFavourOfADistantOne() {
+    FollowerLatency near = quick;
+    FollowerLatency distant = quick;
+    for (int i = 0; i < 20; i++) {
+      near = near.sent(0).acknowledged(3 * MS);
+      distant = distant.sent(0).acknowledged(43 * MS);
+    }
+
+    assertThat(near.delayNanos(distant, false, 45 * MS)).isZero();
+    assertThat(distant.delayNanos(near, false, 45 * MS)).isPositive();
+  }
+
+  @Test
   void aRestEndsWhenTheOtherIsLate() {
     FollowerLatency awaited = quick.sent(10 * MS);
 
