@@ -42,7 +42,12 @@ final class FailoverScenario implements Scenario {
     this.dice = new Random(seed);
     this.kills = kills;
     this.out = out;
-    ProcessCluster cluster = new ProcessCluster(directory, ProcessCluster.JAVA_OPTIONS, false);
+    ProcessCluster cluster =
+        new ProcessCluster(
+            directory,
+            ProcessCluster.JAVA_OPTIONS,
+            false,
+            List.of(ScenarioContext.NINE_PARTITIONS));
     this.stage = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
     this.accounts = stage.accounts();
   }

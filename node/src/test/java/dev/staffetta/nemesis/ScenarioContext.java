@@ -27,6 +27,9 @@ final class ScenarioContext implements AutoCloseable {
   /** A cluster that is left alone is whole again within this time. */
   static final Duration HEALS_WITHIN = Duration.ofMinutes(4);
 
+  /** For scenarios in which each node should lead several partitions. */
+  static final String NINE_PARTITIONS = "staffetta.store.partitions = 9";
+
   private static final Duration SETTLES_WITHIN = Duration.ofMinutes(3);
   private static final String PASSWORD = "kept-through-all-faults";
   private static final int MAX_SHOWN = 12;
@@ -92,6 +95,13 @@ final class ScenarioContext implements AutoCloseable {
     reserved.add(account);
   }
 
+  /** The same for those of several that it does not have yet. */
+  void reserve(List<String> some) throws IOException, InterruptedException {
+    List<String> missing = some.stream().filter(account -> !reserved.contains(account)).toList();
+    create(missing);
+    reserved.addAll(missing);
+  }
+
   private void create(List<String> addresses) throws IOException, InterruptedException {
     importAccounts(addresses);
     for (String account : addresses) {
@@ -107,7 +117,7 @@ final class ScenarioContext implements AutoCloseable {
   }
 
   /** All at once; those that were not made while leads were evened out, again. */
-  private void importAccounts(List<String> addresses) throws IOException, InterruptedException {
+  void importAccounts(List<String> addresses) throws IOException, InterruptedException {
     Path file = cluster.directory().resolve("accounts.csv");
     long deadline = System.nanoTime() + HEALS_WITHIN.toNanos();
     List<String> missing = addresses;
@@ -164,11 +174,13 @@ final class ScenarioContext implements AutoCloseable {
    * a move, is finished within some time.
    */
   List<Violation> settle() throws InterruptedException {
+    return settle(Stream.concat(accounts.stream(), reserved.stream()).toList());
+  }
+
+  /** The same, if only these accounts have changed since the last time. */
+  List<Violation> settle(List<String> changed) throws InterruptedException {
     long deadline = System.nanoTime() + SETTLES_WITHIN.toNanos();
-    FinalReader reader =
-        new FinalReader(
-            scene().withAccounts(Stream.concat(accounts.stream(), reserved.stream()).toList()),
-            cluster.addresses());
+    FinalReader reader = new FinalReader(scene().withAccounts(changed), cluster.addresses());
     reader.read(HEALS_WITHIN, true);
     List<Violation> violations = HistoryChecker.check(recorder.history());
     while (!violations.isEmpty()

@@ -69,7 +69,11 @@ final class SplitBrainScenario implements Scenario {
     this.rounds = rounds;
     this.out = out;
     ProcessCluster cluster =
-        new ProcessCluster(directory, ProcessCluster.JAVA_OPTIONS + " " + javaOptions, false);
+        new ProcessCluster(
+            directory,
+            ProcessCluster.JAVA_OPTIONS + " " + javaOptions,
+            false,
+            List.of(ScenarioContext.NINE_PARTITIONS));
     this.stage = ScenarioContext.set(cluster, nodes, Accounts.inEachPartition(1), out);
     this.accounts = stage.accounts();
   }

@@ -36,7 +36,9 @@ final class StaleWriterScenario implements Scenario {
   /** So long no side of a split gives itself up by what it does not hear. */
   private static final List<String> SETTINGS =
       List.of(
-          "staffetta.cluster.failures.stable-after = 60s", "staffetta.cluster.rejoin-after = 60s");
+          ScenarioContext.NINE_PARTITIONS,
+          "staffetta.cluster.failures.stable-after = 60s",
+          "staffetta.cluster.rejoin-after = 60s");
 
   private static final int ACCOUNTS_IN_EACH = 3;
 

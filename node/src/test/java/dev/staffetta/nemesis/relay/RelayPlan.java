@@ -22,6 +22,11 @@ public record RelayPlan(
     Duration away,
     int forgetEvery,
     long seed) {
+  /** About three messages a second, beside other load. */
+  public static RelayPlan light(int nodes, long seed) {
+    return new RelayPlan(nodes, 150, 18, 2, Duration.ofSeconds(20), Duration.ofSeconds(8), 0, seed);
+  }
+
   /** How long messages are submitted. */
   Duration lasts() {
     return killEvery.multipliedBy(kills).plus(killEvery.dividedBy(2));
