@@ -1,15 +1,19 @@
 package dev.staffetta.mails;
 
-import dev.staffetta.mails.EmailIndexCommand.StateNotification;
-import dev.staffetta.mails.EmailIndexCommand.Subscribe;
-import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.mails.EmailIndexCommand.Notification;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.sharding.PartitionLeaderWatch;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -17,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /**
  * Subscribes a listener on this node to an account's state changes, and resubscribes when the index
@@ -26,12 +31,15 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class AccountStateSubscription extends AbstractBehavior<Object> {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+  /** A renewal costs next to nothing. */
+  private static final Duration RENEW_AFTER = Duration.ofSeconds(30);
+
   private final RecipientRef<EmailIndexCommand> index;
   private final Runnable stopFollowingLead;
-  private final Consumer<EmailIndex.AccountStates> listener;
-  private final Duration renewAfter;
+  private final Function<ActorRef<Object>, Optional<EmailIndexCommand>> request;
+  private final Consumer<Notification> listener;
   private final TimerScheduler<Object> timers;
-  private Optional<EmailIndex.AccountStates> known = Optional.empty();
+  private Optional<Notification> known = Optional.empty();
 
   /** The incarnation that tells; the dead letters before the first. */
   private ActorRef<EmailIndexCommand> teller;
@@ -43,17 +51,30 @@ final class AccountStateSubscription extends AbstractBehavior<Object> {
     CLOSE
   }
 
-  static Behavior<Object> create(
-      RecipientRef<EmailIndexCommand> index,
-      PartitionLeaderWatch lead,
-      Consumer<EmailIndex.AccountStates> listener,
-      Duration renewAfter) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new AccountStateSubscription(
-                        context, timers, index, lead, listener, renewAfter)));
+  /**
+   * Starts a subscription.
+   *
+   * @param request makes the command that subscribes an actor; empty: it cannot be sent yet
+   * @return ends it
+   */
+  static Runnable start(
+      ActorSystem<?> system,
+      EntitySharding shards,
+      AccountId account,
+      Function<ActorRef<Object>, Optional<EmailIndexCommand>> request,
+      Consumer<Notification> listener) {
+    EntityRef<EmailIndexCommand> index = shards.entity(ShardedEmailIndex.TYPE, account.key());
+    PartitionLeaderWatch lead = shards.leaderWatch(index);
+    Behavior<Object> behavior =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers ->
+                        new AccountStateSubscription(
+                            context, timers, index, lead, request, listener)));
+    ActorRef<Object> follower =
+        system.systemActorOf(behavior, "mails-follower-" + UUID.randomUUID(), Props.empty());
+    return () -> follower.tell(Signal.CLOSE);
   }
 
   private AccountStateSubscription(
@@ -61,13 +82,13 @@ final class AccountStateSubscription extends AbstractBehavior<Object> {
       TimerScheduler<Object> timers,
       RecipientRef<EmailIndexCommand> index,
       PartitionLeaderWatch lead,
-      Consumer<EmailIndex.AccountStates> listener,
-      Duration renewAfter) {
+      Function<ActorRef<Object>, Optional<EmailIndexCommand>> request,
+      Consumer<Notification> listener) {
     super(context);
     this.timers = timers;
     this.index = index;
     this.listener = listener;
-    this.renewAfter = renewAfter;
+    this.request = request;
     this.teller = context.getSystem().deadLetters();
     ActorRef<Object> self = context.getSelf();
     this.stopFollowingLead = lead.onLeaderChange(() -> self.tell(Signal.MOVED));
@@ -77,7 +98,7 @@ final class AccountStateSubscription extends AbstractBehavior<Object> {
   @Override
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
-        .onMessage(StateNotification.class, this::onStanding)
+        .onMessage(Notification.class, this::onStanding)
         .onMessageEquals(Signal.FOLLOW, this::follow)
         .onMessageEquals(Signal.MOVED, this::followSoon)
         .onMessageEquals(Signal.CLOSE, Behaviors::stopped)
@@ -92,8 +113,8 @@ final class AccountStateSubscription extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> follow() {
-    index.tell(new Subscribe(getContext().getSelf().narrow()));
-    timers.startSingleTimer(Signal.FOLLOW, renewAfter);
+    request.apply(getContext().getSelf()).ifPresent(index::tell);
+    timers.startSingleTimer(Signal.FOLLOW, RENEW_AFTER);
     return this;
   }
 
@@ -102,15 +123,15 @@ final class AccountStateSubscription extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> onStanding(StateNotification standing) {
+  private Behavior<Object> onStanding(Notification standing) {
     if (!standing.index().equals(teller)) {
       getContext().unwatch(teller);
       teller = standing.index();
       getContext().watch(teller);
     }
-    if (!known.equals(Optional.of(standing.states()))) {
-      known = Optional.of(standing.states());
-      listener.accept(standing.states());
+    if (known.filter(standing::repeats).isEmpty()) {
+      known = Optional.of(standing);
+      listener.accept(standing);
     }
     return this;
   }

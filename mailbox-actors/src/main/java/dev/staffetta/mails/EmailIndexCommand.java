@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.staffetta.jmap.mail.index.AccountEmailIndex;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.sharding.ChunkedReply;
 import dev.staffetta.sharding.EntityMessage;
@@ -184,7 +185,45 @@ sealed interface EmailIndexCommand extends EntityMessage {
   /** What an index tells its followers: how the account stands, and who says so. */
   @JsonTypeName("MailsCommand.Standing")
   record StateNotification(EmailIndex.AccountStates states, ActorRef<EmailIndexCommand> index)
-      implements EmailIndexCommand {}
+      implements Notification {
+    @Override
+    public boolean repeats(Notification earlier) {
+      return earlier instanceof StateNotification other && other.states().equals(states);
+    }
+  }
+
+  /** What an index tells a subscriber. */
+  sealed interface Notification extends EmailIndexCommand {
+    /** The incarnation that tells it. */
+    ActorRef<EmailIndexCommand> index();
+
+    /** Whether it says nothing new to a subscriber that has had an earlier one. */
+    boolean repeats(Notification earlier);
+  }
+
+  /** {@link ChangeFeed#subscribe}. The subscriber is watched. */
+  record SubscribeToWrites(ActorRef<WriteNotification> subscriber) implements EmailIndexCommand {}
+
+  /** How often the account was written since this incarnation of its index started. */
+  record WriteNotification(long writes, ActorRef<EmailIndexCommand> index) implements Notification {
+    @Override
+    public boolean repeats(Notification earlier) {
+      return equals(earlier);
+    }
+  }
+
+  /** A subscriber to writes has ended. */
+  record UnsubscribeFromWrites(ActorRef<WriteNotification> subscriber)
+      implements EmailIndexCommand, LocalOnly {}
+
+  /** {@link ChangeFeed#versions}. */
+  record GetVersions(List<Long> mailboxes, ActorRef<EntityReply<ChangeFeed.Versions>> replyTo)
+      implements IndexQuery<ChangeFeed.Versions> {
+    @Override
+    public CompletionStage<ChangeFeed.Versions> answer(AccountEmailIndex index) {
+      return index.versions(mailboxes);
+    }
+  }
 
   /** A follower has ended. */
   record Unsubscribe(ActorRef<StateNotification> follower)
@@ -204,6 +243,8 @@ sealed interface EmailIndexCommand extends EntityMessage {
     WRITTEN,
     /** Look how the account stands. */
     LOOK,
+    /** Tell the subscribers to writes. */
+    PUBLISH,
     /** Nobody has asked for a while. */
     IDLE,
     /** Leave. */

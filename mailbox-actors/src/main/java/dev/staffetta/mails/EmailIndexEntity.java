@@ -11,6 +11,7 @@ import dev.staffetta.sharding.EntityHost;
 import dev.staffetta.sharding.EntityReply;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -33,18 +34,24 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   private final Set<IndexQuery<?>> asked = new LinkedHashSet<>();
 
   private final AccountStatePublisher followers;
+  private final WritePublisher writes;
   private final Runnable stopListening;
+
+  /** Empty once it has run. */
+  private Optional<Runnable> onFirstUse;
 
   /**
    * An index.
    *
    * @param account its address
+   * @param onFirstUse run when the index is first needed, which the change feed does not
    */
   static Behavior<EmailIndexCommand> create(
       String account,
       AccountEmailIndex index,
       EntityHost<EmailIndexCommand> place,
-      Duration idleTimeout) {
+      Duration idleTimeout,
+      Runnable onFirstUse) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -54,8 +61,10 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
                       account,
                       context,
                       new AccountStatePublisher(context, timers, index),
+                      new WritePublisher(context, timers),
                       index,
-                      place);
+                      place,
+                      onFirstUse);
                 }));
   }
 
@@ -63,10 +72,14 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
       String account,
       ActorContext<EmailIndexCommand> context,
       AccountStatePublisher followers,
+      WritePublisher writes,
       AccountEmailIndex index,
-      EntityHost<EmailIndexCommand> place) {
+      EntityHost<EmailIndexCommand> place,
+      Runnable onFirstUse) {
     super(context);
     this.followers = followers;
+    this.writes = writes;
+    this.onFirstUse = Optional.of(onFirstUse);
     this.index = index;
     this.place = place;
     ActorRef<EmailIndexCommand> self = context.getSelf();
@@ -83,6 +96,11 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   }
 
   private Behavior<EmailIndexCommand> onCommand(EmailIndexCommand command) {
+    if (command instanceof EmailIndexCommand.Subscribe
+        || (command instanceof IndexQuery && !(command instanceof EmailIndexCommand.GetVersions))) {
+      onFirstUse.ifPresent(Runnable::run);
+      onFirstUse = Optional.empty();
+    }
     if (command instanceof IndexQuery<?> question) {
       return onAsked(question);
     } else if (command instanceof QueryFinished<?> answered) {
@@ -93,6 +111,12 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
     } else if (command instanceof EmailIndexCommand.Unsubscribe unfollow) {
       followers.remove(unfollow.follower());
       return this;
+    } else if (command instanceof EmailIndexCommand.SubscribeToWrites subscribe) {
+      writes.add(subscribe.subscriber());
+      return this;
+    } else if (command instanceof EmailIndexCommand.UnsubscribeFromWrites unsubscribe) {
+      writes.remove(unsubscribe.subscriber());
+      return this;
     } else if (command instanceof EmailIndexCommand.StatesRead found) {
       followers.onStatesRead(found.states());
       return this;
@@ -100,6 +124,11 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
     return switch ((Signal) command) {
       case WRITTEN -> {
         followers.onWrite();
+        writes.onWrite();
+        yield this;
+      }
+      case PUBLISH -> {
+        writes.publish();
         yield this;
       }
       case LOOK -> {
@@ -141,7 +170,7 @@ final class EmailIndexEntity extends AbstractBehavior<EmailIndexCommand> {
   }
 
   private Behavior<EmailIndexCommand> onIdle() {
-    if (asked.isEmpty() && followers.isEmpty()) {
+    if (asked.isEmpty() && followers.isEmpty() && writes.isEmpty()) {
       place.passivate(getContext().getSelf());
     }
     return this;

@@ -15,23 +15,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** {@link EmailIndex} over the {@link EmailIndexEntity} entities. */
 public final class ShardedEmailIndex implements EmailIndex {
   static final EntityTypeKey<EmailIndexCommand> TYPE =
       EntityTypeKey.create(EmailIndexCommand.class, "Mails");
-
-  /** Of who follows an account; it costs next to nothing. */
-  private static final Duration RENEW_AFTER = Duration.ofSeconds(30);
 
   private final ActorSystem<?> system;
   private final EntitySharding shards;
@@ -65,14 +59,15 @@ public final class ShardedEmailIndex implements EmailIndex {
         EmailIndexCommand.Signal.STOP,
         entity -> {
           AccountId account = AccountId.ofKey(entity.getEntityId());
-          // Who looks at his mails so will search in them.
-          around.contents().texts().warmUp(account);
+
           return EmailIndexEntity.create(
               account.key(),
               new AccountEmailIndex(
                   account, new PersistentEmailMetadataStore(store, account), around),
               places.of(entity),
-              idleTimeout);
+              idleTimeout,
+              // A user who reads mail by JMAP will search in it.
+              () -> around.contents().texts().warmUp(account));
         });
     VisibilityChangeSweeper.start(system, store, clock);
     return new ShardedEmailIndex(system, shards, Optional.empty());
@@ -104,14 +99,12 @@ public final class ShardedEmailIndex implements EmailIndex {
 
   @Override
   public Runnable subscribe(AccountId account, Consumer<AccountStates> listener) {
-    EntityRef<EmailIndexCommand> index = shards.entity(TYPE, account.key());
-    ActorRef<Object> follower =
-        system.systemActorOf(
-            AccountStateSubscription.create(
-                index, shards.leaderWatch(index), listener, RENEW_AFTER),
-            "mails-follower-" + UUID.randomUUID(),
-            Props.empty());
-    return () -> follower.tell(AccountStateSubscription.Signal.CLOSE);
+    return AccountStateSubscription.start(
+        system,
+        shards,
+        account,
+        self -> Optional.of(new EmailIndexCommand.Subscribe(self.narrow())),
+        told -> listener.accept(((EmailIndexCommand.StateNotification) told).states()));
   }
 
   @Override

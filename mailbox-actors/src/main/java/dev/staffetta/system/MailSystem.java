@@ -18,6 +18,7 @@ import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.DeliveryService;
@@ -224,6 +225,11 @@ public final class MailSystem implements AutoCloseable {
   /** Adds messages from other servers to mailboxes, with their UIDs. */
   public MailboxImports imports() {
     return parts.imports;
+  }
+
+  /** Which folders of an account have changed. */
+  public ChangeFeed changeFeed() {
+    return parts.changeFeed;
   }
 
   /** The mails of an account, over all its mailboxes. */

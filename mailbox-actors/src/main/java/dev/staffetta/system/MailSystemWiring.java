@@ -42,6 +42,7 @@ import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.mailbox.ShardedMailboxImports;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.mails.BroadcastingAccountNoteStore;
+import dev.staffetta.mails.ShardedChangeFeed;
 import dev.staffetta.mails.ShardedEmailIndex;
 import dev.staffetta.mails.search.IndexedContentStore;
 import dev.staffetta.mails.search.ReplicaTextIndex;
@@ -50,6 +51,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DkimRotation;
@@ -127,6 +129,7 @@ final class MailSystemWiring implements AutoCloseable {
   final ShardedMailboxes mailboxes;
   final MailboxImports imports;
   final EmailIndex mails;
+  final ChangeFeed changeFeed;
   final ContentStore contents;
   final AccountNoteStore notes;
   final FilterSettingsStore rules;
@@ -418,6 +421,7 @@ final class MailSystemWiring implements AutoCloseable {
             readers.contacts().greylist(),
             reports::count,
             metering.registry());
+    this.changeFeed = new ShardedChangeFeed(system, shards);
     this.mails =
         ShardedEmailIndex.start(
             system,

@@ -1,6 +1,7 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.admin.audit.Auditor;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import java.time.Duration;
 import java.util.List;
@@ -54,10 +55,36 @@ final class AdminDispatcher extends AllDirectives {
         materializer -> extractRequest(http -> route(http, isHttps, materializer)));
   }
 
+  /** What an account that has logged in by another protocol administers; empty: nothing. */
+  CompletionStage<Optional<Caller>> callerOf(AccountId account) {
+    return CompletableFuture.completedStage(account)
+        .thenCompose(known -> authenticator.access().get().authenticateAccount(known));
+  }
+
+  /**
+   * Answers a request that stands for a command of another protocol.
+   *
+   * @param protocol is named in the audit record
+   */
+  CompletionStage<HttpResponse> runAs(
+      Caller caller, String protocol, HttpRequest http, Materializer materializer) {
+    return caught(
+        () -> {
+          List<RouteTable.Match> fitting = table.find(http.getUri());
+          Optional<RouteTable.Match> match = withMethod(fitting, http);
+          if (match.isEmpty()) {
+            return CompletableFuture.completedStage(unknown(fitting));
+          }
+          AdminRequest request =
+              new AdminRequest(match.get(), http, false, caller, materializer, services);
+          request.audit("protocol", protocol);
+          return run(request);
+        });
+  }
+
   private Route route(HttpRequest http, boolean isHttps, Materializer materializer) {
     List<RouteTable.Match> fitting = table.find(http.getUri());
-    Optional<RouteTable.Match> match =
-        fitting.stream().filter(one -> one.endpoint().method().equals(http.method())).findFirst();
+    Optional<RouteTable.Match> match = withMethod(fitting, http);
     Role role =
         match
             .map(one -> one.endpoint().role())
@@ -88,6 +115,13 @@ final class AdminDispatcher extends AllDirectives {
         .filter(limit -> !isHttps)
         .<Route>map(limit -> withRequestTimeout(DurationConverters.toScala(limit), route))
         .orElseGet(route);
+  }
+
+  private static Optional<RouteTable.Match> withMethod(
+      List<RouteTable.Match> fitting, HttpRequest http) {
+    return fitting.stream()
+        .filter(one -> one.endpoint().method().equals(http.method()))
+        .findFirst();
   }
 
   private static HttpResponse unknown(List<RouteTable.Match> fitting) {

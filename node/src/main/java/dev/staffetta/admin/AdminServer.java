@@ -6,6 +6,7 @@ import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.config.AdminSettings;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.QuotaAdministration;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,6 +140,11 @@ public final class AdminServer {
   /** The same API for the public web listener. */
   public Route httpsRoute() {
     return dispatcher.route(true);
+  }
+
+  /** The quota routes, for IMAP. */
+  public QuotaAdministration quotaAdministration(Materializer materializer) {
+    return new AdminApiQuotas(dispatcher, materializer);
   }
 
   /** Its address for a client. */

@@ -302,7 +302,7 @@ final class NodeIncarnation {
                         HostName.of(settings.node()),
                         backend.mail(),
                         desk,
-                        admin.httpsRoute(),
+                        admin,
                         system,
                         metrics.registry()),
                     metrics.registry()),

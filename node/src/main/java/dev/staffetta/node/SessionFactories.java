@@ -1,5 +1,6 @@
 package dev.staffetta.node;
 
+import dev.staffetta.admin.AdminServer;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.Settings;
 import dev.staffetta.imap.ImapPorts;
@@ -52,7 +53,7 @@ final class SessionFactories {
       String hostName,
       MailSystem mail,
       PublicServices desk,
-      Route adminApi,
+      AdminServer admin,
       ActorSystem<?> system,
       MeterRegistry meters) {
     Materializer materializer = SystemMaterializer.get(system).materializer();
@@ -80,7 +81,9 @@ final class SessionFactories {
             mail.mailboxes(),
             mail.emailIndex(),
             mail.contents(),
-            mail.spool());
+            mail.spool(),
+            mail.changeFeed(),
+            admin.quotaAdministration(materializer));
     ProtocolFactory imap =
         factory(
             "* BYE [UNAVAILABLE] no more connections now, try again later\r\n",
@@ -92,6 +95,7 @@ final class SessionFactories {
             "BYE (TRYLATER) \"no more connections now, try again later\"\r\n",
             connection -> new ManageSieveProtocol(settings.imap(), sieveAccounts, mail.scripts()));
     WebContext web = web(settings, mail, desk, system, meters);
+    Route adminApi = admin.httpsRoute();
     Map<ListenerService, SessionFactory> all = new EnumMap<>(ListenerService.class);
     for (ListenerService service : ListenerService.values()) {
       all.put(

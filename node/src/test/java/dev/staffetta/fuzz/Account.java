@@ -26,6 +26,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.MemorySenderListStore;
@@ -126,7 +127,9 @@ final class Account {
             mail.mailboxes(),
             ports.mails(),
             mail.contents(),
-            mail.spool());
+            mail.spool(),
+            mail.changeFeed(),
+            QuotaAdministration.NONE);
     return InMemoryConnection.open(
         new ImapProtocol(IMAP, imap, materializer), InMemoryConnection.fromLoopback());
   }

@@ -2,9 +2,11 @@ package dev.staffetta.imap;
 
 import dev.staffetta.config.ImapSettings;
 import dev.staffetta.imap.acl.SelectionGuard;
+import dev.staffetta.imap.notify.FolderWatchers;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.search.SearchThreadResolver;
+import dev.staffetta.imap.session.FolderWatchEvent;
 import dev.staffetta.imap.session.ImapEffect;
 import dev.staffetta.imap.session.ImapEnvironment;
 import dev.staffetta.imap.session.ImapStepBuilder;
@@ -23,6 +25,7 @@ import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
@@ -56,6 +59,9 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
 
   /** The message that comes in, until it is on its way into a mailbox. */
   private Optional<Spool.Writer> message = Optional.empty();
+
+  /** Made at the first NOTIFY. */
+  private Optional<FolderWatchers> watchers = Optional.empty();
 
   /** Read by whoever answers an opening. */
   private volatile boolean isClosed;
@@ -120,6 +126,23 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   @Override
   public Quotas quotas() {
     return ports.quotas();
+  }
+
+  @Override
+  public QuotaAdministration quotaAdministration() {
+    return ports.quotaAdministration();
+  }
+
+  @Override
+  public FolderWatchers folderWatchers() {
+    if (watchers.isEmpty()) {
+      watchers =
+          Optional.of(
+              new FolderWatchers(
+                  ports,
+                  (number, snapshot) -> session.tell(new FolderWatchEvent(number, snapshot))));
+    }
+    return watchers.get();
   }
 
   @Override
@@ -202,6 +225,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   /** The connection is gone. */
   void close() {
     isClosed = true;
+    watchers.ifPresent(FolderWatchers::close);
     guard.stop();
     message.ifPresent(Spool.Writer::discard);
     search.close();

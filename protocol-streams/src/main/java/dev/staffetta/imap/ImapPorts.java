@@ -2,10 +2,12 @@ package dev.staffetta.imap;
 
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
@@ -20,4 +22,6 @@ public record ImapPorts(
     Mailboxes mailboxes,
     EmailIndex mails,
     ContentStore contents,
-    Spool spool) {}
+    Spool spool,
+    ChangeFeed changeFeed,
+    QuotaAdministration quotaAdministration) {}

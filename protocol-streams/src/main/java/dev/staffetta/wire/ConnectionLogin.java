@@ -14,8 +14,10 @@ import org.apache.pekko.Done;
  *
  * @param ending lets go of all that was taken for it
  * @param maySend see {@link Accounts.AuthenticatedSession#maySend}
+ * @param credential see {@link Accounts.AuthenticatedSession#credential}
  */
-public record ConnectionLogin(AccountId account, Runnable ending, boolean maySend) {
+public record ConnectionLogin(
+    AccountId account, Runnable ending, boolean maySend, String credential) {
   /**
    * Logs in; refused as {@link Accounts#authenticate} refuses.
    *
@@ -33,7 +35,10 @@ public record ConnectionLogin(AccountId account, Runnable ending, boolean maySen
         .thenApply(
             admission ->
                 new ConnectionLogin(
-                    admission.account(), session.hold(admission.left()), admission.maySend()));
+                    admission.account(),
+                    session.hold(admission.left()),
+                    admission.maySend(),
+                    admission.credential()));
   }
 
   /** The same with something more that it holds, which is let go first. */
@@ -44,7 +49,8 @@ public record ConnectionLogin(AccountId account, Runnable ending, boolean maySen
           release.run();
           ending.run();
         },
-        maySend);
+        maySend,
+        credential);
   }
 
   /** What it was taken for; when that cannot be had, the login ends. */

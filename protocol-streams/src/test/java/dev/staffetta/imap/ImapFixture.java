@@ -12,6 +12,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.wire.ConnectionInfo;
@@ -85,7 +86,9 @@ public final class ImapFixture {
             mailboxes,
             mail.mails(materializer()),
             mail.contents(),
-            mail.spool()),
+            mail.spool(),
+            mail.changeFeed(),
+            QuotaAdministration.NONE),
         materializer());
   }
 

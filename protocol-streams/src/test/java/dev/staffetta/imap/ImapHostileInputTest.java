@@ -13,6 +13,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.TextIndex;
 import dev.staffetta.ports.memory.MemoryAccountNoteStore;
 import dev.staffetta.wire.LocalServer;
@@ -114,7 +115,9 @@ class ImapHostileInputTest {
                             fixture.mail.mailboxes(),
                             fixture.mail.mails(ImapFixture.materializer()),
                             contents,
-                            fixture.mail.spool()),
+                            fixture.mail.spool(),
+                            fixture.mail.changeFeed(),
+                            QuotaAdministration.NONE),
                         ImapFixture.materializer()));
         SocketConnection client = SocketConnection.open(server.address())) {
       Dialogue.step(

@@ -55,7 +55,7 @@ class LargeMailboxTest {
     view = new MailboxView(inbox, 1, MESSAGES + 1, 1, List.of(), messages);
     follow(session.start(InMemoryConnection.fromLoopback(), NOW));
     say("a LOGIN alice@example.com secret");
-    answer(new ConnectionLogin(fixture.alice, () -> {}, true));
+    answer(new ConnectionLogin(fixture.alice, () -> {}, true, "password"));
     say("a SELECT INBOX");
     answer(fixture.mail.folders().tree(fixture.alice).toCompletableFuture().join());
     answer(

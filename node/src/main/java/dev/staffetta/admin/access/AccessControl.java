@@ -100,6 +100,11 @@ public final class AccessControl {
                     : CompletableFuture.failedStage(failure));
   }
 
+  /** Empty if an account, which the caller has authenticated, administers no domain. */
+  public CompletionStage<Optional<Caller>> authenticateAccount(AccountId account) {
+    return callerOf(account, Long.MAX_VALUE);
+  }
+
   /**
    * Refuses a change to an account that administers a domain outside the caller's scope. Its
    * password, its mail or its second factor would open that domain to the caller.

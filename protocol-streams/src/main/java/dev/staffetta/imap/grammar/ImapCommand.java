@@ -4,12 +4,14 @@ import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.acl.AclRequest;
 import dev.staffetta.imap.fetch.FetchItem;
 import dev.staffetta.imap.metadata.MetadataRequest;
+import dev.staffetta.imap.notify.NotifyRequest;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.ports.Mailboxes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -223,6 +225,30 @@ public sealed interface ImapCommand {
     @Override
     public void accept(ImapCommandVisitor visitor) {
       visitor.getQuotaRoot(this);
+    }
+  }
+
+  /**
+   * SETQUOTA (RFC 9208 4.1.3).
+   *
+   * @param limits by the resource's name, in upper case
+   */
+  record SetQuota(String root, Map<String, Long> limits) implements Authenticated {
+    public SetQuota {
+      limits = Map.copyOf(limits);
+    }
+
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.setQuota(this);
+    }
+  }
+
+  /** NOTIFY (RFC 5465 3.1). */
+  record Notify(NotifyRequest request) implements Authenticated {
+    @Override
+    public void accept(ImapCommandVisitor visitor) {
+      visitor.setNotify(this);
     }
   }
 

@@ -6,8 +6,10 @@ import dev.staffetta.imap.fetch.FetchItem;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.ports.Mailboxes.Access;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
@@ -96,6 +98,8 @@ public final class ImapCommandParser {
       case "NAMESPACE" -> new ImapCommand.Namespace();
       case "GETQUOTA" -> quota(reader);
       case "GETQUOTAROOT" -> new ImapCommand.GetQuotaRoot(mailbox(reader));
+      case "SETQUOTA" -> setQuota(reader);
+      case "NOTIFY" -> new ImapCommand.Notify(NotifyCommandParser.parse(reader));
       case "GETMETADATA" -> new ImapCommand.Metadata(MetadataCommandParser.parseGet(reader));
       case "SETMETADATA" -> new ImapCommand.Metadata(MetadataCommandParser.parseSet(reader));
       case "SETACL", "DELETEACL", "GETACL", "LISTRIGHTS", "MYRIGHTS" ->
@@ -261,6 +265,25 @@ public final class ImapCommandParser {
   private static ImapCommand quota(ImapTokenizer reader) throws ImapSyntaxException {
     reader.space();
     return new ImapCommand.GetQuota(reader.utf8Astring());
+  }
+
+  private static ImapCommand setQuota(ImapTokenizer reader) throws ImapSyntaxException {
+    reader.space();
+    String root = reader.utf8Astring();
+    reader.space();
+    reader.expect('(');
+    Map<String, Long> limits = new HashMap<>();
+    if (!reader.take(')')) {
+      do {
+        String resource = reader.atom().toUpperCase(Locale.ROOT);
+        reader.space();
+        if (limits.put(resource, reader.number()) != null) {
+          throw new ImapSyntaxException("a quota resource may be given only once");
+        }
+      } while (reader.take(' '));
+      reader.expect(')');
+    }
+    return new ImapCommand.SetQuota(root, limits);
   }
 
   private static String mailbox(ImapTokenizer reader) throws ImapSyntaxException {

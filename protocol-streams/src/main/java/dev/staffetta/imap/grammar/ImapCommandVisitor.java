@@ -44,6 +44,10 @@ public interface ImapCommandVisitor {
 
   void getQuotaRoot(ImapCommand.GetQuotaRoot command);
 
+  void setQuota(ImapCommand.SetQuota command);
+
+  void setNotify(ImapCommand.Notify command);
+
   void metadata(ImapCommand.Metadata command);
 
   void acl(ImapCommand.Acl command);

@@ -87,7 +87,8 @@ public record MultiMailboxSearch(
     throw new ImapSyntaxException("unknown ESEARCH mailbox filter " + name);
   }
 
-  private static List<String> names(ImapTokenizer reader) throws ImapSyntaxException {
+  /** A space, then one name or a list of them (RFC 5465 8, one-or-more-mailbox). */
+  static List<String> names(ImapTokenizer reader) throws ImapSyntaxException {
     List<String> names = new ArrayList<>();
     reader.space();
     if (!reader.take('(')) {

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.metadata;
 
+import dev.staffetta.imap.reply.ImapFormatter;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -32,6 +33,11 @@ public final class MetadataEntryNames {
   /** Whether an entry can have this name, which is not only the beginning of some. */
   public static boolean isEntry(String name) {
     return WITH_VALUE.matcher(name).matches();
+  }
+
+  /** As a response writes it. */
+  public static String format(String name) {
+    return name.matches("[a-z0-9/._-]+") ? name : ImapFormatter.quoted(name);
   }
 
   /** Whether all see it who see its mailbox. */

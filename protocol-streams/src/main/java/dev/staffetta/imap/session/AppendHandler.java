@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * Handles APPEND (RFC 3501 6.3.11). The message arrives chunk by chunk, and each chunk is consumed
@@ -320,6 +321,8 @@ record AppendHandler(
   }
 
   private void appended(ImapStepBuilder turn, Mailboxes.Appended appended, int count) {
+    Notifier.onOwnMessages(
+        turn, place.mailbox(), LongStream.range(appended.uid(), appended.uid() + count));
     String uids = appended.uid() + (count > 1 ? ":" + (appended.uid() + count - 1) : "");
     // RFC 4315 3: the UIDs would tell about a mailbox that the user may not read.
     ImapResponseCode code =

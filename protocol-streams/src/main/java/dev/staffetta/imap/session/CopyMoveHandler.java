@@ -79,7 +79,14 @@ final class CopyMoveHandler {
 
   private static void transfer(ImapStepBuilder turn, FolderAccess to, UidSet uids, boolean isMove) {
     Continuation<ImapStepBuilder, Mailboxes.Copied> then =
-        isMove ? (t, done) -> moved(t, to, done) : (t, done) -> copied(t, to, done);
+        (t, done) -> {
+          Notifier.onOwnMessages(t, to.id(), done.target().stream().mapToLong(Long::longValue));
+          if (isMove) {
+            moved(t, to, done);
+          } else {
+            copied(t, to, done);
+          }
+        };
     MailboxId from = turn.selection().id();
     if (isWithinAccount(turn, to) && to.rights().has(FlagRights.ALL)) {
       turn.ask(

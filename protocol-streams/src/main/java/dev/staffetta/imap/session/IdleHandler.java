@@ -13,6 +13,7 @@ record IdleHandler() implements ImapInputHandler {
     turn.send("+ idling");
     turn.setInputHandler(new IdleHandler());
     turn.sendUpdates();
+    Notifier.push(turn);
   }
 
   @Override

@@ -25,6 +25,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
   /** A command came. */
   static void begin(ImapStepBuilder turn, String tag, ImapCommand command) {
     begin(turn, tag, expunges(command), isByUid(command));
+    Notifier.onCommand(turn, command);
     ImapState state = turn.state();
     if (command instanceof ImapCommand.NotAuthenticated && state.isAuthenticated()) {
       turn.bad("Already logged in");
@@ -91,7 +92,7 @@ final class ImapCommandHandler implements ImapCommandVisitor {
 
   @Override
   public void noop(ImapCommand.Noop command) {
-    turn.whenUpToDate(t -> t.ok("NOOP completed"));
+    turn.whenUpToDate(t -> Notifier.catchUp(t, u -> u.ok("NOOP completed")));
   }
 
   @Override
@@ -218,6 +219,16 @@ final class ImapCommandHandler implements ImapCommandVisitor {
   @Override
   public void getQuotaRoot(ImapCommand.GetQuotaRoot command) {
     QuotaHandler.getQuotaRoot(turn, command);
+  }
+
+  @Override
+  public void setQuota(ImapCommand.SetQuota command) {
+    QuotaAdministrationHandler.setQuota(turn, command);
+  }
+
+  @Override
+  public void setNotify(ImapCommand.Notify command) {
+    NotifyHandler.begin(turn, command);
   }
 
   @Override

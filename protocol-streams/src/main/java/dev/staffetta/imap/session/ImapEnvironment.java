@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.notify.FolderWatchers;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
@@ -13,6 +14,7 @@ import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
@@ -44,6 +46,11 @@ public interface ImapEnvironment {
   boolean isClosed();
 
   Quotas quotas();
+
+  QuotaAdministration quotaAdministration();
+
+  /** The connection's watchers for NOTIFY, whose snapshots become the session's inputs. */
+  FolderWatchers folderWatchers();
 
   AccountNoteStore notes();
 

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * @param login empty: not authenticated
  * @param enabled what the client has enabled, for good
  * @param selection empty: no mailbox is selected
+ * @param notifications empty: the client has not used NOTIFY
  * @param reading what the next frame is
  * @param underWay the command that has not had its tagged reply
  * @param badCommands in a row
@@ -32,6 +33,7 @@ public record ImapState(
     Optional<ConnectionLogin> login,
     Set<ImapExtension> enabled,
     Optional<SelectedMailbox> selection,
+    Optional<NotifyState> notifications,
     ImapInputHandler reading,
     Optional<RunningCommand> underWay,
     int badCommands,
@@ -55,6 +57,7 @@ public record ImapState(
         false,
         Optional.empty(),
         Set.of(),
+        Optional.empty(),
         Optional.empty(),
         ImapInputHandler.COMMAND,
         Optional.empty(),
@@ -143,6 +146,10 @@ public record ImapState(
     return with(next -> next.selection = newSelection);
   }
 
+  ImapState withNotifications(Optional<NotifyState> newNotifications) {
+    return with(next -> next.notifications = newNotifications);
+  }
+
   ImapState with(ImapInputHandler newReading) {
     return with(next -> next.reading = newReading);
   }
@@ -178,6 +185,7 @@ public record ImapState(
         next.login,
         next.enabled,
         next.selection,
+        next.notifications,
         next.reading,
         next.underWay,
         next.badCommands,
@@ -196,6 +204,7 @@ public record ImapState(
     private Optional<ConnectionLogin> login;
     private Set<ImapExtension> enabled;
     private Optional<SelectedMailbox> selection;
+    private Optional<NotifyState> notifications;
     private ImapInputHandler reading;
     private Optional<RunningCommand> underWay;
     private int badCommands;
@@ -210,6 +219,7 @@ public record ImapState(
       login = before.login;
       enabled = before.enabled;
       selection = before.selection;
+      notifications = before.notifications;
       reading = before.reading;
       underWay = before.underWay;
       badCommands = before.badCommands;

@@ -6,6 +6,7 @@ import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.wire.ConnectionLogin;
@@ -50,6 +51,7 @@ public final class ImapStepBuilder
 
   /** The client acts for nobody; what it said since the login counts no more (RFC 8437 4.1). */
   void logOut() {
+    NotifyHandler.replace(this, Optional.empty());
     state().login().ifPresent(login -> start(login.endEffect()));
     if (state().isCompressed()) {
       emit(new ImapReply.Compress(false));
@@ -256,6 +258,20 @@ public final class ImapStepBuilder
     }
   }
 
+  /** Tells what happened while no command is under way, as NOTIFY asks (RFC 5465 6.1). */
+  void pushUpdates(MailboxUpdates.ExpungePolicy expunges) {
+    if (state().selection().isEmpty() || selection().isGone()) {
+      return;
+    }
+    MessageTable before = selection().told();
+    sendUpdates(expunges, UidSet.EMPTY);
+    if (!before.equals(selection().told())
+        && state().hasEnabled(ImapExtension.CONDSTORE)
+        && selection().hasPendingExpunges()) {
+      sayHighestModseq();
+    }
+  }
+
   private boolean mayTellExpunges() {
     return state()
         .underWay()
@@ -264,9 +280,12 @@ public final class ImapStepBuilder
   }
 
   private void sendUpdates(MailboxUpdates.ExpungePolicy expunges, UidSet flagsOf) {
-    if (state().selection().isEmpty()) {
+    Optional<NotifyState> notifications = state().notifications();
+    if (state().selection().isEmpty()
+        || notifications.filter(NotifyState::holdsUpdates).isPresent()) {
       return;
     }
+    MessageTable known = selection().told();
     boolean withUid = state().underWay().map(ImapState.RunningCommand::byUid).orElse(false);
     boolean byVanished = state().hasEnabled(ImapExtension.QRESYNC) || state().isUidOnly();
     send(
@@ -274,11 +293,15 @@ public final class ImapStepBuilder
             selection(),
             new MailboxUpdates.UpdateOptions(
                 expunges,
-                withUid || state().includesUidInUpdates(),
+                withUid
+                    || state().includesUidInUpdates()
+                    || notifications.filter(NotifyState::reportsFlags).isPresent(),
                 state().hasEnabled(ImapExtension.CONDSTORE),
                 byVanished,
-                state().isUidOnly()),
+                state().isUidOnly(),
+                notifications.map(NotifyState::reportsFlags).orElse(true)),
             flagsOf));
+    notifications.ifPresent(wanted -> Notifier.fetchNewMessages(this, wanted, known));
   }
 
   /** Tells a part of what happened, which the client then knows. */
@@ -368,6 +391,7 @@ public final class ImapStepBuilder
     String tag = underWay.tag();
     send(tag + " " + condition + " " + code + ImapFormatter.responseText(text));
     state(state().withRunningCommand(Optional.empty()));
+    Notifier.onCommandEnd(this, condition.equals("OK"));
     if (state().selection().isPresent() && selection().isGone()) {
       bye(ImapResponseCode.NONE, "The selected mailbox was deleted");
     }

@@ -41,13 +41,15 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
    * @param withModseq whether FETCH names the modseq too (RFC 7162 3.1)
    * @param byVanished whether expunges are told by UID (RFC 7162 3.2.10)
    * @param isUidOnly whether UIDFETCH takes the place of FETCH (RFC 9586 3.6)
+   * @param reportsFlags false if the client wants no FlagChange events (RFC 5465 5.1)
    */
   record UpdateOptions(
       ExpungePolicy expunges,
       boolean withUid,
       boolean withModseq,
       boolean byVanished,
-      boolean isUidOnly) {
+      boolean isUidOnly,
+      boolean reportsFlags) {
     private List<Attribute> items() {
       List<Attribute> items = new ArrayList<>(List.of(Attribute.FLAGS));
       if (withUid && !isUidOnly) {
@@ -90,7 +92,10 @@ record MailboxUpdates(SelectedMailbox after, Iterable<ByteString> lines, int cou
       last.add(line("* " + recent + " RECENT"));
     }
     List<Attribute> items = manner.items();
-    int[] changed = changes.changed();
+    int[] changed =
+        manner.reportsFlags()
+            ? changes.changed()
+            : Arrays.stream(changes.changed()).filter(n -> flagsOf.contains(told.uid(n))).toArray();
     int fetches = first.size() + expunged.length;
     int count = fetches + changed.length + last.size();
     IntFunction<ByteString> line =

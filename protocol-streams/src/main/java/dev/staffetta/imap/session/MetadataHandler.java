@@ -114,7 +114,7 @@ final class MetadataHandler {
         longest = Math.max(longest, size);
       } else {
         told.add(
-            name(entry.getKey())
+            MetadataEntryNames.format(entry.getKey())
                 + " "
                 + entry.getValue().map(MetadataHandler::value).orElse("NIL"));
       }
@@ -132,10 +132,6 @@ final class MetadataHandler {
             ? ImapResponseCode.NONE
             : new ImapResponseCode("METADATA LONGENTRIES " + longest),
         "GETMETADATA completed");
-  }
-
-  private static String name(String name) {
-    return name.matches("[a-z0-9/._-]+") ? name : ImapFormatter.quoted(name);
   }
 
   /** A char an octet. */

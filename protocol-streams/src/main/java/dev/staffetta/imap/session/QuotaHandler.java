@@ -11,16 +11,20 @@ import dev.staffetta.ports.Quotas.Quota;
  * one limit.
  */
 final class QuotaHandler {
-  private static final String ROOT = "account";
+  static final String ROOT = "account";
 
   /** What STORAGE is counted in (RFC 9208 5.1). */
-  private static final int UNIT_IN_OCTETS = 1024;
+  static final int UNIT_IN_OCTETS = 1024;
 
   private QuotaHandler() {}
 
   static void getQuota(ImapStepBuilder turn, ImapCommand.GetQuota command) {
     if (OtherUsersNamespace.contains(command.root())) {
       SharedQuotaHandler.getQuota(turn, command.root());
+      return;
+    }
+    if (command.root().contains("@")) {
+      QuotaAdministrationHandler.getQuota(turn, command.root());
       return;
     }
     turn.ask(

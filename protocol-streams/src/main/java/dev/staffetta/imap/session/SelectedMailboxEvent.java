@@ -8,9 +8,9 @@ import dev.staffetta.wire.SessionInput;
 import java.util.Optional;
 
 /**
- * An event from the session's selected mailbox. Unless the client is idling, it is only recorded
- * and then reported at the end of the next command. Events from an earlier subscription are
- * ignored.
+ * An event from the session's selected mailbox. Unless the client is idling or has asked by NOTIFY,
+ * it is only recorded and then reported at the end of the next command. Events from an earlier
+ * subscription are ignored.
  */
 public sealed interface SelectedMailboxEvent extends SessionInput<ImapStepBuilder> {
   /** The number of the {@link ImapEffect.OpenSelectedMailbox} that this comes of. */
@@ -28,6 +28,8 @@ public sealed interface SelectedMailboxEvent extends SessionInput<ImapStepBuilde
       turn.updateSelection(subscription, selection -> selection.withView(this));
       if (turn.state().isIdling()) {
         turn.sendUpdates();
+      } else {
+        Notifier.push(turn);
       }
     }
   }

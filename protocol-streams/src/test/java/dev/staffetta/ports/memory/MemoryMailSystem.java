@@ -17,6 +17,7 @@ import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
@@ -76,6 +77,7 @@ public final class MemoryMailSystem {
   private final Executor executor;
   private final PortFaultInjector faults = new PortFaultInjector();
   private final MemoryMailboxes mailboxes = new MemoryMailboxes(this);
+  private final MemoryChangeFeed changeFeed = new MemoryChangeFeed(this);
   private final MemorySpool spool = new MemorySpool(this);
   private final MemorySharing sharing = new MemorySharing(this);
   private final MemoryDeliveryService deliveries = new MemoryDeliveryService(this);
@@ -129,6 +131,15 @@ public final class MemoryMailSystem {
 
   public MemorySharing sharing() {
     return sharing;
+  }
+
+  public ChangeFeed changeFeed() {
+    return changeFeed;
+  }
+
+  /** How many subscriptions the change feed has. */
+  public int feedSubscriptions() {
+    return changeFeed.subscriptions();
   }
 
   public ContentStore contents() {
@@ -325,6 +336,7 @@ public final class MemoryMailSystem {
       }
     }
     listeners.forEach(MemoryMailboxSubscription::drain);
+    changeFeed.publish();
     return result;
   }
 

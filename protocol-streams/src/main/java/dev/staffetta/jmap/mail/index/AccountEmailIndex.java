@@ -9,6 +9,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailSearchQuery;
 import dev.staffetta.model.EmailSearchQuery.Window;
 import dev.staffetta.model.VisibilityChange;
+import dev.staffetta.ports.ChangeFeed;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.EmailIndex.AccountStates;
 import dev.staffetta.ports.EmailIndex.EmailChangeList;
@@ -167,6 +168,16 @@ public final class AccountEmailIndex {
 
   private CompletionStage<AccountEmailSnapshot> now() {
     return looks.next().thenApply(ScanState::mails);
+  }
+
+  /** As {@link ChangeFeed#versions}; it does not build the index. */
+  public CompletionStage<ChangeFeed.Versions> versions(List<Long> mailboxes) {
+    return memory
+        .versions(mailboxes)
+        .thenApply(
+            now ->
+                new ChangeFeed.Versions(
+                    now.account(), mailboxes.stream().map(now.mailboxes()::get).toList()));
   }
 
   /** How the account stands. */

@@ -1,0 +1,46 @@
+package dev.staffetta.mails;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.ChangeFeed;
+import dev.staffetta.sharding.EntitySharding;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * {@link ChangeFeed} over the {@link EmailIndexEntity} entities, which run where an account is
+ * written. It does not make them build their index.
+ */
+public final class ShardedChangeFeed implements ChangeFeed {
+  private final ActorSystem<?> system;
+  private final EntitySharding shards;
+
+  public ShardedChangeFeed(ActorSystem<?> system, EntitySharding shards) {
+    this.system = system;
+    this.shards = shards;
+  }
+
+  @Override
+  public Runnable subscribe(AccountId account, Runnable changed) {
+    return AccountStateSubscription.start(
+        system,
+        shards,
+        account,
+        self ->
+            Optional.<EmailIndexCommand>of(new EmailIndexCommand.SubscribeToWrites(self.narrow()))
+                .filter(any -> shards.upgrade().isDone()),
+        notification -> changed.run());
+  }
+
+  @Override
+  public CompletionStage<Versions> versions(AccountId account, List<Long> mailboxes) {
+    return shards
+        .upgrade()
+        .orRefuse(
+            () ->
+                shards.<EmailIndexCommand, Versions>ask(
+                    shards.entity(ShardedEmailIndex.TYPE, account.key()),
+                    replyTo -> new EmailIndexCommand.GetVersions(mailboxes, replyTo)));
+  }
+}

@@ -1,0 +1,213 @@
+package dev.staffetta.imap.notify;
+
+import dev.staffetta.imap.ImapPorts;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Scans the watched folders whenever a feed reports a change, and passes each new snapshot to its
+ * session. The next scan waits until the session has taken it, so a client that does not read costs
+ * no work and one snapshot. A scan that fails is repeated.
+ *
+ * <p>Thread-safe. The mutable fields are guarded by this object's lock, under which no port is
+ * called. Scans run one at a time.
+ */
+public final class FolderWatcher {
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final FolderScan.Target target;
+  private final Consumer<Optional<FolderSnapshot>> listener;
+
+  /** What ends the subscriptions, by account. */
+  private final Map<AccountId, Runnable> subscriptions = new HashMap<>();
+
+  private final Set<AccountId> changedAccounts = new HashSet<>();
+  private boolean haveNotesChanged;
+  private boolean isScanDue;
+
+  /** Whether a background scan is running, or its snapshot is on the way to the session. */
+  private boolean isBusy = true;
+
+  private boolean isClosed;
+  private FolderScan.Result last = FolderScan.Result.NONE;
+  private CompletableFuture<FolderSnapshot> lastScan =
+      CompletableFuture.completedFuture(FolderSnapshot.NONE);
+
+  /**
+   * A watcher that waits for the first {@link #scan} and {@link #resume}.
+   *
+   * @param listener gets each new snapshot, from any thread; empty if too many mailboxes match
+   */
+  public FolderWatcher(
+      ImapPorts ports,
+      AccountId user,
+      NotifyRequest request,
+      Consumer<Optional<FolderSnapshot>> listener) {
+    this.target =
+        new FolderScan.Target(
+            ports, user, new MailboxFilter(request.groups()), request.sendsStatus());
+    this.listener = listener;
+  }
+
+  /**
+   * A snapshot with every change acknowledged before the call. Refused with LIMIT if too many
+   * mailboxes match.
+   */
+  public CompletionStage<FolderSnapshot> scan() {
+    markAllChanged();
+    return enqueueScan();
+  }
+
+  /** The session has taken the last snapshot. */
+  public void resume() {
+    synchronized (this) {
+      isBusy = false;
+    }
+    scanIfDue();
+  }
+
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    follow(Set.of());
+  }
+
+  private synchronized void markAllChanged() {
+    changedAccounts.addAll(last.treeVersions().keySet());
+    haveNotesChanged = true;
+  }
+
+  private void onChange(Optional<AccountId> account) {
+    synchronized (this) {
+      account.ifPresent(changedAccounts::add);
+      haveNotesChanged |= account.isEmpty();
+      isScanDue = true;
+    }
+    scanIfDue();
+  }
+
+  private void scanIfDue() {
+    synchronized (this) {
+      if (isBusy || isClosed || !isScanDue) {
+        return;
+      }
+      isBusy = true;
+    }
+    enqueueScan()
+        .whenComplete(
+            (snapshot, failure) -> {
+              if (failure == null) {
+                listener.accept(Optional.of(snapshot));
+              } else if (Refusal.of(failure).code() == Refusal.Code.LIMIT) {
+                listener.accept(Optional.empty());
+              } else {
+                later(this::resume);
+              }
+            });
+  }
+
+  private CompletionStage<FolderSnapshot> enqueueScan() {
+    CompletableFuture<FolderSnapshot> scan = new CompletableFuture<>();
+    CompletionStage<FolderSnapshot> previous;
+    synchronized (this) {
+      previous = lastScan;
+      lastScan = scan;
+    }
+    previous
+        .exceptionally(failure -> FolderSnapshot.NONE)
+        .thenCompose(done -> runScan())
+        .whenComplete(
+            (snapshot, failure) -> {
+              if (failure == null) {
+                scan.complete(snapshot);
+              } else {
+                markAllChanged();
+                later(() -> onChange(Optional.empty()));
+                scan.completeExceptionally(failure);
+              }
+            });
+    return scan;
+  }
+
+  private CompletionStage<FolderSnapshot> runScan() {
+    FolderScan scan;
+    Set<AccountId> accounts;
+    boolean notes;
+    synchronized (this) {
+      scan = new FolderScan(target, last);
+      accounts = Set.copyOf(changedAccounts);
+      notes = haveNotesChanged;
+      changedAccounts.clear();
+      haveNotesChanged = false;
+      isScanDue = false;
+    }
+    return scan.run(accounts::contains, notes)
+        .thenApply(
+            result -> {
+              synchronized (this) {
+                last = result;
+              }
+              follow(result.treeVersions().keySet());
+              return result.snapshot();
+            });
+  }
+
+  /** Has subscriptions to exactly these accounts. */
+  private void follow(Set<AccountId> accounts) {
+    List<Runnable> ended = new ArrayList<>();
+    List<AccountId> added;
+    synchronized (this) {
+      for (AccountId account : List.copyOf(subscriptions.keySet())) {
+        if (!accounts.contains(account)) {
+          ended.add(subscriptions.remove(account));
+        }
+      }
+      added =
+          accounts.stream().filter(one -> !isClosed && !subscriptions.containsKey(one)).toList();
+    }
+    for (AccountId account : added) {
+      Runnable end = subscribe(account);
+      synchronized (this) {
+        if (isClosed) {
+          ended.add(end);
+        } else {
+          subscriptions.put(account, end);
+        }
+      }
+    }
+    ended.forEach(Runnable::run);
+  }
+
+  /** The feed's first call causes a scan, which finds what has changed since the last one. */
+  private Runnable subscribe(AccountId account) {
+    ImapPorts ports = target.ports();
+    Runnable onOtherChange = () -> onChange(Optional.empty());
+    List<Runnable> ends = new ArrayList<>();
+    ends.add(ports.notes().subscribe(account, onOtherChange));
+    if (account.equals(target.user()) && target.filter().mayMatchShared()) {
+      ends.add(ports.sharing().subscribe(account, onOtherChange));
+    }
+    synchronized (this) {
+      haveNotesChanged = true;
+    }
+    ends.add(ports.changeFeed().subscribe(account, () -> onChange(Optional.of(account))));
+    return () -> ends.forEach(Runnable::run);
+  }
+
+  private static void later(Runnable work) {
+    CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS).execute(work);
+  }
+}

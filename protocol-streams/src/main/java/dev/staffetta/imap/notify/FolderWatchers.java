@@ -1,0 +1,55 @@
+package dev.staffetta.imap.notify;
+
+import dev.staffetta.imap.ImapPorts;
+import dev.staffetta.model.AccountId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+
+/**
+ * The watchers of one connection, by the numbers that its session gives them: one, and two while
+ * NOTIFY SET replaces it. Used on the connection's stream stage.
+ */
+public final class FolderWatchers {
+  private final ImapPorts ports;
+  private final BiConsumer<Long, Optional<FolderSnapshot>> listener;
+  private final Map<Long, FolderWatcher> watchers = new HashMap<>();
+
+  /**
+   * @param listener gets a watcher's number, and what {@link FolderWatcher} passes on
+   */
+  public FolderWatchers(ImapPorts ports, BiConsumer<Long, Optional<FolderSnapshot>> listener) {
+    this.ports = ports;
+    this.listener = listener;
+  }
+
+  /** Makes a watcher, which has to be stopped whatever becomes of its first snapshot. */
+  public CompletionStage<FolderSnapshot> start(long number, AccountId user, NotifyRequest request) {
+    watchers.put(
+        number,
+        new FolderWatcher(ports, user, request, snapshot -> listener.accept(number, snapshot)));
+    return scan(number);
+  }
+
+  /** See {@link FolderWatcher#scan}. */
+  public CompletionStage<FolderSnapshot> scan(long number) {
+    return watchers.get(number).scan();
+  }
+
+  /** See {@link FolderWatcher#resume}. */
+  public void resume(long number) {
+    watchers.get(number).resume();
+  }
+
+  public void stop(long number) {
+    watchers.remove(number).close();
+  }
+
+  /** The connection is gone. */
+  public void close() {
+    List.copyOf(watchers.keySet()).forEach(this::stop);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.notify.FolderSnapshot;
+import dev.staffetta.wire.SessionInput;
+import java.util.Optional;
+
+/**
+ * A watcher has scanned the folders that NOTIFY names. Events of a stopped watcher are ignored.
+ *
+ * @param snapshot empty if too many mailboxes match
+ */
+public record FolderWatchEvent(long watcher, Optional<FolderSnapshot> snapshot)
+    implements SessionInput<ImapStepBuilder> {
+  @Override
+  public void on(ImapStepBuilder turn) {
+    if (turn.state()
+        .notifications()
+        .flatMap(NotifyState::watch)
+        .filter(watch -> watch.number() == watcher)
+        .isEmpty()) {
+      return;
+    }
+    if (snapshot.isEmpty()) {
+      NotifyHandler.overflow(turn);
+      return;
+    }
+    Notifier.record(turn, snapshot.get());
+    Notifier.resume(turn, watcher);
+    Notifier.push(turn);
+  }
+}

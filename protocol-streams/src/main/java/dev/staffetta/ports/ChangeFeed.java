@@ -1,0 +1,40 @@
+package dev.staffetta.ports;
+
+import dev.staffetta.model.AccountId;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Tells which folders of an account have changed, without loading any of them. Unavailable during a
+ * rolling upgrade.
+ */
+public interface ChangeFeed {
+  /**
+   * Calls a listener once the subscription is in place, and then shortly after any change to the
+   * account's folders or messages, on any node. Changes in quick succession cause one call. None is
+   * lost in a failover, and there may be calls without a change.
+   *
+   * @param changed called from any thread; must not block
+   * @return ends the subscription
+   */
+  Runnable subscribe(AccountId account, Runnable changed);
+
+  /**
+   * The current versions, which reflect every change acknowledged before the call.
+   *
+   * @param mailboxes by {@link MailboxId#number}
+   */
+  CompletionStage<Versions> versions(AccountId account, List<Long> mailboxes);
+
+  /**
+   * Numbers that differ after a change. They may also differ without a visible one.
+   *
+   * @param tree of the folder tree and the subscriptions
+   * @param mailboxes in the order asked for; 0 for one that has never been written, and is empty
+   */
+  record Versions(long tree, List<Long> mailboxes) {
+    public Versions {
+      mailboxes = List.copyOf(mailboxes);
+    }
+  }
+}
