@@ -30,7 +30,8 @@ public record StoreSettings(
     Disk disk,
     Transfers transfers,
     Volumes volumes,
-    Scrub scrub) {
+    Scrub scrub,
+    Split split) {
   /** Of a new cluster, unless configured otherwise. */
   public static final int DEFAULT_PARTITIONS = 3;
 
@@ -69,7 +70,8 @@ public record StoreSettings(
         disk,
         transfers,
         volumes,
-        scrub);
+        scrub,
+        split);
   }
 
   private static final long MEBIBYTE = 1 << 20;
@@ -236,6 +238,18 @@ public record StoreSettings(
     }
   }
 
+  /**
+   * Section {@code split}.
+   *
+   * @param isAutomatic whether partitions split without a command
+   * @param aboveBytes the size of a replica at which they do
+   */
+  public record Split(boolean isAutomatic, long aboveBytes) {
+    public Split {
+      require(aboveBytes >= 16 * MEBIBYTE, "split.above-bytes", "at least 16M", aboveBytes);
+    }
+  }
+
   /** Reads the section. */
   public static StoreSettings from(Config section) {
     Config raft = section.getConfig("raft");
@@ -283,6 +297,7 @@ public record StoreSettings(
             volumes.getBytes("size-bytes"),
             volumes.getDouble("compact-above"),
             volumes.getDuration("erase-within")),
-        new Scrub(scrub.getDuration("interval"), scrub.getBytes("bytes-per-second")));
+        new Scrub(scrub.getDuration("interval"), scrub.getBytes("bytes-per-second")),
+        new Split(section.getBoolean("split.automatic"), section.getBytes("split.above-bytes")));
   }
 }

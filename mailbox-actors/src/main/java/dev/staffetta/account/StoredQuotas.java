@@ -78,6 +78,10 @@ public final class StoredQuotas implements Quotas {
 
   /** The quotas of many accounts, with one request per partition. */
   public CompletionStage<Map<AccountId, Quota>> quotas(List<AccountId> accounts) {
+    return store.retryOnSplit(() -> quotasByPartition(accounts));
+  }
+
+  private CompletionStage<Map<AccountId, Quota>> quotasByPartition(List<AccountId> accounts) {
     Map<AccountId, Quota> found = new ConcurrentHashMap<>();
     CompletionStage<Map<AccountId, Quota>> all = CompletableFuture.completedStage(found);
     for (Map.Entry<Integer, List<AccountId>> group :

@@ -7,6 +7,7 @@ import dev.staffetta.domain.DirectoryKeys.Kind;
 import dev.staffetta.journal.KeyChangingEvent.KeyChange;
 import dev.staffetta.journal.ReplicaStateReader.VersionedState;
 import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DirectoryListing.Query;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.Store;
@@ -166,6 +167,11 @@ final class DirectoryKeysMigration {
             last.map(name -> new String(name, StandardCharsets.UTF_8)).orElse(""),
             DOMAINS_PER_STEP);
     if (domains.isEmpty()) {
+      if (replica.get(StoreKeys.cleanupCursor()).isPresent()) {
+        // The clean-up would subtract the other half from counters that no longer include it.
+        throw new Refusal(
+            Refusal.Code.UNAVAILABLE, "the partition is being cleaned up after a split");
+      }
       correctCounters(replica, progress);
       return Optional.of(new Step(List.of(), progress.put(PROGRESS, COMPLETE).build()));
     }

@@ -88,7 +88,8 @@ final class StoredDirectoryListing implements DirectoryListing {
   public CompletionStage<Totals> totals() {
     return migration
         .isComplete()
-        .thenCompose(isComplete -> isComplete ? storedTotals() : legacy.totals());
+        .thenCompose(
+            isComplete -> isComplete ? store.retryOnSplit(this::storedTotals) : legacy.totals());
   }
 
   private CompletionStage<Totals> storedTotals() {
@@ -122,7 +123,7 @@ final class StoredDirectoryListing implements DirectoryListing {
         .thenCompose(
             isComplete ->
                 isComplete
-                    ? first(kind, query, range.get(), limit + 1)
+                    ? store.retryOnSplit(() -> first(kind, query, range.get(), limit + 1))
                     : legacy.first(kind, query, range.get(), limit + 1))
         .thenApply(
             entries ->

@@ -1,6 +1,7 @@
 package dev.staffetta.journal;
 
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyOwner;
 
 /**
  * Maps an entity id, or a persistence id {@code Type|id}, to a partition.
@@ -18,15 +19,12 @@ public final class EntityPartitioner {
 
   /** By the id of an entity. */
   public static int ofEntity(Store store, String entityId) {
-    if (entityId.startsWith("#") && entityId.indexOf('@') < 0) {
-      int partition = Integer.parseInt(entityId.substring(1));
-      if (partition < 0 || partition >= store.partitions()) {
-        throw new IllegalArgumentException(
-            "entity " + entityId + ", but there are " + store.partitions() + " partitions");
-      }
-      return partition;
+    int partition = KeyOwner.ofEntity(entityId, store.layout());
+    if (partition < 0 || partition >= store.partitions()) {
+      throw new IllegalArgumentException(
+          "entity " + entityId + ", but there are " + store.partitions() + " partitions");
     }
-    return store.partitionOf(name(entityId));
+    return partition;
   }
 
   /** By a persistence id. */
@@ -41,7 +39,6 @@ public final class EntityPartitioner {
 
   /** The name that an entity's partition hangs on: an account's address, a domain. */
   public static String name(String entityId) {
-    int slash = entityId.indexOf('/', entityId.lastIndexOf('@') + 1);
-    return entityId.lastIndexOf('@') < 0 || slash < 0 ? entityId : entityId.substring(0, slash);
+    return KeyOwner.entityName(entityId);
   }
 }

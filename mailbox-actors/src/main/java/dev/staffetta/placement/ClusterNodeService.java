@@ -1,5 +1,6 @@
 package dev.staffetta.placement;
 
+import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.EntitySharding;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +48,7 @@ public final class ClusterNodeService {
   private static final long RETRY_DELAY_MILLIS = 200;
 
   private final ActorSystem<?> system;
+  private final Store store;
   private final EntitySharding shards;
   private final boolean isTiebreaker;
   private final ActorRef<PlacementAgent.AgentCommand> agent;
@@ -74,6 +77,7 @@ public final class ClusterNodeService {
       Path directory,
       NodeProfile profile) {
     this.system = system;
+    this.store = store;
     this.shards = shards;
     this.isTiebreaker = profile.isTiebreaker();
     onState(DesiredNodeState.JOINED);
@@ -107,7 +111,9 @@ public final class ClusterNodeService {
     shards.start(
         PlacementCoordinator.TYPE,
         PlacementCommand.Signal.STOP,
-        entity -> PlacementCoordinator.create(store.partitions()));
+        entity ->
+            PlacementCoordinator.create(
+                store.layout(), StoreExtension.of(system).settings().split(), shards.upgrade()));
     return new ClusterNodeService(system, store, shards, directory, profile);
   }
 
@@ -203,6 +209,38 @@ public final class ClusterNodeService {
    */
   public CompletionStage<String> change(String node, DesiredNodeState wanted, boolean force) {
     return ask(replyTo -> new PlacementCommand.ChangeNode(node, wanted, force, replyTo));
+  }
+
+  /**
+   * Has partitions split, one at a time in the background, until there are so many. A smaller
+   * number than before ends that sooner.
+   *
+   * @param to empty: the present target, or else the next doubling
+   * @return how many there will be; fails with {@link Refusal} with why not
+   */
+  public CompletionStage<Integer> split(OptionalInt to) {
+    if (to.isPresent() && to.getAsInt() < 1) {
+      return CompletableFuture.failedStage(
+          new Refusal(Refusal.Code.CANNOT, "the number of partitions must be positive"));
+    }
+    // A number that is fixed here can be sent twice without doubling twice.
+    return shards
+        .upgrade()
+        .orRefuse(
+            () ->
+                to.isPresent() ? CompletableFuture.completedStage(to.getAsInt()) : defaultTarget())
+        .thenCompose(count -> ask(replyTo -> new PlacementCommand.SplitPartitions(count, replyTo)));
+  }
+
+  private CompletionStage<Integer> defaultTarget() {
+    return splitTarget()
+        .thenApply(target -> target > store.partitions() ? target : store.layout().nextDoubling());
+  }
+
+  /** How many partitions there will be when the splits under way are done. */
+  public CompletionStage<Integer> splitTarget() {
+    return this.<PlacementCommand.KnownNodes>ask(PlacementCommand.GetNodes::new)
+        .thenApply(known -> Math.max(known.wantedPartitions(), store.partitions()));
   }
 
   private <R> CompletionStage<R> ask(

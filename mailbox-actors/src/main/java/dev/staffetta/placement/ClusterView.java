@@ -19,6 +19,9 @@ public record ClusterView(
     List<PartitionView> partitions,
     Set<PlacementStep> running,
     boolean mayEven) {
+  /** Entries that a replica which is to lead may be behind: some tenths of a second. */
+  static final long MAX_LAG_ENTRIES = 500;
+
   public ClusterView {
     nodes = new TreeMap<>(nodes);
     partitions = List.copyOf(partitions);
@@ -84,6 +87,7 @@ public record ClusterView(
    * @param moved those of them that are reached elsewhere than the group has written down
    * @param lags how many entries each follower is behind, as the leader says
    * @param bytes of one replica
+   * @param isCleaningUp after a split, so that it is larger than it will be
    */
   public record PartitionView(
       int number,
@@ -91,7 +95,8 @@ public record ClusterView(
       List<String> members,
       Set<String> moved,
       Map<String, Long> lags,
-      long bytes) {
+      long bytes,
+      boolean isCleaningUp) {
     public PartitionView {
       members = List.copyOf(members);
       moved = Set.copyOf(moved);
@@ -103,6 +108,13 @@ public record ClusterView(
   boolean isReplicaAlive(PartitionView partition, String node) {
     NodeView there = nodes.get(node);
     return there != null && there.isAlive() && there.holds().containsKey(partition.number());
+  }
+
+  /** Whether a replica lives and is nearly as far as the leader. */
+  boolean isCaughtUp(PartitionView partition, String node) {
+    return isReplicaAlive(partition, node)
+        && (partition.leader().equals(Optional.of(node))
+            || partition.lags().getOrDefault(node, Long.MAX_VALUE) <= MAX_LAG_ENTRIES);
   }
 
   /** Whether a node is there, and has lost the replica that it should have. */

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** Chooses leadership transfers so that all nodes lead equally many partitions. Pure. */
 final class LeaderBalancer {
-  private final RaftMembershipPlanner membership;
+  private final ClusterView view;
 
   /** Partitions whose lead may be moved. */
   private final List<PartitionView> movable;
@@ -25,8 +25,8 @@ final class LeaderBalancer {
 
   private final Map<String, List<PartitionView>> movableByLeader;
 
-  LeaderBalancer(ClusterView view, RaftMembershipPlanner membership, List<PartitionView> movable) {
-    this.membership = membership;
+  LeaderBalancer(ClusterView view, List<PartitionView> movable) {
+    this.view = view;
     this.movable = movable;
     this.movableByLeader =
         movable.stream().collect(Collectors.groupingBy(p -> p.leader().orElseThrow()));
@@ -95,6 +95,6 @@ final class LeaderBalancer {
   private java.util.stream.Stream<String> successors(PartitionView partition) {
     return partition.members().stream()
         .filter(node -> !partition.leader().equals(Optional.of(node)))
-        .filter(node -> leads.containsKey(node) && membership.isCaughtUp(partition, node));
+        .filter(node -> leads.containsKey(node) && view.isCaughtUp(partition, node));
   }
 }

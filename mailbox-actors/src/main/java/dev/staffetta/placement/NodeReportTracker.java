@@ -47,7 +47,9 @@ final class NodeReportTracker {
   /** Between two leads that are moved to even them out. */
   private static final Duration BALANCING_INTERVAL = Duration.ofMillis(500);
 
-  private final int partitions;
+  /** The most that any node knows of. */
+  private int partitions;
+
   private final long startedAt;
   private final Map<String, LatestReport> heard = new TreeMap<>();
   private final Map<PlacementStep, IssuedStep> issued = new HashMap<>();
@@ -79,11 +81,12 @@ final class NodeReportTracker {
   void recordReport(
       NodeStatusReport report, ActorRef<PlacementAgent.AgentCommand> agent, long now) {
     heard.put(report.node(), new LatestReport(report, now, agent));
+    partitions = Math.max(partitions, report.partitions().size());
     // An earlier placement, on a node whose clock was ahead, may have given higher ones.
     lastNumber = Math.max(lastNumber, report.heard());
     for (PartitionStatus partition : report.partitions()) {
       ReplicaKey place = new ReplicaKey(report.node(), partition.partition());
-      if (partition.hasReplica()) {
+      if (partition.hasReplica() || partition.awaitsSplit()) {
         missing.remove(place);
       } else {
         missing.putIfAbsent(place, now);
@@ -168,7 +171,7 @@ final class NodeReportTracker {
 
   private long newestTerm(int partition, Set<String> alive) {
     return alive.stream()
-        .map(node -> heard.get(node).report().partitions().get(partition))
+        .flatMap(node -> heard.get(node).report().partitions().stream().skip(partition).limit(1))
         .filter(PartitionStatus::hasReplica)
         .mapToLong(PartitionStatus::term)
         .max()
@@ -261,12 +264,13 @@ final class NodeReportTracker {
     long newest = newestTerm(number, alive);
     Optional<NodeStatusReport> leader =
         reports.stream()
+            .filter(report -> number < report.partitions().size())
             .filter(report -> report.partitions().get(number).leads())
             .filter(report -> report.partitions().get(number).term() == newest)
             .filter(report -> !report.partitions().get(number).peers().isEmpty())
             .max(Comparator.comparing(NodeStatusReport::node));
     if (leader.isEmpty()) {
-      return new PartitionView(number, Optional.empty(), List.of(), Set.of(), Map.of(), 0);
+      return new PartitionView(number, Optional.empty(), List.of(), Set.of(), Map.of(), 0, false);
     }
     PartitionStatus status = leader.get().partitions().get(number);
     Map<String, Long> lags = new HashMap<>();
@@ -277,7 +281,8 @@ final class NodeReportTracker {
         status.peers().stream().map(StorePeer::node).toList(),
         moved(status.peers(), nodes),
         lags,
-        status.diskBytes());
+        status.diskBytes(),
+        status.isCleaningUp());
   }
 
   /** Of the peers that a group has written down, those whose node now says another address. */

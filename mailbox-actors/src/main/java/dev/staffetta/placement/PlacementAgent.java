@@ -279,6 +279,9 @@ final class PlacementAgent {
       if (step instanceof PlacementStep.TransferLeadership transfer) {
         return store.transferLeadership(step.partition(), transfer.to());
       }
+      if (step instanceof PlacementStep.Split split) {
+        return store.split(split.count(), split.directories());
+      }
       return store.removeReplica(step.partition(), true);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);

@@ -18,12 +18,16 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
     return true;
   }
 
-  /** All nodes that were ever there, by name. */
-  record NodeRegistry(TreePMap<String, NodeRecord> byName) {
-    static final NodeRegistry NONE = new NodeRegistry(TreePMap.empty());
+  /**
+   * All nodes that were ever there, by name.
+   *
+   * @param wantedPartitions up to which partitions split; 0: no split was ever asked for
+   */
+  record NodeRegistry(TreePMap<String, NodeRecord> byName, int wantedPartitions) {
+    static final NodeRegistry NONE = new NodeRegistry(TreePMap.empty(), 0);
 
     NodeRegistry with(NodeRecord node) {
-      return new NodeRegistry(byName.plus(node.node(), node));
+      return new NodeRegistry(byName.plus(node.node(), node), wantedPartitions);
     }
   }
 
@@ -58,6 +62,14 @@ public sealed interface PlacementChange extends SpaceFreeingEvent {
       return nodes.with(
           new NodeRecord(
               node, state, isForced, before.peer(), before.directory(), before.reportedProfile()));
+    }
+  }
+
+  /** Partitions are to split until there are so many. */
+  record PartitionsWanted(int count) implements PlacementChange {
+    @Override
+    public NodeRegistry applyTo(NodeRegistry nodes) {
+      return new NodeRegistry(nodes.byName(), count);
     }
   }
 }

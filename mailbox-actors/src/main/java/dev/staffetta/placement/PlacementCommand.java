@@ -30,12 +30,20 @@ public sealed interface PlacementCommand extends EntityMessage {
       String node, DesiredNodeState state, boolean force, ActorRef<EntityReply<String>> replyTo)
       implements PlacementCommand, EntityRequest<String> {}
 
+  /** An administrator wants so many partitions; answered with that number. */
+  record SplitPartitions(int count, ActorRef<EntityReply<Integer>> replyTo)
+      implements PlacementCommand, EntityRequest<Integer> {}
+
   /** Which nodes there are, and what is wanted of them. */
   record GetNodes(ActorRef<EntityReply<KnownNodes>> replyTo)
       implements PlacementCommand, EntityRequest<KnownNodes> {}
 
-  /** All of them. */
-  record KnownNodes(List<NodeRecord> nodes) implements EntityMessage {
+  /**
+   * All of them.
+   *
+   * @param wantedPartitions 0: no split was ever asked for
+   */
+  record KnownNodes(List<NodeRecord> nodes, int wantedPartitions) implements EntityMessage {
     public KnownNodes {
       nodes = List.copyOf(nodes);
     }

@@ -1,23 +1,29 @@
 package dev.staffetta.placement;
 
+import dev.staffetta.config.StoreSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.placement.PlacementChange.NodeJoined;
 import dev.staffetta.placement.PlacementChange.NodeRegistry;
 import dev.staffetta.placement.PlacementChange.NodeStateChanged;
+import dev.staffetta.placement.PlacementChange.PartitionsWanted;
 import dev.staffetta.placement.PlacementCommand.AssignedSteps;
 import dev.staffetta.placement.PlacementCommand.ChangeNode;
 import dev.staffetta.placement.PlacementCommand.GetNodes;
 import dev.staffetta.placement.PlacementCommand.KnownNodes;
 import dev.staffetta.placement.PlacementCommand.Report;
 import dev.staffetta.placement.PlacementCommand.Signal;
+import dev.staffetta.placement.PlacementCommand.SplitPartitions;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.keys.PartitionLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.Behavior;
@@ -36,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * The single entity that coordinates replica and leader placement. It runs on the leader of
  * partition 0, so that if two instances exist, only one can write.
  *
- * <p>It owns the state that the administrator wants for each node, and persists nothing else. The
- * nodes report everything else each second, and it repeatedly plans the next steps from that. A
- * crash loses only the assignments in transit.
+ * <p>It persists the wanted state of each node and the wanted number of partitions, and nothing
+ * else. The nodes report everything else each second, and it repeatedly plans the next steps from
+ * that. A crash loses only the assignments in transit.
  */
 public final class PlacementCoordinator
     extends EventSourcedBehavior<PlacementCommand, PlacementChange, NodeRegistry> {
@@ -61,22 +67,25 @@ public final class PlacementCoordinator
   /** The nodes whose self-healing has been logged. */
   private final Set<String> abandoned = new HashSet<>();
 
-  /**
-   * It.
-   *
-   * @param partitions how many the store has
-   */
-  public static Behavior<PlacementCommand> create(int partitions) {
+  private final SplitPlanner splits;
+  private final RollingUpgradeGate upgrade;
+
+  /** The coordinator of a store that has this layout or a later one. */
+  static Behavior<PlacementCommand> create(
+      PartitionLayout layout, StoreSettings.Split settings, RollingUpgradeGate upgrade) {
     return Behaviors.withTimers(
         timers -> {
           timers.startTimerWithFixedDelay(Signal.TICK, TICK);
-          return new PlacementCoordinator(partitions);
+          return new PlacementCoordinator(layout, settings, upgrade);
         });
   }
 
-  private PlacementCoordinator(int partitions) {
+  private PlacementCoordinator(
+      PartitionLayout layout, StoreSettings.Split settings, RollingUpgradeGate upgrade) {
     super(PersistenceId.ofUniqueId("Placement|" + ID));
-    this.reports = new NodeReportTracker(partitions, System.nanoTime());
+    this.reports = new NodeReportTracker(layout.count(), System.nanoTime());
+    this.splits = new SplitPlanner(layout.initial(), settings);
+    this.upgrade = upgrade;
   }
 
   @Override
@@ -90,6 +99,7 @@ public final class PlacementCoordinator
         .forAnyState()
         .onCommand(Report.class, this::onReport)
         .onCommand(ChangeNode.class, this::onChangeNode)
+        .onCommand(SplitPartitions.class, this::onSplitPartitions)
         .onCommand(GetNodes.class, this::onGetNodes)
         .onCommand(Signal.class, this::onSignal)
         .build();
@@ -132,7 +142,7 @@ public final class PlacementCoordinator
     };
   }
 
-  /** A removal that has come to its end is written down. */
+  /** Records removals that have come to their end, and the need for more partitions. */
   private Effect<PlacementChange, NodeRegistry> onTick(NodeRegistry nodes) {
     long now = System.nanoTime();
     reports.expire(now);
@@ -143,14 +153,44 @@ public final class PlacementCoordinator
     ClusterView view = reports.view(nodes, now);
     sayIfCramped(view);
     logSelfHealing(view);
-    List<PlacementChange> removed = new ArrayList<>();
+    List<PlacementChange> changes = new ArrayList<>();
     for (NodeRecord node : nodes.byName().values()) {
       if (node.state() == DesiredNodeState.REMOVING && NodeRemovalCheck.isDone(view, node)) {
         log.info("{} is removed: no replica is left there", node.node());
-        removed.add(new NodeStateChanged(node.node(), DesiredNodeState.REMOVED, node.isForced()));
+        changes.add(new NodeStateChanged(node.node(), DesiredNodeState.REMOVED, node.isForced()));
       }
     }
-    return removed.isEmpty() ? Effect().none() : Effect().persist(removed);
+    OptionalInt more = splits.automatic(view, nodes);
+    if (more.isPresent() && upgrade.isDoneAndUp()) {
+      log.info(
+          "The partitions are too large or too few: splitting until there are {}", more.getAsInt());
+      changes.add(new PartitionsWanted(more.getAsInt()));
+    }
+    return changes.isEmpty() ? Effect().none() : Effect().persist(changes);
+  }
+
+  private Effect<PlacementChange, NodeRegistry> onSplitPartitions(
+      NodeRegistry nodes, SplitPartitions command) {
+    long now = System.nanoTime();
+    if (!reports.isReadyToPlan(nodes, now)) {
+      command.refuse(Refusal.Code.UNAVAILABLE, "the nodes have not all reported yet, try again");
+      return Effect().none();
+    }
+    try {
+      int count = command.count();
+      splits.requireReachable(reports.view(nodes, now), count);
+      return Effect()
+          .persist(new PartitionsWanted(count))
+          .thenRun(
+              after -> {
+                log.info("Splitting partitions until there are {}", count);
+                command.replyTo().tell(EntityReply.done(count));
+                order(after, Optional.empty());
+              });
+    } catch (Refusal refusal) {
+      command.refuse(refusal.code(), refusal.getMessage());
+      return Effect().none();
+    }
   }
 
   private void logSelfHealing(ClusterView view) {
@@ -183,7 +223,10 @@ public final class PlacementCoordinator
     Map<String, List<PlacementStep>> byNode = new TreeMap<>();
     asking.ifPresent(node -> byNode.put(node, new ArrayList<>()));
     if (reports.isReadyToPlan(nodes, now)) {
-      for (PlacementStep step : PlacementPlanner.plan(reports.view(nodes, now))) {
+      ClusterView view = reports.view(nodes, now);
+      List<PlacementStep> steps = new ArrayList<>(PlacementPlanner.plan(view));
+      splits.next(view, nodes, steps).filter(split -> upgrade.isDoneAndUp()).ifPresent(steps::add);
+      for (PlacementStep step : steps) {
         log.debug("placement step planned: {}", step);
         byNode.computeIfAbsent(step.node(), node -> new ArrayList<>()).add(step);
       }
@@ -205,7 +248,11 @@ public final class PlacementCoordinator
   }
 
   private Effect<PlacementChange, NodeRegistry> onGetNodes(NodeRegistry nodes, GetNodes command) {
-    command.replyTo().tell(EntityReply.done(new KnownNodes(List.copyOf(nodes.byName().values()))));
+    command
+        .replyTo()
+        .tell(
+            EntityReply.done(
+                new KnownNodes(List.copyOf(nodes.byName().values()), nodes.wantedPartitions())));
     return Effect().none();
   }
 

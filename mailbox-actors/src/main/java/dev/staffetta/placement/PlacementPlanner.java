@@ -104,11 +104,13 @@ public final class PlacementPlanner {
 
   /**
    * Not while a node is away that is expected back, nor while it is unknown what the loads will be:
-   * a partition has no leader, or a short step runs that does not say which node a replica leaves.
+   * a partition has no leader or has just split, or a short step runs that does not say which node
+   * a replica leaves.
    */
   private boolean canBalance() {
     return view.nodes().values().stream().allMatch(node -> node.isAlive() || !node.keepsReplicas())
-        && view.partitions().stream().allMatch(partition -> partition.leader().isPresent())
+        && view.partitions().stream()
+            .allMatch(partition -> partition.leader().isPresent() && !partition.isCleaningUp())
         && view.running().stream()
             .allMatch(
                 step ->
@@ -136,7 +138,7 @@ public final class PlacementPlanner {
   }
 
   private void moveLeaders(List<PartitionView> movable) {
-    LeaderBalancer balance = new LeaderBalancer(view, membership, movable);
+    LeaderBalancer balance = new LeaderBalancer(view, movable);
     long moving =
         view.running().stream().filter(s -> s instanceof PlacementStep.TransferLeadership).count();
     balance.evacuationSteps().stream()

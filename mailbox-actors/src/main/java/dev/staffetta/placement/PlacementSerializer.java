@@ -39,6 +39,12 @@ public final class PlacementSerializer extends VersionedSerializer {
             new PlacementChange.NodeStateChanged(
                 change.getNode(), state(change.getState()), change.getForced()));
     registerCodec(
+        "partitions-wanted.1",
+        PlacementChange.PartitionsWanted.class,
+        change -> PlacementProto.PartitionsWanted.newBuilder().setCount(change.count()).build(),
+        PlacementProto.PartitionsWanted.parser(),
+        change -> new PlacementChange.PartitionsWanted(change.getCount()));
+    registerCodec(
         "nodes.1",
         PlacementChange.NodeRegistry.class,
         PlacementSerializer::nodes,
@@ -47,7 +53,8 @@ public final class PlacementSerializer extends VersionedSerializer {
   }
 
   private static PlacementProto.Nodes nodes(PlacementChange.NodeRegistry nodes) {
-    PlacementProto.Nodes.Builder message = PlacementProto.Nodes.newBuilder();
+    PlacementProto.Nodes.Builder message =
+        PlacementProto.Nodes.newBuilder().setWantedPartitions(nodes.wantedPartitions());
     nodes.byName().values().forEach(node -> message.addNodes(record(node)));
     return message.build();
   }
@@ -57,7 +64,7 @@ public final class PlacementSerializer extends VersionedSerializer {
     for (PlacementProto.NodeRecord node : message.getNodesList()) {
       byName = byName.plus(node.getNode(), record(node));
     }
-    return new PlacementChange.NodeRegistry(byName);
+    return new PlacementChange.NodeRegistry(byName, message.getWantedPartitions());
   }
 
   static PlacementProto.NodeRecord record(NodeRecord node) {

@@ -2,6 +2,7 @@ package dev.staffetta.placement;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An action that one node is to perform for a partition. Steps are idempotent: one that is already
@@ -39,6 +40,24 @@ public sealed interface PlacementStep {
     @Override
     public String toString() {
       return "leadership of partition " + partition + " from " + node + " to " + to;
+    }
+  }
+
+  /**
+   * Splits a partition that it leads.
+   *
+   * @param count of partitions afterwards
+   * @param directories the id of each replica's data directory, by node
+   */
+  record Split(int partition, String node, int count, Map<String, String> directories)
+      implements PlacementStep {
+    public Split {
+      directories = Map.copyOf(directories);
+    }
+
+    @Override
+    public String toString() {
+      return "split of partition " + partition + " into " + partition + " and " + (count - 1);
     }
   }
 

@@ -14,9 +14,6 @@ import java.util.Optional;
  */
 final class RaftMembershipPlanner {
 
-  /** Entries that a replica which is to lead may be behind: some tenths of a second. */
-  static final long MAX_LAG_ENTRIES = 500;
-
   private final ClusterView view;
 
   /** Includes the replicas that are being made. */
@@ -147,19 +144,12 @@ final class RaftMembershipPlanner {
   /** To a replica that is nearly as far, best on a node that is to lead. */
   Optional<PlacementStep> transferLeadership(PartitionView partition, String from) {
     return partition.members().stream()
-        .filter(node -> !node.equals(from) && isCaughtUp(partition, node))
+        .filter(node -> !node.equals(from) && view.isCaughtUp(partition, node))
         .filter(view::keepsReplicas)
         .min(
             Comparator.<String, Boolean>comparing(node -> !view.nodes().get(node).takesLeaders())
                 .thenComparingDouble(loads::of))
         .map(to -> new PlacementStep.TransferLeadership(partition.number(), from, to));
-  }
-
-  /** Whether a replica lives and is nearly as far as the leader. */
-  boolean isCaughtUp(PartitionView partition, String node) {
-    return view.isReplicaAlive(partition, node)
-        && (partition.leader().equals(Optional.of(node))
-            || partition.lags().getOrDefault(node, Long.MAX_VALUE) <= MAX_LAG_ENTRIES);
   }
 
   /**

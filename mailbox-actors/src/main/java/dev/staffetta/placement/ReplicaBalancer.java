@@ -103,7 +103,7 @@ final class ReplicaBalancer {
 
   private boolean isMovable(PartitionView partition) {
     return partition.members().size() >= membership.replicationFactor()
-        && partition.members().stream().allMatch(node -> membership.isCaughtUp(partition, node));
+        && partition.members().stream().allMatch(node -> view.isCaughtUp(partition, node));
   }
 
   private List<String> waitingReplicas(PartitionView partition) {

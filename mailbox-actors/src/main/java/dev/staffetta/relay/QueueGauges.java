@@ -9,7 +9,6 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,24 +149,28 @@ final class QueueGauges {
 
   private void show(Map<Integer, Sizes> found) {
     sizes = Map.copyOf(found);
-    List<DestinationSize> most = new ArrayList<>();
-    found.values().forEach(of -> most.addAll(of.sizes()));
-    most.sort(Comparator.comparingLong(DestinationSize::waiting).reversed());
-    List<DestinationSize> named = most.subList(0, Math.min(busiest, most.size()));
+    // After a split, a destination's mail may wait in several queues.
+    List<List<DestinationSize>> named =
+        found.values().stream()
+            .flatMap(of -> of.sizes().stream())
+            .collect(Collectors.groupingBy(DestinationSize::destination))
+            .values()
+            .stream()
+            .sorted(Comparator.comparingLong(QueueGauges::waiting).reversed())
+            .limit(busiest)
+            .toList();
     messagesByDestination.register(
-        named.stream()
-            .map(
-                size ->
-                    MultiGauge.Row.of(Tags.of("destination", size.destination()), size.waiting()))
-            .toList(),
-        true);
+        named.stream().map(parts -> MultiGauge.Row.of(tags(parts), waiting(parts))).toList(), true);
     agesByDestination.register(
-        named.stream()
-            .map(
-                size ->
-                    MultiGauge.Row.of(
-                        Tags.of("destination", size.destination()), () -> age(List.of(size))))
-            .toList(),
+        named.stream().map(parts -> MultiGauge.Row.of(tags(parts), () -> age(parts))).toList(),
         true);
+  }
+
+  private static long waiting(List<DestinationSize> parts) {
+    return parts.stream().mapToLong(DestinationSize::waiting).sum();
+  }
+
+  private static Tags tags(List<DestinationSize> parts) {
+    return Tags.of("destination", parts.get(0).destination());
   }
 }

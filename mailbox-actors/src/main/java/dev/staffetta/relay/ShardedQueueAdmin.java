@@ -15,6 +15,7 @@ import dev.staffetta.sharding.EntitySharding;
 import dev.staffetta.store.Store;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -71,26 +73,41 @@ final class ShardedQueueAdmin implements QueueAdmin {
    * Which queues are gone through.
    *
    * @param domain empty text: all
-   * @param end number behind the last
+   * @param queues their numbers, ascending
    */
-  private record QueueRange(String domain, PageCursor from, int end) {
+  private record QueueRange(String domain, Optional<PageCursor> resumeAt, List<Integer> queues) {
+    PageCursor from() {
+      return resumeAt
+          .filter(at -> queues.contains(at.queue()) || at.queue() >= end())
+          .orElseGet(() -> startAfter(-1));
+    }
+
+    /** The number behind the last. */
+    int end() {
+      return queues.get(queues.size() - 1) + 1;
+    }
+
+    PageCursor startAfter(int queue) {
+      return new PageCursor(
+          queues.stream().filter(next -> next > queue).findFirst().orElse(end()), "");
+    }
+
     /** Where it goes on behind a queue; empty: nowhere. */
     Optional<String> cursorAfter(int queue) {
-      return Optional.of(queue + 1)
-          .filter(next -> next < end)
-          .map(next -> new PageCursor(next, "").toString());
+      return Optional.of(startAfter(queue))
+          .filter(next -> next.queue() < end())
+          .map(PageCursor::toString);
     }
   }
 
   private QueueRange walk(Optional<String> domain, Optional<String> after) {
     Optional<PageCursor> place = after.map(PageCursor::parse);
     if (domain.isEmpty()) {
-      return new QueueRange("", place.orElse(new PageCursor(0, "")), store.partitions());
+      return new QueueRange("", place, IntStream.range(0, store.partitions()).boxed().toList());
     }
     String name = domain.get().toLowerCase(Locale.ROOT);
-    int queue = store.partitionOf(name);
-    return new QueueRange(
-        name, new PageCursor(queue, place.map(PageCursor::id).orElse("")), queue + 1);
+    // A split leaves waiting mail in the queue where it is.
+    return new QueueRange(name, place, store.layout().historyOf(name));
   }
 
   @Override
@@ -122,7 +139,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
               items.forEach(item -> more.add(mail(at.queue(), item)));
               PageCursor next =
                   items.size() < wanted
-                      ? new PageCursor(at.queue() + 1, "")
+                      ? walk.startAfter(at.queue())
                       : new PageCursor(at.queue(), items.get(items.size() - 1).id().toString());
               return list(walk, next, limit, more);
             });
@@ -261,7 +278,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
                   wanted,
                   walk,
                   done.last().isEmpty()
-                      ? new PageCursor(at.queue() + 1, "")
+                      ? walk.startAfter(at.queue())
                       : new PageCursor(at.queue(), done.last()),
                   steps + 1,
                   new Changed(
@@ -283,11 +300,18 @@ final class ShardedQueueAdmin implements QueueAdmin {
                   answered.stream().mapToLong(RelayQueueCommand.Sizes::destinations).sum(),
                   answered.stream()
                       .flatMap(sizes -> sizes.sizes().stream())
+                      .collect(
+                          Collectors.groupingBy(
+                              RelayQueueCommand.DestinationSize::destination,
+                              LinkedHashMap::new,
+                              Collectors.toList()))
+                      .entrySet()
+                      .stream()
+                      .map(one -> new DestinationSize(one.getKey(), size(one.getValue())))
                       .sorted(
-                          Comparator.comparingLong(RelayQueueCommand.DestinationSize::waiting)
+                          Comparator.comparingLong((DestinationSize one) -> one.size().messages())
                               .reversed())
                       .limit(top)
-                      .map(one -> new DestinationSize(one.destination(), size(List.of(one))))
                       .toList(),
                   all.silent());
             });

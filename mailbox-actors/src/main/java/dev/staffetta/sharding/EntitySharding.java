@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -81,6 +82,7 @@ public final class EntitySharding {
 
   private <M extends EntityMessage> Entity<M, ShardingEnvelope<M>> entity(
       EntityTypeKey<M> type, M stop, Function<EntityContext<M>, Behavior<M>> behavior) {
+    MovedEntityStopper.install(system, type, stop, partitions);
     return Entity.of(type, entity -> start(entity, stop, behavior))
         .withStopMessage(stop)
         .withMessageExtractor(new PartitionMessageExtractor<M>(partitions))
@@ -90,11 +92,7 @@ public final class EntitySharding {
   private <M extends EntityMessage> Behavior<M> start(
       EntityContext<M> entity, M stop, Function<EntityContext<M>, Behavior<M>> behavior) {
     return EntityStartupGuard.create(
-        partitions.of(entity.getEntityId()),
-        partitions,
-        stop,
-        () -> behavior.apply(entity),
-        entity.getShard());
+        entity.getEntityId(), partitions, stop, () -> behavior.apply(entity), entity.getShard());
   }
 
   /** Says whether a command that is new in this release may be sent. */
@@ -109,7 +107,7 @@ public final class EntitySharding {
 
   /** The lead of an entity's partition. */
   public PartitionLeaderWatch leaderWatch(EntityRef<?> entity) {
-    int partition = partitions.of(entity.getEntityId());
+    IntSupplier partition = () -> partitions.of(entity.getEntityId());
     return new PartitionLeaderWatch() {
       @Override
       public Runnable onLeaderChange(Runnable moved) {
@@ -118,7 +116,7 @@ public final class EntitySharding {
 
       @Override
       public Duration attemptTimeout() {
-        return attempts.attemptTimeout(partition, timeout.attempt());
+        return attempts.attemptTimeout(partition.getAsInt(), timeout.attempt());
       }
     };
   }
@@ -133,7 +131,7 @@ public final class EntitySharding {
       EntityRef<M> entity, Function<ActorRef<EntityReply<R>>, M> command) {
     return upgrade.hasEntities(entity.getTypeKey().name())
         ? ask(
-            partitions.of(entity.getEntityId()),
+            () -> partitions.of(entity.getEntityId()),
             entity,
             command,
             System.nanoTime() + timeout.deadline().toNanos())
@@ -147,11 +145,11 @@ public final class EntitySharding {
   }
 
   private <M extends EntityMessage, R> CompletionStage<R> ask(
-      int partition,
+      IntSupplier partition,
       EntityRef<M> entity,
       Function<ActorRef<EntityReply<R>>, M> command,
       long deadline) {
-    Duration patient = attempts.attemptTimeout(partition, timeout.attempt());
+    Duration patient = attempts.attemptTimeout(partition.getAsInt(), timeout.attempt());
     return attempts
         .failOnLeaderChange(partition, opened(entity.<EntityReply<R>>ask(command::apply, patient)))
         .exceptionally(failure -> EntityReply.unavailable())

@@ -76,11 +76,12 @@ final class EntityStartupGuard<M extends EntityMessage> {
    * @param shard lets it leave without a command lost
    */
   static <M extends EntityMessage> Behavior<M> create(
-      int partition,
+      String entityId,
       PartitionAccess partitions,
       M stop,
       Supplier<Behavior<M>> entity,
       ActorRef<ClusterSharding.ShardCommand> shard) {
+    int partition = partitions.of(entityId);
     Behavior<Object> start =
         Behaviors.setup(
             context ->
@@ -100,7 +101,15 @@ final class EntityStartupGuard<M extends EntityMessage> {
                                         waiting)
                                     .begin())));
     return Behaviors.setup(
-        context -> isReadable(partitions, partition) ? entity.get() : start.narrow());
+        context ->
+            isInShard(context, partition) && isReadable(partitions, partition)
+                ? entity.get()
+                : start.narrow());
+  }
+
+  /** Not so for a message that was on its way when a split moved the entity. */
+  private static boolean isInShard(ActorContext<?> context, int partition) {
+    return context.getSelf().path().parent().name().equals(Integer.toString(partition));
   }
 
   /** The usual case: another entity has already waited for this term's barrier. */
@@ -114,6 +123,9 @@ final class EntityStartupGuard<M extends EntityMessage> {
   }
 
   private Behavior<Object> begin() {
+    if (!isInShard(context, partition)) {
+      return onWord(StartupSignal.TOO_LATE);
+    }
     timers.startSingleTimer(StartupSignal.TOO_LATE, TIMEOUT);
     look();
     return Behaviors.receive(Object.class)

@@ -2,10 +2,12 @@ package dev.staffetta.sharding;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 
 /**
  * Tracks requests that are waiting for a reply. When their partition's leadership moves, those sent
@@ -24,13 +26,15 @@ final class InFlightRequestTracker {
   private final PartitionLeaderRegistry board;
 
   /** What ends each of them, and what else is to be done when a lead moves. */
-  private final Map<Integer, Set<Runnable>> waiting = new ConcurrentHashMap<>();
+  private final Map<Integer, Set<Watcher>> waiting = new ConcurrentHashMap<>();
 
   /** The node from which the lead of a partition went last. */
   private final Map<Integer, String> former = new ConcurrentHashMap<>();
 
   InFlightRequestTracker(PartitionLeaderRegistry board) {
     this.board = board;
+    board.onSplit(
+        parent -> watchers(parent).stream().filter(Watcher::follow).toList().forEach(Watcher::run));
     board.onLeaderChange(
         (partition, from) -> {
           former.put(partition, from);
@@ -55,7 +59,7 @@ final class InFlightRequestTracker {
   }
 
   /** The answer, or a failure as soon as the lead of the partition moves. */
-  <T> CompletionStage<T> failOnLeaderChange(int partition, CompletionStage<T> answer) {
+  <T> CompletionStage<T> failOnLeaderChange(IntSupplier partition, CompletionStage<T> answer) {
     CompletableFuture<T> attempt = new CompletableFuture<>();
     Runnable cut =
         () -> attempt.completeExceptionally(new IllegalStateException("the entity moves"));
@@ -74,17 +78,57 @@ final class InFlightRequestTracker {
   }
 
   /**
-   * Has something run each time when the lead of a partition moves.
+   * Has something run each time when an entity moves: with the lead of its partition, or to another
+   * partition by a split.
    *
+   * @param partition the entity's, at the time of the call
    * @return what ends that
    */
-  Runnable onLeaderChange(int partition, Runnable moved) {
-    Set<Runnable> all = waiting.computeIfAbsent(partition, none -> ConcurrentHashMap.newKeySet());
-    all.add(moved);
-    return () -> all.remove(moved);
+  Runnable onLeaderChange(IntSupplier partition, Runnable moved) {
+    Watcher watcher = new Watcher(partition, moved);
+    watcher.follow();
+    // A split in between has not seen it.
+    watcher.follow();
+    return watcher::end;
   }
 
   private void cut(int partition) {
-    waiting.getOrDefault(partition, Set.of()).forEach(Runnable::run);
+    watchers(partition).forEach(Watcher::run);
+  }
+
+  private Set<Watcher> watchers(int partition) {
+    return waiting.computeIfAbsent(partition, none -> ConcurrentHashMap.newKeySet());
+  }
+
+  private final class Watcher {
+    private final IntSupplier partition;
+    private final Runnable moved;
+    private OptionalInt listedAt = OptionalInt.empty();
+    private boolean hasEnded;
+
+    Watcher(IntSupplier partition, Runnable moved) {
+      this.partition = partition;
+      this.moved = moved;
+    }
+
+    /** Lists it under its present partition; returns whether that is another than before. */
+    synchronized boolean follow() {
+      OptionalInt now = OptionalInt.of(partition.getAsInt());
+      if (hasEnded || now.equals(listedAt)) {
+        return false;
+      }
+      listedAt.ifPresent(before -> watchers(before).remove(this));
+      listedAt = now;
+      return watchers(now.getAsInt()).add(this);
+    }
+
+    synchronized void end() {
+      hasEnded = true;
+      listedAt.ifPresent(before -> watchers(before).remove(this));
+    }
+
+    void run() {
+      moved.run();
+    }
   }
 }

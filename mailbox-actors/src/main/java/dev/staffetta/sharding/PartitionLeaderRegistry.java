@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -44,6 +45,13 @@ public final class PartitionLeaderRegistry implements Extension {
   private final List<LeaderChangeListener> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<String>> removals = new CopyOnWriteArrayList<>();
 
+  private final List<IntConsumer> splitListeners = new CopyOnWriteArrayList<>();
+
+  /**
+   * A partition that has a leader exists, and so do all before it: this is how splits become known.
+   */
+  private final AtomicReference<IntConsumer> partitionsSeen = new AtomicReference<>(count -> {});
+
   /** Who is told that something may be new; nobody before the actor has started. */
   private final AtomicReference<Runnable> wake = new AtomicReference<>(() -> {});
 
@@ -58,6 +66,8 @@ public final class PartitionLeaderRegistry implements Extension {
 
   /** Starts to exchange what is known with the other nodes. */
   public void start(ActorSystem<?> system, Store store) {
+    store.onSplit(parent -> splitListeners.forEach(listener -> listener.accept(parent)));
+    partitionsSeen.set(store::learnPartitions);
     var board =
         system.systemActorOf(
             LeaderGossipActor.create(this, () -> ofStore(store)),
@@ -154,6 +164,11 @@ public final class PartitionLeaderRegistry implements Extension {
     removals.add(listener);
   }
 
+  /** Has somebody told from now on of each partition that has split; must be quick. */
+  void onSplit(IntConsumer listener) {
+    splitListeners.add(listener);
+  }
+
   /** A node is no member any more. */
   void removed(String node) {
     removals.forEach(listener -> listener.accept(node));
@@ -180,6 +195,7 @@ public final class PartitionLeaderRegistry implements Extension {
               before.set(known);
               return known == null || isNews(heard, known, isSure) ? heard : known;
             });
+    partitionsSeen.get().accept(heard.partition() + 1);
     PartitionLeadership known = before.get();
     if (now.equals(known)) {
       return false;

@@ -15,12 +15,13 @@ import dev.staffetta.store.identity.SingleNodeRecovery;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.keys.PartitionHash;
+import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.leader.LastContactTracker;
 import dev.staffetta.store.replica.Partition;
+import dev.staffetta.store.replica.PartitionTable;
 import dev.staffetta.store.replica.ReplicaManager;
 import dev.staffetta.store.volume.ReplicaView;
 import java.io.IOException;
@@ -41,7 +42,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,7 +69,9 @@ public final class Store implements AutoCloseable {
   private final AtomicBoolean usesVolumes;
   private final long recoveryEpoch;
   private final StoreListener listener;
+  private final PartitionTable table;
   private final List<Partition> partitions;
+  private final PartitionRouter router;
   private final ReplicaManager replicas;
   private final ScheduledExecutorService timer;
   private final Executor readers;
@@ -86,13 +91,16 @@ public final class Store implements AutoCloseable {
     this.identity = identity;
     this.recoveryEpoch = ClusterLineage.of(identity.cluster()).epoch();
     this.listener = setup.listener();
-    this.partitions = replicas.partitions();
+    this.table = replicas.table();
+    this.partitions = table.all();
+    this.router = new PartitionRouter(table);
     this.replicas = replicas;
     this.timer = replicas.timer();
     this.readers = setup.readers();
     this.disk = new DiskSpaceMonitor(setup.settings().disk(), setup.freeBytes(), this::onDisk);
     this.lastHeard = LastContactTracker.in(setup.directory());
     guarded("disk space", disk::check).run();
+    table.onSplit(parent -> partitions.forEach(p -> p.setHasRoom(disk.state() == DiskState.ROOMY)));
     repeat(setup.settings().disk().checkInterval(), guarded("disk space", disk::check));
     repeat(
         LIVENESS_CHECK_INTERVAL, guarded("partitions", () -> replicas.checkLiveness(this::fail)));
@@ -207,22 +215,74 @@ public final class Store implements AutoCloseable {
     return replicas.self();
   }
 
-  /** How many partitions there are, from 0. */
+  /** How many partitions there are, as far as this node knows. The number grows with each split. */
   public int partitions() {
-    return partitions.size();
+    return table.layout().count();
+  }
+
+  /** How many the cluster was created with. */
+  public int initialPartitions() {
+    return table.layout().initial();
+  }
+
+  public PartitionLayout layout() {
+    return table.layout();
   }
 
   /**
-   * The partition of all that hangs on a name: an account's address, a domain. The same on every
-   * node and for ever.
+   * The partition of an account's key, an address or a domain. A split changes it, so ask at each
+   * use. A request with an outdated answer follows its keys or fails temporarily, if the keys name
+   * their owner ({@link dev.staffetta.store.keys.KeyOwner}); otherwise see {@link #retryOnSplit}.
    */
   public int partitionOf(String name) {
-    return PartitionHash.of(name, partitions.size());
+    return table.layout().partitionOf(name);
+  }
+
+  /**
+   * Runs an operation, and again if this node has learned of a split meanwhile. For what reads or
+   * writes contents, or reads several partitions; it must be safe to repeat.
+   */
+  public <T> CompletionStage<T> retryOnSplit(Supplier<CompletionStage<T>> operation) {
+    return router.retryOnSplit(operation);
+  }
+
+  /** Learns from another node that there are at least so many partitions. */
+  public void learnPartitions(int count) {
+    table.growTo(count);
+  }
+
+  /**
+   * Has a listener told the number of each partition that is found to have split; must be quick.
+   */
+  public void onSplit(IntConsumer listener) {
+    table.onSplit(listener);
+  }
+
+  /**
+   * Splits the partition that is next, on the node that leads it. All nodes must run this release.
+   * Nothing happens if there are that many partitions already.
+   *
+   * @param count one more than there are
+   * @param directories the {@link #directoryId} of each node that has a replica, by its name
+   * @return fails with {@link Refusal.Code#UNAVAILABLE}; the split may still happen
+   */
+  public CompletionStage<Void> split(int count, Map<String, String> directories) {
+    return replicas.split(count, directories);
+  }
+
+  /**
+   * Deletes some of the keys that a split gave to another partition, on the leader. Blocks to read.
+   *
+   * @param due from when the contents that they referred to may be swept
+   * @return the write, as by {@link #write}; empty if none are left
+   */
+  public Optional<CompletionStage<Void>> cleanUpSome(int partition, Instant due) {
+    return partitions.get(partition).nextCleanupStep(due).map(partitions.get(partition)::write);
   }
 
   /** Whether this node leads a partition, as far as it knows. */
   public boolean leads(int partition) {
-    return partitions.get(partition).leads();
+    return partition < partitions.size() && partitions.get(partition).leads();
   }
 
   /**
@@ -250,7 +310,7 @@ public final class Store implements AutoCloseable {
 
   /** Whether this node has a replica of a partition, and it runs. */
   public boolean hasReplica(int partition) {
-    return partitions.get(partition).hasRunningReplica();
+    return partition < partitions.size() && partitions.get(partition).hasRunningReplica();
   }
 
   /**
@@ -329,7 +389,7 @@ public final class Store implements AutoCloseable {
    * first of one that has none.
    */
   public CompletionStage<Void> writeAtLeader(int partition, WriteBatch batch) {
-    return tooLarge(batch).orElseGet(() -> partitions.get(partition).writeAtLeader(batch));
+    return tooLarge(batch).orElseGet(() -> router.writeAtLeader(partition, batch));
   }
 
   /**
@@ -339,7 +399,7 @@ public final class Store implements AutoCloseable {
    * @return the values in the order of the keys; fails with {@link Refusal.Code#UNAVAILABLE}
    */
   public CompletionStage<List<Optional<byte[]>>> getAtLeader(int partition, List<byte[]> keys) {
-    return partitions.get(partition).getAtLeader(keys);
+    return router.get(partition, keys);
   }
 
   /**
@@ -350,7 +410,7 @@ public final class Store implements AutoCloseable {
    */
   public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(
       int partition, List<byte[]> prefixes) {
-    return partitions.get(partition).firstKeysAtLeader(prefixes);
+    return router.firstKeys(partition, prefixes);
   }
 
   /**
@@ -362,7 +422,7 @@ public final class Store implements AutoCloseable {
    */
   public CompletionStage<List<KeyValueScan.Pair>> scanAtLeader(
       int partition, KeyRange range, int limit) {
-    return partitions.get(partition).scanAtLeader(range, limit);
+    return router.scan(partition, range, limit);
   }
 
   /** How many barriers and reads at a leader this node has requested; each needs a quorum. */
@@ -382,7 +442,8 @@ public final class Store implements AutoCloseable {
 
   /**
    * Writes a batch. Batches of one partition are applied in the order of the calls; only one that
-   * is larger than a log entry, which is some 1 MB, may be overtaken by those that come after it.
+   * is larger than a log entry, which is some 1 MB, or one that meets a split may be overtaken by
+   * those that come after it.
    *
    * @param batch at most {@link WriteBatch#MAX_BYTES}
    * @return completes when it is durable; fails with {@link RequirementNotMetException} when it was
@@ -394,7 +455,7 @@ public final class Store implements AutoCloseable {
       return CompletableFuture.failedFuture(
           new Refusal(Refusal.Code.UNAVAILABLE, "the disk is nearly full"));
     }
-    return tooLarge(batch).orElseGet(() -> partitions.get(partition).write(batch));
+    return tooLarge(batch).orElseGet(() -> router.write(partition, batch));
   }
 
   private static Optional<CompletionStage<Void>> tooLarge(WriteBatch batch) {

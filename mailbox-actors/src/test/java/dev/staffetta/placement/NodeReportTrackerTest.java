@@ -80,7 +80,9 @@ class NodeReportTrackerTest {
             0,
             0,
             0,
-            Optional.empty());
+            Optional.empty(),
+            false,
+            false);
     reports.recordReport(
         new NodeStatusReport(
             peer,

@@ -17,20 +17,21 @@ class PlacementSerializerTest {
 
   private static final Map<String, Object> STORED =
       Map.of(
-          "node-joined.1", new PlacementChange.NodeJoined(PEER, ""),
+          "node-joined.1",
+          new PlacementChange.NodeJoined(PEER, ""),
           "node-state-changed.1",
-              new PlacementChange.NodeStateChanged("node2", DesiredNodeState.DRAINING, true),
+          new PlacementChange.NodeStateChanged("node2", DesiredNodeState.DRAINING, true),
           "nodes.1",
-              new PlacementChange.NodeRegistry(
-                  TreePMap.<String, NodeRecord>empty()
-                      .plus(
-                          "node1",
-                          new NodeRecord(
-                              "node1",
-                              DesiredNodeState.REMOVED,
-                              false,
-                              new StorePeer("node1", "a", 1)))
-                      .plus("node2", NODE)));
+          new PlacementChange.NodeRegistry(
+              TreePMap.<String, NodeRecord>empty()
+                  .plus(
+                      "node1",
+                      new NodeRecord(
+                          "node1", DesiredNodeState.REMOVED, false, new StorePeer("node1", "a", 1)))
+                  .plus("node2", NODE),
+              0),
+          "partitions-wanted.1",
+          new PlacementChange.PartitionsWanted(18));
 
   @Test
   void bytesOfEveryVersionAreRead() {
@@ -38,12 +39,16 @@ class PlacementSerializerTest {
   }
 
   @Test
-  void aProfileSurvivesInEventsAndSnapshots() throws Exception {
+  void aProfileAndTheWantedPartitionsSurviveInEventsAndSnapshots() throws Exception {
     PlacementChange joined =
         new PlacementChange.NodeJoined(
             PEER, "d", Optional.of(new NodeProfile("rack-1", true, 5, 3600)));
     PlacementSerializer serializer = new PlacementSerializer();
-    for (Object stored : List.of(joined, joined.applyTo(PlacementChange.NodeRegistry.NONE))) {
+    for (Object stored :
+        List.of(
+            joined,
+            new PlacementChange.PartitionsWanted(6)
+                .applyTo(joined.applyTo(PlacementChange.NodeRegistry.NONE)))) {
       assertThat(serializer.fromBinary(serializer.toBinary(stored), serializer.manifest(stored)))
           .isEqualTo(stored);
     }

@@ -130,7 +130,13 @@ final class PlacementSimulation {
       }
       views.add(
           new PartitionView(
-              p, Optional.ofNullable(leaders.get(p)), members.get(p), moved(p), lags, size(p)));
+              p,
+              Optional.ofNullable(leaders.get(p)),
+              members.get(p),
+              moved(p),
+              lags,
+              size(p),
+              false));
     }
     return new ClusterView(nodes, views, Set.copyOf(running), balancesLeaders);
   }

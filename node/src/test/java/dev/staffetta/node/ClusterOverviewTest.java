@@ -116,7 +116,9 @@ class ClusterOverviewTest {
         0,
         0,
         0,
-        Optional.empty());
+        Optional.empty(),
+        false,
+        false);
   }
 
   private static NodeMember member(String node, int leads, long bytesOfEach) {
@@ -167,7 +169,9 @@ class ClusterOverviewTest {
         0,
         0,
         0,
-        Optional.empty());
+        Optional.empty(),
+        false,
+        false);
   }
 
   private static NodeRecord record(String node, DesiredNodeState state) {

@@ -22,6 +22,8 @@ import java.util.Optional;
  * @param bytes in these entries
  * @param queuedBytes of writes that wait
  * @param verification empty: there is no replica, or its release does not verify
+ * @param isCleaningUp whether the replica still has keys that a split gave to another partition
+ * @param awaitsSplit whether there is no replica yet because the parent's has not reached the split
  */
 public record PartitionStatus(
     int partition,
@@ -40,7 +42,9 @@ public record PartitionStatus(
     long batches,
     long bytes,
     long queuedBytes,
-    Optional<Verification> verification) {
+    Optional<Verification> verification,
+    boolean isCleaningUp,
+    boolean awaitsSplit) {
   /**
    * How far a follower is.
    *

@@ -12,6 +12,7 @@ import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * the amount stored; and it deletes only if the store, in the same atomic step, still finds no
  * reference.
  *
- * <p>Runs on its own thread, which may block; each node sweeps the partitions that it leads.
+ * <p>Runs on its own thread, which may block; each node sweeps the partitions that it leads. It
+ * also drives their clean-up after a split, which releases the other half's contents.
  */
 public final class ContentSweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ContentSweeper.class);
@@ -39,6 +41,9 @@ public final class ContentSweeper implements AutoCloseable {
   private static final int MAX_CONCURRENT_SWEEPS = 64;
 
   private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
+  /** The clean-up after a split works for this long at a time, and then pauses for as long. */
+  private static final Duration CLEANUP_TURN = Duration.ofMillis(500);
 
   private final Store store;
   private final Clock clock;
@@ -63,6 +68,12 @@ public final class ContentSweeper implements AutoCloseable {
     var unused =
         sweeper.thread.scheduleWithFixedDelay(
             sweeper::sweepAll, millis, millis, TimeUnit.MILLISECONDS);
+    unused =
+        sweeper.thread.scheduleWithFixedDelay(
+            sweeper::cleanUpSplits,
+            CLEANUP_TURN.toMillis(),
+            CLEANUP_TURN.toMillis(),
+            TimeUnit.MILLISECONDS);
     return sweeper;
   }
 
@@ -76,6 +87,34 @@ public final class ContentSweeper implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void cleanUpSplits() {
+    long end = System.nanoTime() + CLEANUP_TURN.toNanos();
+    boolean hasMore = store.layout().isSplit();
+    while (hasMore && System.nanoTime() - end < 0) {
+      hasMore = false;
+      for (int partition = 0; partition < store.partitions(); partition++) {
+        hasMore |= store.leads(partition) && cleanUpSome(partition);
+      }
+    }
+  }
+
+  /** Returns whether there was something to do, and it was done. */
+  private boolean cleanUpSome(int partition) {
+    try {
+      Optional<CompletionStage<Void>> step =
+          store.cleanUpSome(partition, clock.instant().minusSeconds(1));
+      if (step.isPresent()) {
+        step.get().toCompletableFuture().join();
+        sweep(partition);
+      }
+      return step.isPresent();
+    } catch (RuntimeException e) {
+      log.info(
+          "The clean-up of partition {} after its split will resume: {}", partition, e.toString());
+      return false;
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
@@ -77,7 +78,8 @@ public final class StoredContentStore implements ContentStore {
                   Optional.of(
                       new SmallContent(message.content(), message.summary(), bytes.compact())));
     }
-    return uploadOnce(partition(account), message).thenApply(done -> Optional.empty());
+    return inPartition(account, partition -> uploadOnce(partition, message))
+        .thenApply(done -> Optional.empty());
   }
 
   /** Recipients in one partition that are served at the same time share one upload. */
@@ -120,8 +122,11 @@ public final class StoredContentStore implements ContentStore {
     if (upload.size() <= settings.inlineBytes()) {
       return whole(upload).thenCompose(bytes -> keepSmall(account, upload, bytes, grace));
     }
-    return new ContentUpload(store, values, partition(account), upload, grace, Optional.of(account))
-        .run(materializer);
+    return inPartition(
+        account,
+        partition ->
+            new ContentUpload(store, values, partition, upload, grace, Optional.of(account))
+                .run(materializer));
   }
 
   /** In one write, as it would be with an event. */
@@ -132,7 +137,8 @@ public final class StoredContentStore implements ContentStore {
     changes.scheduleSweep(upload.content());
     changes.hold(upload.content(), account.key());
     changes.write(new SmallContent(upload.content(), upload.summary(), bytes.compact()));
-    return store.writeAtLeader(partition(account), batch.build());
+    WriteBatch built = batch.build();
+    return inPartition(account, partition -> store.writeAtLeader(partition, built));
   }
 
   private CompletionStage<ByteString> whole(SpooledMessage message) {
@@ -150,30 +156,32 @@ public final class StoredContentStore implements ContentStore {
   @Override
   public Source<ByteString, NotUsed> read(
       AccountId account, ContentId content, long offset, long length) {
-    int partition = partition(account);
     return Source.completionStage(
             read(
-                partition,
+                account,
                 reader -> ContentMetadataReader.head(reader, content),
-                () -> heads(partition, List.of(content))))
-        .flatMapConcat(head -> chunks(partition, content, head, offset, length));
+                partition -> heads(partition, List.of(content))))
+        .flatMapConcat(head -> chunks(account, content, head, offset, length));
   }
 
   @Override
   public CompletionStage<ByteString> readSmall(
       AccountId account, ContentId content, long offset, int length) {
-    int partition = partition(account);
     SmallRange stretch = new SmallRange(content, offset, length);
     return read(
-        partition,
+        account,
         reader -> ContentRangeReader.small(reader, stretch),
-        () -> smallChunks(partition, List.of(stretch)));
+        partition -> smallChunks(partition, List.of(stretch)));
   }
 
   @Override
   public CompletionStage<List<Optional<ByteString>>> readSmall(
       AccountId account, List<SmallRange> stretches) {
-    int partition = partition(account);
+    return inPartition(account, partition -> readSmall(partition, stretches));
+  }
+
+  private CompletionStage<List<Optional<ByteString>>> readSmall(
+      int partition, List<SmallRange> stretches) {
     return values
         .readLocal(partition, reader -> ContentRangeReader.small(reader, stretches))
         .thenCompose(
@@ -211,16 +219,19 @@ public final class StoredContentStore implements ContentStore {
 
   /** Reads here, and if that cannot be, from what {@code collecting} brings together. */
   private <T> CompletionStage<T> read(
-      int partition,
+      AccountId account,
       Function<ReplicaReader, T> reading,
-      Supplier<CompletionStage<ContentValueReader.CollectedValues>> collecting) {
-    return values
-        .readLocal(partition, reading)
-        .thenCompose(
-            here ->
-                here.isPresent()
-                    ? CompletableFuture.completedFuture(here.get())
-                    : collecting.get().thenApply(reading));
+      IntFunction<CompletionStage<ContentValueReader.CollectedValues>> collecting) {
+    return inPartition(
+        account,
+        partition ->
+            values
+                .readLocal(partition, reading)
+                .thenCompose(
+                    here ->
+                        here.isPresent()
+                            ? CompletableFuture.completedFuture(here.get())
+                            : collecting.apply(partition).thenApply(reading)));
   }
 
   private CompletionStage<ContentValueReader.CollectedValues> heads(
@@ -263,7 +274,10 @@ public final class StoredContentStore implements ContentStore {
   @Override
   public CompletionStage<List<MessageSummary>> summaries(
       AccountId account, List<ContentId> contents) {
-    int partition = partition(account);
+    return inPartition(account, partition -> summaries(partition, contents));
+  }
+
+  private CompletionStage<List<MessageSummary>> summaries(int partition, List<ContentId> contents) {
     return values
         .readLocal(
             partition,
@@ -285,7 +299,11 @@ public final class StoredContentStore implements ContentStore {
   @Override
   public CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
       AccountId account, List<ContentId> contents) {
-    int partition = partition(account);
+    return inPartition(account, partition -> summariesOfExisting(partition, contents));
+  }
+
+  private CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
+      int partition, List<ContentId> contents) {
     return values
         .readLocal(
             partition,
@@ -318,8 +336,7 @@ public final class StoredContentStore implements ContentStore {
   @Override
   public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
       AccountId account, ContentId content) {
-    return owners
-        .isOwner(partition(account), account, content)
+    return inPartition(account, partition -> owners.isOwner(partition, account, content))
         .thenCompose(
             isOwner ->
                 isOwner
@@ -329,7 +346,7 @@ public final class StoredContentStore implements ContentStore {
   }
 
   private Source<ByteString, NotUsed> chunks(
-      int partition, ContentId content, StoredContent head, long offset, long length) {
+      AccountId account, ContentId content, StoredContent head, long offset, long length) {
     long from = Math.max(0, offset);
     long to = length >= head.getSize() - from ? head.getSize() : from + length;
     if (from >= to) {
@@ -341,9 +358,9 @@ public final class StoredContentStore implements ContentStore {
             READ_AHEAD,
             number ->
                 read(
-                        partition,
+                        account,
                         reader -> ContentRangeReader.chunk(reader, content, number),
-                        () ->
+                        partition ->
                             values.collect(
                                 partition,
                                 List.of(StoreKeys.chunk(content, number)),
@@ -366,6 +383,12 @@ public final class StoredContentStore implements ContentStore {
       Throwables.throwIfUnchecked(cause);
       throw new CompletionException(cause);
     };
+  }
+
+  /** The keys of contents name no account, so the store cannot tell that a split has moved one. */
+  private <T> CompletionStage<T> inPartition(
+      AccountId account, IntFunction<CompletionStage<T>> operation) {
+    return store.retryOnSplit(() -> operation.apply(partition(account)));
   }
 
   /** {@code queue@#3}, which no account can be called, owns contents of the third partition. */

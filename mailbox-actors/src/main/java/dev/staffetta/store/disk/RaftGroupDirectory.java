@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
@@ -162,13 +163,57 @@ public record RaftGroupDirectory(Path root, String partition) {
         "{} has lost its term, which a full disk can cause: continuing in term {}",
         partition,
         term);
+    writeTerm(term, node);
+    return Optional.empty();
+  }
+
+  private void writeTerm(long term, String votedFor) throws IOException {
     Properties lines = new Properties();
     lines.setProperty("term", Long.toString(term));
-    lines.setProperty("votedFor", node);
+    lines.setProperty("votedFor", votedFor);
     StringWriter text = new StringWriter();
     lines.store(text, "");
-    DurableFile.write(meta, text.toString());
-    return Optional.empty();
+    DurableFile.write(current().resolve(META), text.toString());
+  }
+
+  /** Where the group is put together when a split creates it. */
+  public RaftGroupDirectory staging() {
+    return new RaftGroupDirectory(root.resolveSibling(root.getFileName() + ".split"), partition);
+  }
+
+  /** Makes it a group with an empty log, whose state machine has everything up to an entry. */
+  public void initialize(List<RaftPeer> peers, TermIndex last) throws IOException {
+    Files.createDirectories(current());
+    writeTerm(last.getTerm(), "");
+    RaftProtos.RaftConfigurationProto.Builder members =
+        RaftProtos.RaftConfigurationProto.newBuilder();
+    peers.forEach(peer -> members.addPeers(peer.getRaftPeerProto()));
+    DurableFile.write(
+        current().resolve(PEERS),
+        RaftProtos.LogEntryProto.newBuilder()
+            .setTerm(last.getTerm())
+            .setIndex(last.getIndex())
+            .setConfigurationEntry(members)
+            .build()
+            .toByteArray());
+    DurableFile.forceDirectory(root);
+  }
+
+  /** Records for good that this node has had a replica of the group, or is about to get one. */
+  public void markUsed() throws IOException {
+    if (!Files.exists(usedMark())) {
+      Files.createDirectories(root.getParent());
+      DurableFile.write(usedMark(), "");
+    }
+  }
+
+  /** Whether this node may have voted or acknowledged entries in the group. */
+  public boolean wasUsed() {
+    return exists() || Files.exists(usedMark());
+  }
+
+  private Path usedMark() {
+    return root.resolveSibling(root.getFileName() + ".used");
   }
 
   /** Notes that the group is being removed: whatever is left of it after a crash is to go. */

@@ -125,7 +125,7 @@ public final class SingleNodeRecovery {
     List<Integer> kept = new ArrayList<>();
     List<Integer> lost = new ArrayList<>();
     List<Path> setAside = new ArrayList<>();
-    for (int partition = 0; partition < before.partitions(); partition++) {
+    for (int partition = 0; partition < before.layout().count(); partition++) {
       RaftGroupDirectory old = group(directory, before, partition);
       RaftGroupDirectory own = group(directory, after, partition);
       if (keepsPeers) {

@@ -15,6 +15,8 @@ import java.time.Instant;
  * 02                                                    of this replica alone, and hidden from readers
  *                                                       (dev.staffetta.store.volume)
  * 03                                                    the last request to verify the replicas
+ * 04                                                    the partition's {@link KeyShare} since its last split
+ * 05                                                    the key at which the clean-up after it resumes
  * 10  persistence id 0  sequence number (8)             an event
  * 11  persistence id 0                                  highest sequence number, deleted up to
  * 20  persistence id 0  sequence number (8)             root of a snapshot
@@ -47,7 +49,7 @@ import java.time.Instant;
  * b0                                                    the state of backups (dev.staffetta.backup)
  * </pre>
  *
- * <p>A restore must know the partition of every kind of key: see {@code RecordKind}.
+ * <p>Splits and restores must know the partition of every kind of key: see {@link KeyOwner}.
  */
 @SuppressWarnings(
     "ByteBufferBackingArray") // every buffer is allocated here, exactly as long as its key
@@ -56,6 +58,8 @@ public final class StoreKeys {
   private static final byte STAGED = 0x01;
   private static final byte LOCAL = 0x02;
   private static final byte VERIFICATION_REQUEST = 0x03;
+  private static final byte SHARE = 0x04;
+  private static final byte CLEANUP_CURSOR = 0x05;
   private static final byte EVENT = 0x10;
   private static final byte HIGHEST = 0x11;
   private static final byte SNAPSHOT = 0x20;
@@ -113,6 +117,26 @@ public final class StoreKeys {
   /** Writing this key has every replica verify its data as of that log entry. */
   public static byte[] verificationRequest() {
     return new byte[] {VERIFICATION_REQUEST};
+  }
+
+  /** Absent until a split concerns the partition. */
+  public static byte[] share() {
+    return new byte[] {SHARE};
+  }
+
+  /** Present while the partition has keys that a split gave to another; empty at first. */
+  public static byte[] cleanupCursor() {
+    return new byte[] {CLEANUP_CURSOR};
+  }
+
+  /** The keys of the partition's relay queue. */
+  public static KeyRange relayQueue() {
+    return new KeyRange(new byte[] {0x40}, new byte[] {QUICK_PASSWORD});
+  }
+
+  /** Whether a key is one that {@link #reference} gives. */
+  public static boolean isReference(byte[] key) {
+    return key.length > 1 + CONTENT_ID_BYTES && key[0] == REFERENCE;
   }
 
   /** A piece of a staged batch, from 0. */

@@ -7,6 +7,7 @@ import dev.staffetta.store.proto.Change;
 import dev.staffetta.store.proto.Requirement;
 import dev.staffetta.store.proto.Requirement.Kind;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -41,6 +42,16 @@ public final class WriteBatch {
   /** Whether it is let through when the disk is nearly full. */
   public boolean freesSpace() {
     return makesRoom;
+  }
+
+  /** The keys that it changes. */
+  public List<byte[]> changedKeys() {
+    return batch.getChangesList().stream().map(change -> change.getKey().toByteArray()).toList();
+  }
+
+  /** The same batch, which a partition refuses if its last split made more partitions than this. */
+  public WriteBatch routedAmong(int partitions) {
+    return new WriteBatch(batch.toBuilder().setPartitions(partitions).build(), makesRoom);
   }
 
   /** As the log has it. */

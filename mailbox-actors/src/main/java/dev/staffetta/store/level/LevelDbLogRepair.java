@@ -95,7 +95,7 @@ final class LevelDbLogRepair {
     }
   }
 
-  private static void truncate(Path file, long size) throws IOException {
+  static void truncate(Path file, long size) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(size);
       channel.force(true);

@@ -67,7 +67,7 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
   /** A file beside LevelDB's: the Java port has written here. */
-  private static final String JAVA_MARK = "JAVA-PORT";
+  static final String JAVA_MARK = "JAVA-PORT";
 
   private final Path directory;
   private final DB db;
@@ -327,6 +327,16 @@ public final class LevelDbStore implements ReplicaReader, AutoCloseable {
     if (synced && rotation.hasRotated()) {
       memory.clear();
       memory.add(sizes);
+    }
+  }
+
+  /** Makes a durable copy in a new directory of the same file system. Writes wait meanwhile. */
+  public synchronized void checkpoint(Path target) throws IOException {
+    gate.enter();
+    try {
+      new LevelDbCheckpoint(directory, target).make();
+    } finally {
+      gate.leave();
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -27,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -34,6 +36,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -98,6 +101,26 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
     return server.getServerRpc() instanceof LinkRaftServerRpc others
         ? others.followers(partition).suspendBatching()
         : CompletableFuture.completedStage(null);
+  }
+
+  /**
+   * Has this node's replica stand for election at once. Nothing happens unless it is a follower in
+   * the term of its last entry, and knows no leader. May block for half a second.
+   */
+  public static void standForElection(RaftServer server, RaftGroupId partition, TermIndex last)
+      throws IOException {
+    if (server.getServerRpc() instanceof LinkRaftServerRpc others) {
+      others
+          .listener
+          .appendGuard()
+          .startElection(
+              StartLeaderElectionRequestProto.newBuilder()
+                  .setServerRequest(
+                      ClientProtoUtils.toRaftRpcRequestProtoBuilder(
+                          RaftGroupMemberId.valueOf(server.getId(), partition), server.getId()))
+                  .setLeaderLastEntry(last.toProto())
+                  .build());
+    }
   }
 
   /** Whether a follower of a partition that this node leads has kept up with the log of late. */

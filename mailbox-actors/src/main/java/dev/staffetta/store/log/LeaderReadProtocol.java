@@ -7,9 +7,12 @@ import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StaleLayoutException;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.proto.KeyAnswer;
 import dev.staffetta.store.proto.KeyQuery;
+import dev.staffetta.store.volume.OwnKeysReader;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,27 +29,33 @@ public final class LeaderReadProtocol {
 
   private LeaderReadProtocol() {}
 
-  public static Message question(List<byte[]> keys) {
-    KeyQuery.Builder query = KeyQuery.newBuilder();
+  /**
+   * Asks for the values of keys.
+   *
+   * @param partitions how many the sender knows of; 0: it knows of no split
+   */
+  public static Message question(List<byte[]> keys, int partitions) {
+    KeyQuery.Builder query = KeyQuery.newBuilder().setPartitions(partitions);
     keys.forEach(key -> query.addKeys(UnsafeByteOperations.unsafeWrap(key)));
     return message(query.build().toByteArray());
   }
 
   /** Asks for the first key that begins with each prefix. */
-  public static Message firstKeys(List<byte[]> prefixes) {
-    KeyQuery.Builder query = KeyQuery.newBuilder();
+  public static Message firstKeys(List<byte[]> prefixes, int partitions) {
+    KeyQuery.Builder query = KeyQuery.newBuilder().setPartitions(partitions);
     prefixes.forEach(prefix -> query.addPrefixes(UnsafeByteOperations.unsafeWrap(prefix)));
     return message(query.build().toByteArray());
   }
 
   /** Asks for the first pairs of a range. */
-  public static Message scan(KeyRange range, int limit) {
+  public static Message scan(KeyRange range, int limit, int partitions) {
     KeyQuery.Scan.Builder scan =
         KeyQuery.Scan.newBuilder()
             .setFrom(UnsafeByteOperations.unsafeWrap(range.from()))
             .setTo(UnsafeByteOperations.unsafeWrap(range.to()))
             .setLimit(limit);
-    return message(KeyQuery.newBuilder().setScan(scan).build().toByteArray());
+    return message(
+        KeyQuery.newBuilder().setPartitions(partitions).setScan(scan).build().toByteArray());
   }
 
   /** The reply to a {@link #scan}. */
@@ -62,7 +71,7 @@ public final class LeaderReadProtocol {
 
   /** Answers from a replica, on an executor that may block; nothing asked, nothing answered. */
   static CompletableFuture<Message> answer(
-      Message question, ReplicaReader replica, Executor readers) {
+      Message question, ReplicaStore replica, Executor readers) {
     if (question.getContent().isEmpty()) {
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
@@ -73,32 +82,47 @@ public final class LeaderReadProtocol {
     }
   }
 
-  private static Message answer(Message question, ReplicaReader replica) {
-    KeyAnswer.Builder answer = KeyAnswer.newBuilder();
-    long bytes = 0;
+  private static Message answer(Message question, ReplicaStore replica) {
+    KeyQuery query;
     try {
-      KeyQuery query = KeyQuery.parseFrom(question.getContent().asReadOnlyByteBuffer());
-      for (ByteString key : query.getKeysList()) {
-        KeyAnswer.Value.Builder value = KeyAnswer.Value.newBuilder();
-        Optional<byte[]> found = replica.get(key.toByteArray());
-        found.ifPresent(v -> value.setValue(UnsafeByteOperations.unsafeWrap(v)));
-        bytes += found.map(v -> v.length).orElse(0);
-        requireSmall(bytes);
-        answer.addValues(value);
-      }
-      for (ByteString prefix : query.getPrefixesList()) {
-        KeyAnswer.Value.Builder value = answer.addValuesBuilder();
-        replica
-            .firstKey(prefix.toByteArray())
-            .ifPresent(key -> value.setValue(UnsafeByteOperations.unsafeWrap(key)));
-      }
-      if (query.hasScan()) {
-        answerScan(query.getScan(), replica, answer);
-      }
+      query = KeyQuery.parseFrom(question.getContent().asReadOnlyByteBuffer());
     } catch (InvalidProtocolBufferException e) {
       throw new StoreException("malformed key read request", e);
     }
-    return message(answer.build().toByteArray());
+    KeyAnswer answer =
+        query.getPartitions() < replica.epoch()
+            ? KeyAnswer.getDefaultInstance()
+            : answer(query, new OwnKeysReader(replica));
+    // Once more, since a split may have been applied during the read.
+    int epoch = replica.epoch();
+    return message(
+        (query.getPartitions() < epoch
+                ? KeyAnswer.newBuilder().setPartitions(epoch).build()
+                : answer)
+            .toByteArray());
+  }
+
+  private static KeyAnswer answer(KeyQuery query, ReplicaReader replica) {
+    KeyAnswer.Builder answer = KeyAnswer.newBuilder();
+    long bytes = 0;
+    for (ByteString key : query.getKeysList()) {
+      KeyAnswer.Value.Builder value = KeyAnswer.Value.newBuilder();
+      Optional<byte[]> found = replica.get(key.toByteArray());
+      found.ifPresent(v -> value.setValue(UnsafeByteOperations.unsafeWrap(v)));
+      bytes += found.map(v -> v.length).orElse(0);
+      requireSmall(bytes);
+      answer.addValues(value);
+    }
+    for (ByteString prefix : query.getPrefixesList()) {
+      KeyAnswer.Value.Builder value = answer.addValuesBuilder();
+      replica
+          .firstKey(prefix.toByteArray())
+          .ifPresent(key -> value.setValue(UnsafeByteOperations.unsafeWrap(key)));
+    }
+    if (query.hasScan()) {
+      answerScan(query.getScan(), replica, answer);
+    }
+    return answer.build();
   }
 
   private static void answerScan(
@@ -126,9 +150,12 @@ public final class LeaderReadProtocol {
 
   public static List<Optional<byte[]>> values(Message answer) {
     try {
+      KeyAnswer parsed = KeyAnswer.parseFrom(answer.getContent().asReadOnlyByteBuffer());
+      if (parsed.getPartitions() > 0) {
+        throw new StaleLayoutException(parsed.getPartitions());
+      }
       List<Optional<byte[]>> values = new ArrayList<>();
-      for (KeyAnswer.Value value :
-          KeyAnswer.parseFrom(answer.getContent().asReadOnlyByteBuffer()).getValuesList()) {
+      for (KeyAnswer.Value value : parsed.getValuesList()) {
         values.add(
             value.hasValue() ? Optional.of(value.getValue().toByteArray()) : Optional.empty());
       }

@@ -35,8 +35,11 @@ import org.apache.ratis.server.protocol.TermIndex;
  * from the others.
  */
 final class LogEntryApplier {
-  /** The format of {@link LogEntry} that this code writes; it reads all up to this one. */
+  /** The format of a {@link LogEntry} with batches. */
   static final int FORMAT = 2;
+
+  /** That of a split, and the highest that this code reads. */
+  static final int SPLIT_FORMAT = 3;
 
   private final ReplicaStore store;
   private final ReplicaChanges changes;
@@ -49,25 +52,28 @@ final class LogEntryApplier {
     this.changes = store.newChanges();
   }
 
-  /**
-   * Applies an entry.
-   *
-   * @param data a {@link LogEntry}
-   * @param onVerificationRequest runs afterwards if the entry wrote one
-   */
-  static Answers apply(
-      ReplicaStore store, TermIndex position, ByteBuffer data, Runnable onVerificationRequest)
-      throws IOException {
+  static LogEntry parse(TermIndex position, ByteBuffer data) throws IOException {
     LogEntry entry = LogEntry.parseFrom(aliasing(CodedInputStream.newInstance(data)));
-    if (entry.getFormat() < 1 || entry.getFormat() > FORMAT) {
+    if (entry.getFormat() < 1 || entry.getFormat() > SPLIT_FORMAT) {
       throw new StoreException(
           "log entry "
               + position
               + " has format "
               + entry.getFormat()
               + ", this version of Staffetta knows those up to "
-              + FORMAT);
+              + SPLIT_FORMAT);
     }
+    return entry;
+  }
+
+  /**
+   * Applies an entry's batches.
+   *
+   * @param onVerificationRequest runs afterwards if the entry wrote one
+   */
+  static Answers apply(
+      ReplicaStore store, TermIndex position, LogEntry entry, Runnable onVerificationRequest)
+      throws IOException {
     LogEntryApplier applier = new LogEntryApplier(store);
     Answers.Builder answers = Answers.newBuilder();
     int last = entry.getBatchesCount() - 1;
@@ -110,6 +116,10 @@ final class LogEntryApplier {
   }
 
   private Answer applyWhole(Batch batch, boolean moreFollow) {
+    // The epoch check: this batch may be for names that have gone to another partition.
+    if (batch.getPartitions() < store.epoch()) {
+      return Answer.newBuilder().setLost(true).setPartitions(store.epoch()).build();
+    }
     for (int i = 0; i < batch.getRequirementsCount(); i++) {
       if (!holds(batch.getRequirements(i))) {
         return Answer.newBuilder().setUnmet(i + 1).build();

@@ -65,6 +65,14 @@ public final class PartitionStateMachine extends BaseStateMachine {
     /** An entry of this size is in LevelDB. */
     void applied(int bytes);
 
+    /**
+     * Creates the new partition's replica from this one, which has all before the entry. Blocks.
+     */
+    void splitting(SplitEntry split, ReplicaStore store, TermIndex position) throws IOException;
+
+    /** The replica's data shows that there are at least so many partitions. May block. */
+    void hasEpoch(int partitions) throws IOException;
+
     /** This replica leads from now on, in this term. */
     void onLeader(long term);
 
@@ -198,6 +206,7 @@ public final class PartitionStateMachine extends BaseStateMachine {
               + ", and so does the log");
     }
     snapshot.ifPresent(this::setLastAppliedTermIndex);
+    listener.hasEpoch(store.epoch());
   }
 
   /** Ratis opens the log when this replica has been initialized. */
@@ -236,19 +245,30 @@ public final class PartitionStateMachine extends BaseStateMachine {
     var data = entry.getStateMachineLogEntry().getLogData();
     try {
       OpenReplica replica = requireOpened();
-      Answers answers =
-          LogEntryApplier.apply(
-              replica.store(),
-              position,
-              data.asReadOnlyByteBuffer(),
-              replica.scrubber()::onRequestApplied);
+      LogEntry parsed = LogEntryApplier.parse(position, data.asReadOnlyByteBuffer());
+      Answers answers = Answers.getDefaultInstance();
+      // A split that was proposed twice is an empty entry the second time.
+      if (parsed.getSplit().getPartitions() > replica.store().epoch()) {
+        split(SplitEntry.of(parsed.getSplit()), replica.store(), position);
+      } else {
+        answers =
+            LogEntryApplier.apply(
+                replica.store(), position, parsed, replica.scrubber()::onRequestApplied);
+      }
       updateLastAppliedTermIndex(position);
       listener.applied(data.size());
       return CompletableFuture.completedFuture(
           Message.valueOf(UnsafeByteOperations.unsafeWrap(answers.toByteArray())));
     } catch (IOException e) {
-      throw new StoreException("log entry " + position + " cannot be read", e);
+      throw new StoreException("log entry " + position + " cannot be applied: " + e, e);
     }
+  }
+
+  /** The child comes first: after a crash in between, the entry is applied again and finds it. */
+  private void split(SplitEntry split, ReplicaStore store, TermIndex position) throws IOException {
+    listener.splitting(split, store, position);
+    split.applyTo(store, split.parent(), position);
+    log.info("{}: split, partition {} begins", listener, split.child());
   }
 
   /** An entry that is Ratis' own: nothing to apply, but it counts. */

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.RequirementNotMetException;
+import dev.staffetta.store.keys.StaleLayoutException;
 import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.proto.Answers;
 import dev.staffetta.store.proto.Batch;
@@ -256,7 +257,11 @@ public final class PartitionWriter {
         continue;
       }
       int unmet = answers.getAnswers(i).getUnmet();
-      if (answers.getAnswers(i).getLost()) {
+      if (answers.getAnswers(i).getPartitions() > 0) {
+        waiting
+            .done()
+            .completeExceptionally(new StaleLayoutException(answers.getAnswers(i).getPartitions()));
+      } else if (answers.getAnswers(i).getLost()) {
         waiting
             .done()
             .completeExceptionally(

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * nobody reads; then one small batch makes the state machine reassemble them and apply them
  * atomically. The next leader deletes any parts left by a crash.
  */
-record StagedWrite(ByteString id, ByteString data, boolean makesRoom) {
+record StagedWrite(ByteString id, ByteString data, boolean makesRoom, int partitions) {
   /** Half an entry, so that others find room in it. */
   private static final int PIECE_BYTES = PartitionWriter.MAX_ENTRY_BYTES / 2;
 
@@ -30,7 +30,8 @@ record StagedWrite(ByteString id, ByteString data, boolean makesRoom) {
                 .putLong(id.getLeastSignificantBits())
                 .array()),
         batch.toProto().toByteString(),
-        batch.freesSpace());
+        batch.freesSpace(),
+        batch.toProto().getPartitions());
   }
 
   /** Completes as the whole batch does. */
@@ -46,6 +47,7 @@ record StagedWrite(ByteString id, ByteString data, boolean makesRoom) {
     ByteString piece = data.substring(from, Math.min(data.size(), from + PIECE_BYTES));
     Batch batch =
         Batch.newBuilder()
+            .setPartitions(partitions)
             .addChanges(
                 Change.newBuilder()
                     .setKey(

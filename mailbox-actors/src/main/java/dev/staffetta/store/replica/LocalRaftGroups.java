@@ -5,6 +5,7 @@ import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StorePeer;
 import dev.staffetta.store.disk.DamagedReplicaException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.identity.BootstrapMarker;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.leader.RaftRequestRouter;
@@ -40,9 +41,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -55,7 +54,8 @@ import org.slf4j.LoggerFactory;
  * local replica, and the threads that serve them.
  */
 record LocalRaftGroups(
-    List<Partition> partitions,
+    PartitionTable table,
+    PartitionSplitter splitter,
     OpenLevelDbTracker levels,
     RaftServer server,
     StorePeer self,
@@ -75,8 +75,10 @@ record LocalRaftGroups(
       throws IOException {
     StoreSettings settings = setup.settings();
     OpenLevelDbTracker levels = new OpenLevelDbTracker();
-    List<Partition> partitions = partitions(setup, identity, usesVolumes, levels);
+    PartitionTable table = table(setup, identity, usesVolumes, levels);
+    List<Partition> partitions = table.all();
     for (Partition partition : partitions) {
+      ReplicaDirectory.delete(partition.directory().staging().root());
       partition.setUnhealthyReason(partition.directory().inspectAndRepair(identity.node()));
       partition.setDamaged(partition.unhealthyReason().isPresent());
     }
@@ -100,9 +102,18 @@ record LocalRaftGroups(
     SnapshotTransferManager transfers =
         SnapshotTransferManager.of(
             settings.transfers(), clients, new DiskSpaceReservations(settings, setup.freeBytes()));
+    PartitionSplitter splitter =
+        new PartitionSplitter(
+            setup.directory(),
+            identity,
+            table,
+            membership,
+            new FirstElection(server, clients, setup.readers()),
+            changing);
     LocalRaftGroups groups =
         new LocalRaftGroups(
-            partitions,
+            table,
+            splitter,
             levels,
             server,
             self,
@@ -123,10 +134,16 @@ record LocalRaftGroups(
             Executors.newSingleThreadExecutor(daemon("store-log-truncator")),
             timer);
     GroupCommitScheduler gathering = GroupCommitScheduler.on(groups.writing);
-    partitions.forEach(
+    table.connect(
         p ->
             p.connect(
-                server, groups.routes, groups.transfers, gathering, timer, groups.truncating));
+                server,
+                groups.routes,
+                groups.transfers,
+                gathering,
+                timer,
+                groups.truncating,
+                splitter));
     try {
       // Peers are heard only then: what they would say to a group half open is an error.
       groups.openThoseOnDisk(alone);
@@ -144,7 +161,12 @@ record LocalRaftGroups(
     return groups;
   }
 
-  private static List<Partition> partitions(
+  /** A live view of all partitions. */
+  List<Partition> partitions() {
+    return table.all();
+  }
+
+  private static PartitionTable table(
       ReplicaManager.Setup setup,
       StoreIdentity identity,
       BooleanSupplier usesVolumes,
@@ -152,33 +174,33 @@ record LocalRaftGroups(
       throws IOException {
     Path directory = setup.directory().resolve("raft");
     StoreSettings settings = setup.settings();
-    LevelDbStore.OpenOptions shape =
-        new LevelDbStore.OpenOptions(
-            LevelDbLibrary.choose(
-                settings.levelDb().nativeLibrary(), setup.directory().resolve("native")),
-            settings.levelDb().writeBufferBytes(),
-            settings.levelDb().cacheBytes() / identity.partitions(),
-            settings.levelDb().maxOpenFiles(),
-            settings.levelDb().compression());
+    LevelDbLibrary library =
+        LevelDbLibrary.choose(
+            settings.levelDb().nativeLibrary(), setup.directory().resolve("native"));
     ChunkCompression.load(setup.directory().resolve("native"));
-    ReplicaStore.Options options =
-        new ReplicaStore.Options(
-            shape, settings.volumes().sizeBytes(), usesVolumes, Clock.systemUTC());
-    return IntStream.range(0, identity.partitions())
-        .mapToObj(
-            i ->
-                new Partition(
-                    i,
-                    identity.group(i),
-                    new RaftGroupDirectory(
-                        directory.resolve(identity.group(i).getUuid().toString()),
-                        "partition " + i),
-                    settings,
-                    options,
-                    levels,
-                    setup.readers(),
-                    setup.listener()))
-        .toList();
+    return new PartitionTable(
+        identity.layout(),
+        i -> {
+          // Older partitions keep their larger part of the cache until the next start.
+          LevelDbStore.OpenOptions shape =
+              new LevelDbStore.OpenOptions(
+                  library,
+                  settings.levelDb().writeBufferBytes(),
+                  settings.levelDb().cacheBytes() / Math.max(identity.layout().count(), i + 1),
+                  settings.levelDb().maxOpenFiles(),
+                  settings.levelDb().compression());
+          return new Partition(
+              i,
+              identity.group(i),
+              new RaftGroupDirectory(
+                  directory.resolve(identity.group(i).getUuid().toString()), "partition " + i),
+              settings,
+              new ReplicaStore.Options(
+                  shape, settings.volumes().sizeBytes(), usesVolumes, Clock.systemUTC()),
+              levels,
+              setup.readers(),
+              setup.listener());
+        });
   }
 
   /** Whoever has a replica of anything that has one here. */
@@ -211,8 +233,6 @@ record LocalRaftGroups(
       boolean alone)
       throws IOException {
     Path directory = setup.directory().resolve("raft");
-    Map<RaftGroupId, Partition> byGroup =
-        partitions.stream().collect(Collectors.toMap(Partition::id, Function.identity()));
     // Ratis would open every group it finds there, and none if one of them cannot be: it is shown
     // an empty place first, and then each group is added by itself.
     RaftProperties properties =
@@ -223,7 +243,13 @@ record LocalRaftGroups(
             .setProperties(properties)
             .setParameters(
                 LinkRpcType.use(properties, links, RaftSettings.listensAt(setup.settings().raft())))
-            .setStateMachineRegistry(group -> byGroup.get(group).attach())
+            .setStateMachineRegistry(
+                group ->
+                    partitions.stream()
+                        .filter(p -> p.id().equals(group))
+                        .findFirst()
+                        .orElseThrow()
+                        .attach())
             .build();
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
     RaftSettings.ofGroups(properties, setup.settings().raft());
@@ -235,10 +261,13 @@ record LocalRaftGroups(
    * has to be replaced, and nothing else is held up by it.
    */
   private void openThoseOnDisk(boolean alone) {
-    Map<Partition, CompletableFuture<Void>> opening =
-        partitions.stream()
+    // Listed before any is opened: a split that one of them replays opens the new group itself.
+    List<Partition> onDisk =
+        partitions().stream()
             .filter(p -> p.unhealthyReason().isEmpty() && p.directory().exists())
-            .collect(Collectors.toMap(Function.identity(), membership::open));
+            .toList();
+    Map<Partition, CompletableFuture<Void>> opening =
+        onDisk.stream().collect(Collectors.toMap(Function.identity(), membership::open));
     opening.forEach(
         (partition, opened) -> {
           try {
@@ -251,7 +280,7 @@ record LocalRaftGroups(
             log.warn("{} cannot be opened", partition, e);
           }
         });
-    for (Partition partition : partitions) {
+    for (Partition partition : partitions()) {
       partition
           .unhealthyReason()
           .ifPresent(
@@ -275,7 +304,10 @@ record LocalRaftGroups(
   /** Makes the groups that are not there, with this node as their only peer. */
   private void found() {
     List<CompletableFuture<Void>> made =
-        partitions.stream().filter(p -> p.replica().isEmpty()).map(membership::bootstrap).toList();
+        partitions().stream()
+            .filter(p -> !p.awaitsSplit() && p.replica().isEmpty() && !p.directory().exists())
+            .map(membership::bootstrap)
+            .toList();
     try {
       made.forEach(CompletableFuture::join);
     } catch (CompletionException e) {
@@ -286,7 +318,7 @@ record LocalRaftGroups(
   /** Waits until this node leads the partitions that nobody else can lead. */
   void awaitLeaders(long time, TimeUnit unit) {
     List<Replica> lone =
-        partitions.stream().flatMap(p -> p.replica().stream()).filter(Replica::isAlone).toList();
+        partitions().stream().flatMap(p -> p.replica().stream()).filter(Replica::isAlone).toList();
     try {
       CompletableFuture.allOf(
               lone.stream()
@@ -314,7 +346,7 @@ record LocalRaftGroups(
   /** Newcomers look for this node where the configuration says it is. */
   void updateOwnAddress() {
     try {
-      partitions.stream()
+      partitions().stream()
           .flatMap(partition -> membership.updateOwnAddress(partition).stream())
           .toList()
           .forEach(CompletableFuture::join);

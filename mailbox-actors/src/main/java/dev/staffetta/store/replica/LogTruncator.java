@@ -51,8 +51,10 @@ final class LogTruncator {
    *
    * @param availableBytes on the disk, above the mark at which mail is refused; with none, nothing
    *     is kept for other replicas
+   * @param partitions how many share the limits
    */
-  void truncate(RaftServer.Division division, long availableBytes) throws IOException {
+  void truncate(RaftServer.Division division, long availableBytes, int partitions)
+      throws IOException {
     List<Claim> claims = claims(division);
     long durable = stateMachine.durableIndex();
     long start = division.getRaftLog().getStartIndex();
@@ -60,18 +62,17 @@ final class LogTruncator {
       return;
     }
     List<Segment> segments = closedSegments();
-    long purge = policy(availableBytes).purgeIndex(durable, segments, claims);
+    long purge = policy(availableBytes, partitions).purgeIndex(durable, segments, claims);
     if (!segments.isEmpty() && purge >= segments.get(0).last()) {
       var unused = division.getRaftLog().purge(purge);
     }
     RatisCacheEviction.trigger(division.getRaftLog());
   }
 
-  private LogRetentionPolicy policy(long availableBytes) {
+  private LogRetentionPolicy policy(long availableBytes, int partitions) {
     if (availableBytes <= 0) {
       return new LogRetentionPolicy(Budget.NONE, Budget.NONE);
     }
-    int partitions = settings.partitions();
     long onDisk = availableBytes / partitions;
     long entries =
         Runtime.getRuntime().maxMemory() / HEAP_SHARE_DIVISOR / HEAP_BYTES_PER_ENTRY / partitions;

@@ -12,6 +12,7 @@ import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
@@ -25,15 +26,19 @@ import dev.staffetta.store.log.LeaderReadProtocol;
 import dev.staffetta.store.log.OpenReplica;
 import dev.staffetta.store.log.PartitionStateMachine;
 import dev.staffetta.store.log.PartitionWriter;
+import dev.staffetta.store.log.SplitEntry;
 import dev.staffetta.store.scrub.VerificationRequest;
 import dev.staffetta.store.snapshot.SnapshotReceiver;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
 import dev.staffetta.store.volume.ChunkSource;
+import dev.staffetta.store.volume.OwnKeysReader;
 import dev.staffetta.store.volume.ReplicaStore;
 import dev.staffetta.store.volume.ReplicaView;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -49,6 +54,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +64,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Partition implements Replica.ReplicaListener, ReplicaReader, PartitionGroup {
   private static final Logger log = LoggerFactory.getLogger(Partition.class);
+
+  /** Passes every epoch check; for the partition's own records, which no split moves. */
+  static final int ANY_LAYOUT = PartitionLayout.MAX_PARTITIONS;
 
   private static final String NOT_LEADER_REASON = "another node leads it";
 
@@ -73,6 +82,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   /** Set once in connect, before the partition is used. */
   private volatile RaftServer server;
 
+  private volatile PartitionSplitter splitter;
   private volatile SnapshotTransferManager transfers;
   private volatile GroupCommitScheduler writing;
   private volatile Executor truncating;
@@ -94,6 +104,9 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
   private volatile Optional<String> ailment = Optional.empty();
 
   private volatile boolean hasRoom = true;
+
+  /** Keeps a split and the thread that changes groups from both creating the directory. */
+  private final Object creationLock = new Object();
 
   /** By any replica that was here. */
   private final LongAdder appliedBytes = new LongAdder();
@@ -129,7 +142,9 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       SnapshotTransferManager ofNode,
       GroupCommitScheduler gathering,
       ScheduledExecutorService timer,
-      Executor logTruncating) {
+      Executor logTruncating,
+      PartitionSplitter splits) {
+    splitter = splits;
     server = raft;
     truncating = logTruncating;
     transfers = ofNode;
@@ -153,6 +168,70 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   RaftGroupDirectory directory() {
     return directory;
+  }
+
+  ReplicaStore.Options options() {
+    return options;
+  }
+
+  /** Takes the directory that a split has made, unless this node has had a replica. */
+  boolean adopt(RaftGroupDirectory made) throws IOException {
+    synchronized (creationLock) {
+      if (directory.wasUsed()) {
+        return false;
+      }
+      made.moveTo(directory);
+      return true;
+    }
+  }
+
+  /** Ensures that no split creates a replica here later. Call it before one is added or removed. */
+  void excludeFromSplit() throws IOException {
+    if (number >= splitter.layout().initial()) {
+      splitter.recordPartitions(number + 1);
+      synchronized (creationLock) {
+        directory.markUsed();
+      }
+    }
+  }
+
+  boolean awaitsSplit() {
+    return splitter.awaitsSplit(this);
+  }
+
+  @Override
+  public void splitting(SplitEntry split, ReplicaStore store, TermIndex position)
+      throws IOException {
+    splitter.createChild(this, split, store, position);
+  }
+
+  @Override
+  public void hasEpoch(int partitions) throws IOException {
+    splitter.recordPartitions(partitions);
+  }
+
+  @Override
+  public int partitions() {
+    return splitter.layout().count();
+  }
+
+  /** Submits a whole log entry, past the writes that wait. */
+  CompletionStage<ByteBuffer> writeEntry(byte[] entry) {
+    return submitter.write(entry);
+  }
+
+  /** See {@link SplitCleaner#nextStep}. */
+  public Optional<WriteBatch> nextCleanupStep(Instant due) {
+    return opened().flatMap(open -> SplitCleaner.nextStep(open.store(), due));
+  }
+
+  private boolean isCleaningUp() {
+    try {
+      return opened().filter(open -> open.store().isCleaningUp()).isPresent();
+    } catch (StoreException e) {
+      log.debug("{} cannot be read now", this, e);
+      return false;
+    }
   }
 
   Optional<Replica> replica() {
@@ -245,17 +324,20 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
     return writerAtLeader.write(batch);
   }
 
-  public CompletionStage<List<Optional<byte[]>>> getAtLeader(List<byte[]> keys) {
-    return ask(atLeader, LeaderReadProtocol.question(keys)).thenApply(LeaderReadProtocol::values);
-  }
-
-  public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(List<byte[]> prefixes) {
-    return ask(atLeader, LeaderReadProtocol.firstKeys(prefixes))
+  public CompletionStage<List<Optional<byte[]>>> getAtLeader(List<byte[]> keys, int partitions) {
+    return ask(atLeader, LeaderReadProtocol.question(keys, partitions))
         .thenApply(LeaderReadProtocol::values);
   }
 
-  public CompletionStage<List<KeyValueScan.Pair>> scanAtLeader(KeyRange range, int limit) {
-    return ask(atLeader, LeaderReadProtocol.scan(range, limit))
+  public CompletionStage<List<Optional<byte[]>>> firstKeysAtLeader(
+      List<byte[]> prefixes, int partitions) {
+    return ask(atLeader, LeaderReadProtocol.firstKeys(prefixes, partitions))
+        .thenApply(LeaderReadProtocol::values);
+  }
+
+  public CompletionStage<List<KeyValueScan.Pair>> scanAtLeader(
+      KeyRange range, int limit, int partitions) {
+    return ask(atLeader, LeaderReadProtocol.scan(range, limit, partitions))
         .thenApply(LeaderReadProtocol::pairs);
   }
 
@@ -270,13 +352,13 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   /** Has every replica verify its data; completes with the round that they will report. */
   public CompletionStage<Long> requestVerification() {
-    return getAtLeader(List.of(StoreKeys.verificationRequest()))
+    return getAtLeader(List.of(StoreKeys.verificationRequest()), ANY_LAYOUT)
         .thenCompose(
             stored -> {
               VerificationRequest last = VerificationRequest.of(stored.get(0));
               VerificationRequest next = last.next(options.clock().instant(), true);
               // If another request came in between, it is at least as new and serves as well.
-              return writeAtLeader(next.replacing(last))
+              return writeAtLeader(next.replacing(last).routedAmong(ANY_LAYOUT))
                   .thenApply(written -> next.round())
                   .exceptionallyCompose(
                       failure ->
@@ -307,17 +389,17 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
 
   @Override
   public Optional<byte[]> get(byte[] key) {
-    return store().get(key);
+    return new OwnKeysReader(store()).get(key);
   }
 
   @Override
   public KeyValueScan scan(KeyRange range) {
-    return store().scan(range);
+    return new OwnKeysReader(store()).scan(range);
   }
 
   /** The replica's data as it is now; must be closed. */
   public ReplicaView view() {
-    return store().view();
+    return store().view().withoutForeignKeys();
   }
 
   private ReplicaStore store() {
@@ -364,7 +446,9 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
         writer.batches(),
         writer.bytes(),
         writer.queuedBytes(),
-        opened().map(open -> open.scrubber().status()));
+        opened().map(open -> open.scrubber().status()),
+        isCleaningUp(),
+        awaitsSplit());
   }
 
   public StoreTraffic traffic() {
@@ -390,7 +474,7 @@ public final class Partition implements Replica.ReplicaListener, ReplicaReader, 
       return;
     }
     if (batch.changes() > 0) {
-      var unused = write(batch.build());
+      var unused = write(batch.build().routedAmong(ANY_LAYOUT));
     }
   }
 

@@ -98,14 +98,16 @@ final class RaftMembershipManager {
   /**
    * Makes an empty replica that waits to be taken in. Blocks; of the thread that changes groups.
    */
-  void addReplica(Partition partition) {
+  void addReplica(Partition partition) throws IOException {
+    partition.excludeFromSplit();
     if (partition.unhealthyReason().isPresent()) {
       throw new StoreException(
           partition.unhealthyReason().get() + "; it must be removed before it can be added again");
     }
     if (partition.replica().isEmpty()) {
       try {
-        make(partition, List.of()).join();
+        // A split may have just created it.
+        (partition.directory().exists() ? open(partition) : make(partition, List.of())).join();
       } catch (RuntimeException e) {
         partition.discard("its local replica could not be created");
         throw e;
@@ -120,6 +122,7 @@ final class RaftMembershipManager {
       throw new StoreException(
           server.getId() + " is among the peers of " + partition + ", set others first");
     }
+    partition.excludeFromSplit();
     if (partition.isDamaged()) {
       try {
         new ReplicaDirectory(directory.root()).salvageVolumes();

@@ -9,6 +9,8 @@ import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.level.ClosedReplicaException;
 import dev.staffetta.store.link.LinkRaftServerRpc;
 import dev.staffetta.store.log.PartitionStateMachine;
+import dev.staffetta.store.log.SplitEntry;
+import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,6 +31,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -55,6 +58,13 @@ final class Replica implements PartitionStateMachine.Listener {
     long availableBytes();
 
     void applied(int bytes);
+
+    void splitting(SplitEntry split, ReplicaStore store, TermIndex position) throws IOException;
+
+    void hasEpoch(int partitions) throws IOException;
+
+    /** How many partitions the cluster has. */
+    int partitions();
   }
 
   private static final Logger log = LoggerFactory.getLogger(Replica.class);
@@ -294,7 +304,7 @@ final class Replica implements PartitionStateMachine.Listener {
       Optional<RaftServer.Division> division =
           division().filter(d -> d.getStateMachine() == stateMachine);
       if (isOpen && division.isPresent()) {
-        truncator.truncate(division.get(), availableBytes.getAsLong());
+        truncator.truncate(division.get(), availableBytes.getAsLong(), owner.partitions());
       }
     } catch (ClosedReplicaException e) {
       log.debug("{} is closing", name, e);
@@ -303,6 +313,17 @@ final class Replica implements PartitionStateMachine.Listener {
         log.warn("{}: cannot truncate the Raft log, it keeps growing: {}", name, e.toString());
       }
     }
+  }
+
+  @Override
+  public void splitting(SplitEntry split, ReplicaStore store, TermIndex position)
+      throws IOException {
+    owner.splitting(split, store, position);
+  }
+
+  @Override
+  public void hasEpoch(int partitions) throws IOException {
+    owner.hasEpoch(partitions);
   }
 
   @Override

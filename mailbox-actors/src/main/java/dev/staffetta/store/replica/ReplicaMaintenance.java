@@ -1,5 +1,6 @@
 package dev.staffetta.store.replica;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.staffetta.config.StoreSettings;
@@ -8,6 +9,7 @@ import dev.staffetta.store.log.OpenReplica;
 import dev.staffetta.store.scrub.VerificationRequest;
 import dev.staffetta.store.snapshot.BandwidthLimiter;
 import dev.staffetta.store.snapshot.SnapshotTransferManager;
+import dev.staffetta.store.volume.SharedVolumeUsage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,8 @@ final class ReplicaMaintenance {
   private final Instant started = Instant.now();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final List<Thread> threads;
+  private final Supplier<SharedVolumeUsage> sharedUsage =
+      Suppliers.memoizeWithExpiration(this::measureSharedUsage, IDLE_PAUSE);
 
   ReplicaMaintenance(
       List<Partition> partitions, StoreSettings settings, SnapshotTransferManager transfers) {
@@ -75,15 +80,24 @@ final class ReplicaMaintenance {
   private boolean compact(Partition partition, OpenReplica replica) throws IOException {
     // Compaction is what makes room on a nearly full disk, but it must not stop the node.
     long spareBytes = transfers.room().freeBytes() - settings.disk().stopBelowBytes() * 5 / 4;
-    boolean hasCompacted = replica.compactor().compactNext(spareBytes, this::throttle);
+    boolean hasCompacted =
+        replica.compactor().compactNext(spareBytes, sharedUsage.get(), this::throttle);
     return replica.migrator().migrateSome(partition.availableBytes(), this::throttle)
         || hasCompacted;
+  }
+
+  private SharedVolumeUsage measureSharedUsage() {
+    return SharedVolumeUsage.of(
+        partitions.stream().flatMap(p -> p.opened().stream()).map(OpenReplica::store).toList());
   }
 
   private boolean scrub(Partition partition, OpenReplica replica) throws IOException {
     VerificationRequest last = replica.scrubber().lastRequest();
     if (partition.leads() && partition.hasRoom() && isDue(last) && !isVerifying()) {
-      partition.write(last.next(Instant.now(), false).replacing(last)).toCompletableFuture().join();
+      partition
+          .write(last.next(Instant.now(), false).replacing(last).routedAmong(Partition.ANY_LAYOUT))
+          .toCompletableFuture()
+          .join();
     }
     return replica.scrubber().step(isUrgent -> isUrgent ? this::throttle : this::throttleScrub);
   }

@@ -11,6 +11,7 @@ import dev.staffetta.store.throttle.AdaptiveRateLimiter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -81,9 +82,14 @@ public final class ReplicaManager implements AutoCloseable {
     }
   }
 
-  /** All partitions of the cluster, by their numbers. */
-  public List<Partition> partitions() {
-    return groups.partitions();
+  /** All partitions of the cluster. */
+  public PartitionTable table() {
+    return groups.table();
+  }
+
+  /** Splits the partition that is next, which this node leads. */
+  public CompletionStage<Void> split(int count, Map<String, String> directories) {
+    return ask(() -> groups.splitter().propose(count, directories));
   }
 
   /** Where this node's peers reach it. */

@@ -143,7 +143,10 @@ final class ReplicaRebuilder implements AutoCloseable {
 
   /** One that is only closed, or cannot be opened for now, has its files. */
   private static boolean isMissing(Partition partition) {
-    return partition.replica().isEmpty() && !partition.directory().exists();
+    // In this order, since a split creates the directory before the wait for it ends.
+    return !partition.awaitsSplit()
+        && partition.replica().isEmpty()
+        && !partition.directory().exists();
   }
 
   /** The disk was emptied, and the others count this node among the peers. */

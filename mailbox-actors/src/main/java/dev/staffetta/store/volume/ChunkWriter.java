@@ -8,6 +8,7 @@ import dev.staffetta.store.level.LevelDbStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -157,6 +158,23 @@ final class ChunkWriter implements Closeable {
     // From now on, recovery cannot take back anything before this write.
     batch.put(LocalKeys.tail(), applied.tail().toBytes());
     level.sync(batch);
+  }
+
+  /** Makes a durable copy of LevelDB and links the volumes that it refers to. */
+  void checkpoint(Path levelDb, Path volumes, SharedVolumes shared) throws IOException {
+    synchronized (backgroundLock) {
+      synchronized (writeLock) {
+        // A shared file does not change any more.
+        for (OptionalInt open : List.of(applied.volume(), background.volume())) {
+          if (open.isPresent()) {
+            seal(open.getAsInt());
+          }
+        }
+        sync(level.newChanges());
+        level.checkpoint(levelDb);
+        shared.linkInto(volumes, index.volumes().keySet());
+      }
+    }
   }
 
   /** Stores new copies of chunks. One that was deleted or changed meanwhile is left as it is. */

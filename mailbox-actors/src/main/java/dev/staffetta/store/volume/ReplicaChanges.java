@@ -15,6 +15,7 @@ public final class ReplicaChanges {
   private final Map<byte[], Optional<byte[]>> chunks = new TreeMap<>(Arrays::compareUnsigned);
 
   private boolean requestsVerification;
+  private boolean changesShare;
 
   ReplicaChanges(LevelDbBatch batch) {
     this.batch = batch;
@@ -26,6 +27,7 @@ public final class ReplicaChanges {
     } else {
       batch.put(key, value);
       requestsVerification |= Arrays.equals(key, StoreKeys.verificationRequest());
+      changesShare |= Arrays.equals(key, StoreKeys.share());
     }
   }
 
@@ -40,6 +42,10 @@ public final class ReplicaChanges {
   /** Whether {@link StoreKeys#verificationRequest} is among the keys written. */
   public boolean requestsVerification() {
     return requestsVerification;
+  }
+
+  boolean changesShare() {
+    return changesShare;
   }
 
   LevelDbBatch batch() {

@@ -2,6 +2,7 @@ package dev.staffetta.store.volume;
 
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
@@ -40,9 +41,12 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
   private final VolumeSet parts;
   private final LevelDbStore level;
 
+  private volatile Optional<KeyShare> share;
+
   private ReplicaStore(VolumeSet parts) {
     this.parts = parts;
     this.level = parts.level();
+    this.share = KeyShare.of(level);
   }
 
   /**
@@ -121,6 +125,36 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
     } catch (IOException e) {
       throw new StoreException("cannot write to a volume: " + e.getMessage(), e);
     }
+    if (changes.changesShare()) {
+      share = KeyShare.of(level);
+    }
+  }
+
+  /** Empty if no split has concerned the partition. */
+  public Optional<KeyShare> share() {
+    return share;
+  }
+
+  /** The number of partitions right after the last split that concerned this one; 0: none has. */
+  public int epoch() {
+    return share.map(KeyShare::epoch).orElse(0);
+  }
+
+  /** Whether it still has keys that a split gave to another partition. */
+  public boolean isCleaningUp() {
+    return share.isPresent() && level.get(StoreKeys.cleanupCursor()).isPresent();
+  }
+
+  /**
+   * Makes a durable copy of the replica in new directories of the same file system, without copying
+   * its messages. Only on the applying thread.
+   */
+  public void checkpoint(Path levelDb, Path volumes) throws IOException {
+    parts.writer().checkpoint(levelDb, volumes, parts.shared());
+  }
+
+  Optional<SharedVolumes.SharedFile> sharedFile(int volume) {
+    return share.isPresent() ? parts.shared().of(volume) : Optional.empty();
   }
 
   /** Makes all that was applied durable. */
@@ -128,10 +162,16 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
     parts.writer().sync();
   }
 
-  /** About how much disk space it takes; from LevelDB's and its own records, not from the files. */
+  /** About how much disk space it takes. Of a shared volume, only its own chunks count. */
   public long diskBytes() {
     return levelDbBytes()
-        + parts.index().volumes().values().stream().mapToLong(VolumeStats::size).sum();
+        + parts.index().volumes().entrySet().stream()
+            .mapToLong(
+                volume ->
+                    sharedFile(volume.getKey()).isPresent()
+                        ? volume.getValue().liveBytes()
+                        : volume.getValue().size())
+            .sum();
   }
 
   /** About how many bytes LevelDB has. */

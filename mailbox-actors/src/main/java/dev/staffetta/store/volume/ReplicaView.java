@@ -1,6 +1,7 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.level.LevelDbSnapshot;
 import dev.staffetta.store.level.LevelDbStore;
@@ -15,6 +16,7 @@ public final class ReplicaView implements AutoCloseable {
   private final VolumeReaper.Pin pin;
   private final LevelDbSnapshot snapshot;
   private final ChunkReader reader;
+  private Optional<KeyShare> filter = Optional.empty();
 
   ReplicaView(LevelDbStore level, VolumeReaper reaper, ChunkReader reader) {
     this.reader = reader;
@@ -32,9 +34,26 @@ public final class ReplicaView implements AutoCloseable {
     return LevelDbStore.applied(snapshot);
   }
 
+  /** See {@link ReplicaStore#epoch}. */
+  public int epoch() {
+    return KeyShare.of(snapshot).map(KeyShare::epoch).orElse(0);
+  }
+
+  /** Hides the keys that a split gave to another partition, and returns this view. */
+  public ReplicaView withoutForeignKeys() {
+    filter = KeyShare.of(snapshot);
+    return this;
+  }
+
   /** The value of a key that is not a chunk's. */
   public Optional<byte[]> metadata(byte[] key) {
-    return snapshot.get(key);
+    return snapshot
+        .get(key)
+        .filter(value -> filter.stream().noneMatch(share -> share.isForeign(key)));
+  }
+
+  private KeyValueScan filtered(KeyValueScan scan) {
+    return filter.map(share -> share.filter(scan)).orElse(scan);
   }
 
   /** The pairs of a range; to be closed before the view. */
@@ -43,17 +62,18 @@ public final class ReplicaView implements AutoCloseable {
   }
 
   KeyValueScan scan(KeyRange range, Runnable onClose) {
-    return new ReplicaScan(snapshot, range, value -> value, reader::value, onClose);
+    return filtered(new ReplicaScan(snapshot, range, value -> value, reader::value, onClose));
   }
 
   /** As {@link #scan}, with a {@link ChunkChecksum} in place of each chunk. It reads no volume. */
   public KeyValueScan scanChecksums(KeyRange range) {
-    return new ReplicaScan(
-        snapshot,
-        range,
-        value -> ChunkChecksum.of(value).toBytes(),
-        pointer -> pointer.chunk().checksum().toBytes(),
-        () -> {});
+    return filtered(
+        new ReplicaScan(
+            snapshot,
+            range,
+            value -> ChunkChecksum.of(value).toBytes(),
+            pointer -> pointer.chunk().checksum().toBytes(),
+            () -> {}));
   }
 
   /** A chunk for another replica; empty if it is not here in that version, or is damaged. */

@@ -21,10 +21,12 @@ public final class VolumeCompactor {
 
   private static final int MAX_SMALL_VOLUMES = 8;
 
+  private final ReplicaStore store;
   private final VolumeSet parts;
   private final StoreSettings.Volumes settings;
 
   public VolumeCompactor(ReplicaStore store, StoreSettings.Volumes settings) {
+    this.store = store;
     this.parts = store.parts();
     this.settings = settings;
   }
@@ -35,13 +37,14 @@ public final class VolumeCompactor {
    * @param spareBytes how much may be written before any space is freed
    * @return whether there was a volume to compact
    */
-  public boolean compactNext(long spareBytes, Throttle throttle) throws IOException {
+  public boolean compactNext(long spareBytes, SharedVolumeUsage shared, Throttle throttle)
+      throws IOException {
     if (parts.level().applied().isEmpty()) {
       // The replica is being filled, perhaps from the volumes of its predecessor.
       return false;
     }
     retireOrphans();
-    Optional<Integer> volume = choose(spareBytes);
+    Optional<Integer> volume = choose(spareBytes, shared);
     if (volume.isPresent()) {
       compact(volume.get(), throttle);
     }
@@ -63,7 +66,7 @@ public final class VolumeCompactor {
     }
   }
 
-  private Optional<Integer> choose(long spareBytes) {
+  private Optional<Integer> choose(long spareBytes, SharedVolumeUsage shared) {
     Map<Integer, VolumeStats> volumes = parts.index().volumes();
     boolean merges =
         volumes.values().stream().filter(this::isSmallAndSealed).count() > MAX_SMALL_VOLUMES;
@@ -75,7 +78,10 @@ public final class VolumeCompactor {
                     || canCopy(volume.getKey(), volume.getValue(), spareBytes))
         .filter(
             volume ->
-                isDue(volume.getValue(), overdue)
+                isDue(
+                        volume.getValue(),
+                        freedBytes(volume.getKey(), volume.getValue(), shared),
+                        overdue)
                     || (merges && isSmallAndSealed(volume.getValue())))
         .min(
             Comparator.comparingDouble(
@@ -90,7 +96,16 @@ public final class VolumeCompactor {
         && !parts.reader().suspects().contains(volume);
   }
 
-  private boolean isDue(VolumeStats stats, long overdueMillis) {
+  /** What is freed once every replica that has the file has compacted it. */
+  private long freedBytes(int volume, VolumeStats stats, SharedVolumeUsage shared) {
+    return store
+        .sharedFile(volume)
+        .filter(file -> stats.liveBytes() > 0)
+        .map(file -> shared.deadBytes(file, stats.size()))
+        .orElse(stats.deadBytes());
+  }
+
+  private boolean isDue(VolumeStats stats, long freedBytes, long overdueMillis) {
     if (stats.deadBytes() == 0) {
       return stats.size() == 0 && !stats.isOpen();
     }
@@ -98,7 +113,7 @@ public final class VolumeCompactor {
     boolean isWorthSealing =
         !stats.isOpen() || stats.deadBytes() >= settings.sizeBytes() / SMALL_DIVISOR / 4;
     return stats.deadSinceMillis() <= overdueMillis
-        || (isWorthSealing && stats.deadBytes() >= settings.compactAbove() * stats.size());
+        || (isWorthSealing && freedBytes >= settings.compactAbove() * stats.size());
   }
 
   private boolean isSmallAndSealed(VolumeStats stats) {
@@ -126,5 +141,6 @@ public final class VolumeCompactor {
           parts.files().path(volume) + " still has live chunks after its compaction");
     }
     parts.reaper().retire(volume);
+    parts.shared().forget(volume);
   }
 }

@@ -19,6 +19,7 @@ record VolumeSet(
     ChunkWriter writer,
     ChunkReader reader,
     VolumeReaper reaper,
+    SharedVolumes shared,
     NavigableSet<Integer> orphans,
     ReplicaStore.Options options) {
   /** How much background work reads, writes and fsyncs at a time. */
@@ -37,6 +38,7 @@ record VolumeSet(
         writer,
         new ChunkReader(level, files, writer, peers),
         new VolumeReaper(files),
+        new SharedVolumes(files),
         new ConcurrentSkipListSet<>(Sets.difference(onDisk, index.volumes().keySet())),
         options);
   }

@@ -94,7 +94,10 @@ class PowerCutTest {
           syncedIndex = appliedIndex();
         }
         case 1, 2 ->
-            compactions += compactor.compactNext(Long.MAX_VALUE, Throttle.UNLIMITED) ? 1 : 0;
+            compactions +=
+                compactor.compactNext(Long.MAX_VALUE, SharedVolumeUsage.UNKNOWN, Throttle.UNLIMITED)
+                    ? 1
+                    : 0;
         case 3 -> migrator.migrateSome(Long.MAX_VALUE, Throttle.UNLIMITED);
         default -> applyNext();
       }

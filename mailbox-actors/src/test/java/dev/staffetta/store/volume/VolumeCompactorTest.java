@@ -147,7 +147,7 @@ class VolumeCompactorTest {
   private void compactAll(long spareBytes) throws IOException {
     VolumeCompactor compactor = new VolumeCompactor(store, SETTINGS);
     int steps = 0;
-    while (compactor.compactNext(spareBytes, Throttle.UNLIMITED)) {
+    while (compactor.compactNext(spareBytes, SharedVolumeUsage.UNKNOWN, Throttle.UNLIMITED)) {
       assertThat(++steps).isLessThan(100);
     }
   }

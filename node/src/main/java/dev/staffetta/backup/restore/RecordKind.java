@@ -3,85 +3,62 @@ package dev.staffetta.backup.restore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.errorprone.annotations.Immutable;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.journal.EntityPartitioner;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyOwner;
 import dev.staffetta.store.keys.StoreKeys;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Every kind of store key by its first byte, and where a cluster with another number of partitions
- * keeps it. A backup saves all keys whether they are listed or not; {@code RecordKindTest} fails
- * for one that is missing here.
+ * What a restore into another number of partitions does with each kind of store key, by its first
+ * byte. A backup saves all keys whether they are known or not; {@code RecordKindTest} fails for one
+ * that is neither here nor in {@link KeyOwner}.
  */
 enum RecordKind {
-  JOURNAL(RecordKind::byEntity, 0x10, 0x11, 0x20, 0x21, 0x22),
-  BY_PERSISTENCE_ID(RecordKind::byEntity, 0x50, 0x70, 0x98),
-  CONTENT_REFERENCE((key, store) -> ofEntity(StoreKeys.referringPersistenceId(key), store), 0x32),
-  CONTENT_HOLDER(byNameAt(17), 0x36),
-
-  /** The key begins with an account's key, an address or a domain. */
-  BY_NAME(byNameAt(1), 0x60, 0x61, 0x62, 0x66, 0x71, 0x80, 0x90, 0xA2, 0xD0, 0xD1, 0xD2),
-
-  /** The same after a time of eight bytes. */
-  BY_TIME_AND_NAME(byNameAt(9), 0x81, 0x91, 0xD3),
-  CERTIFICATE_CHECK(byNameAt(10), 0x67),
-  NOTE_INDEX(
-      (key, store) -> OptionalInt.of(store.partitionOf(StoreKeys.accountWithNote(key))), 0x82),
-  DIRECTORY(RecordKind::byListedDomain, 0x64),
-  FIRST_PARTITION((key, store) -> OptionalInt.of(0), 0x63, 0xA0, 0xA1, 0xA3),
-
+  OF_ENTITY(0x10, 0x11, 0x20, 0x21, 0x22, 0x32, 0x50, 0x70, 0x98),
   /** Written by {@link PartitionRestorer} together with their contents. */
-  CONTENT_AND_QUEUE(
-      RecordKind::nowhere, 0x30, 0x31, 0x33, 0x34, 0x35, 0x40, 0x41, 0x42, 0x43, 0x44, 0x45),
-
+  CONTENT_AND_QUEUE(0x30, 0x31, 0x33, 0x34, 0x35, 0x40, 0x41, 0x42, 0x43, 0x44, 0x45),
   /** The progress of a job that the new cluster runs again. */
-  RECOMPUTED(RecordKind::nowhere, 0x65, 0x72),
-
+  RECOMPUTED(0x65, 0x72),
   /** Describes the old cluster itself, so it is left out whatever the number of partitions. */
-  OF_OLD_CLUSTER(RecordKind::nowhere, 0x00, 0x01, 0x02, 0x03, 0xB0);
+  OF_OLD_CLUSTER(0x00, 0x01, 0x02, 0x03, 0x04, 0x05, 0xB0),
+  /** All others that {@link KeyOwner} knows. */
+  OWNED;
 
   private static final String PLACEMENT = "Placement|";
   private static final String RELAY_QUEUE = "RelayQueue|";
 
-  /** Finds a key's partition; empty: it is not copied. */
-  @Immutable
-  private interface Rule {
-    OptionalInt partition(byte[] key, Store store);
-  }
-
-  private final Rule rule;
   private final ImmutableSet<Integer> prefixes;
 
-  RecordKind(Rule rule, Integer... prefixes) {
-    this.rule = rule;
+  RecordKind(Integer... prefixes) {
     this.prefixes = ImmutableSet.copyOf(prefixes);
   }
 
   static Optional<RecordKind> of(int prefix) {
-    return Arrays.stream(values()).filter(kind -> kind.prefixes.contains(prefix)).findFirst();
+    return Arrays.stream(values())
+        .filter(kind -> kind == OWNED ? KeyOwner.knows(prefix) : kind.prefixes.contains(prefix))
+        .findFirst();
   }
 
   /** Whether a record describes the old cluster's nodes or backups. */
   static boolean isOfOldCluster(byte[] key) {
     int prefix = Byte.toUnsignedInt(key[0]);
     return OF_OLD_CLUSTER.prefixes.contains(prefix)
-        || (JOURNAL.prefixes.contains(prefix) && nameAt(key, 1).startsWith(PLACEMENT));
+        || (OF_ENTITY.prefixes.contains(prefix) && persistenceId(key).startsWith(PLACEMENT));
   }
 
   /** Where a store with another number of partitions has a key; empty: it is not copied. */
   static OptionalInt repartition(byte[] key, Store store) {
-    return of(Byte.toUnsignedInt(key[0]))
-        .orElseThrow(() -> cannotMove("kind %02x".formatted(key[0])))
-        .rule
-        .partition(key, store);
-  }
-
-  private static OptionalInt byEntity(byte[] key, Store store) {
-    return ofEntity(nameAt(key, 1), store);
+    return switch (of(Byte.toUnsignedInt(key[0]))
+        .orElseThrow(() -> cannotMove("kind %02x".formatted(key[0])))) {
+      case OF_ENTITY -> ofEntity(persistenceId(key), store);
+      // The directory's counters name no owner; the new cluster counts again.
+      case OWNED -> KeyOwner.partitionOf(key, store.layout());
+      case CONTENT_AND_QUEUE, RECOMPUTED, OF_OLD_CLUSTER -> OptionalInt.empty();
+    };
   }
 
   private static OptionalInt ofEntity(String persistenceId, Store store) {
@@ -94,29 +71,15 @@ enum RecordKind {
     return OptionalInt.of(EntityPartitioner.of(store, persistenceId));
   }
 
-  private static Rule byNameAt(int offset) {
-    return (key, store) -> OptionalInt.of(store.partitionOf(nameAt(key, offset)));
-  }
-
-  /** The counters are left out; the new cluster counts again. */
-  private static OptionalInt byListedDomain(byte[] key, Store store) {
-    String name = nameAt(key, 2);
-    return key[1] == '#'
-        ? OptionalInt.empty()
-        : OptionalInt.of(store.partitionOf(name.substring(name.lastIndexOf('@') + 1)));
-  }
-
-  private static OptionalInt nowhere(byte[] key, Store store) {
-    return OptionalInt.empty();
-  }
-
-  /** The text up to a zero byte or the end. */
-  private static String nameAt(byte[] key, int offset) {
-    int end = offset;
+  private static String persistenceId(byte[] key) {
+    if (StoreKeys.isReference(key)) {
+      return StoreKeys.referringPersistenceId(key);
+    }
+    int end = 1;
     while (end < key.length && key[end] != 0) {
       end++;
     }
-    return new String(key, offset, end - offset, UTF_8);
+    return new String(key, 1, end - 1, UTF_8);
   }
 
   private static BackupException cannotMove(String what) {

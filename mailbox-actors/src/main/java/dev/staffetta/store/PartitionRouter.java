@@ -1,0 +1,157 @@
+package dev.staffetta.store;
+
+import com.google.common.base.Throwables;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.PartitionLayout;
+import dev.staffetta.store.keys.StaleLayoutException;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.replica.Partition;
+import dev.staffetta.store.replica.PartitionTable;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps requests correct across splits. The caller chose a partition by a layout that may be out of
+ * date, so the request's keys are checked against the newest layout that this node knows, and the
+ * request carries that layout's count. A partition that has split since refuses it and names its
+ * own count; the request is then routed again.
+ */
+final class PartitionRouter {
+  private interface Request<T> {
+    /** Sends it with the number of partitions that it was routed by; 0: none has split. */
+    CompletionStage<T> send(Partition partition, int partitions);
+  }
+
+  /** The partition of each key of a request, as far as the key names one. */
+  private interface Owners extends Function<PartitionLayout, Stream<OptionalInt>> {}
+
+  private final PartitionTable table;
+
+  PartitionRouter(PartitionTable table) {
+    this.table = table;
+  }
+
+  /** Never goes to another partition: the writer was to run on this one's leader. */
+  CompletionStage<Void> write(int partition, WriteBatch batch) {
+    return route(
+        partition,
+        layout ->
+            Stream.concat(Stream.of(OptionalInt.empty()), owners(batch.changedKeys(), layout)),
+        (target, partitions) -> target.write(stamped(batch, partitions)));
+  }
+
+  CompletionStage<Void> writeAtLeader(int partition, WriteBatch batch) {
+    return route(
+        partition,
+        layout -> owners(batch.changedKeys(), layout),
+        (target, partitions) -> target.writeAtLeader(stamped(batch, partitions)));
+  }
+
+  CompletionStage<List<Optional<byte[]>>> get(int partition, List<byte[]> keys) {
+    return route(
+        partition,
+        layout -> owners(keys, layout),
+        (target, partitions) -> target.getAtLeader(keys, partitions));
+  }
+
+  CompletionStage<List<Optional<byte[]>>> firstKeys(int partition, List<byte[]> prefixes) {
+    return route(
+        partition,
+        layout ->
+            prefixes.stream()
+                .map(prefix -> KeyOwner.partitionOf(KeyRange.beginningWith(prefix), layout)),
+        (target, partitions) -> target.firstKeysAtLeader(prefixes, partitions));
+  }
+
+  CompletionStage<List<KeyValueScan.Pair>> scan(int partition, KeyRange range, int limit) {
+    return route(
+        partition,
+        layout -> Stream.of(KeyOwner.partitionOf(range, layout)),
+        (target, partitions) -> target.scanAtLeader(range, limit, partitions));
+  }
+
+  /** See {@link Store#retryOnSplit}. */
+  <T> CompletionStage<T> retryOnSplit(Supplier<CompletionStage<T>> operation) {
+    int before = table.layout().count();
+    CompletableFuture<T> result = new CompletableFuture<>();
+    operation
+        .get()
+        .whenComplete(
+            (value, failure) -> {
+              if (table.layout().count() == before) {
+                complete(result, value, failure);
+              } else {
+                forward(() -> retryOnSplit(operation), result);
+              }
+            });
+    return result;
+  }
+
+  /**
+   * A request follows its keys only if all have an owner: the others stay where the caller put
+   * them.
+   */
+  private <T> CompletionStage<T> route(int chosen, Owners owners, Request<T> request) {
+    PartitionLayout layout = table.layout();
+    List<Integer> targets =
+        layout.isSplit()
+            ? owners.apply(layout).map(owner -> owner.orElse(chosen)).distinct().toList()
+            : List.of();
+    if (targets.size() > 1) {
+      return CompletableFuture.failedStage(
+          new Refusal(
+              Refusal.Code.UNAVAILABLE, "partition " + chosen + " has just split, try again"));
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    request
+        .send(
+            table.all().get(targets.isEmpty() ? chosen : targets.get(0)),
+            layout.isSplit() ? layout.count() : 0)
+        .whenComplete(
+            (value, failure) -> {
+              if (failure != null
+                  && Throwables.getRootCause(failure) instanceof StaleLayoutException stale) {
+                table.growTo(stale.partitions());
+                forward(() -> route(chosen, owners, request), result);
+              } else {
+                complete(result, value, failure);
+              }
+            });
+    return result;
+  }
+
+  private static Stream<OptionalInt> owners(List<byte[]> keys, PartitionLayout layout) {
+    return keys.stream().map(key -> KeyOwner.partitionOf(key, layout));
+  }
+
+  private static WriteBatch stamped(WriteBatch batch, int partitions) {
+    return partitions == 0 ? batch : batch.routedAmong(partitions);
+  }
+
+  private static <T> void forward(
+      Supplier<CompletionStage<T>> attempt, CompletableFuture<T> result) {
+    try {
+      attempt.get().whenComplete((value, failure) -> complete(result, value, failure));
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  /** Passes a failure on as it is; a dependent stage would wrap it. */
+  private static <T> void complete(CompletableFuture<T> result, T value, Throwable failure) {
+    if (failure == null) {
+      result.complete(value);
+    } else {
+      result.completeExceptionally(failure);
+    }
+  }
+}

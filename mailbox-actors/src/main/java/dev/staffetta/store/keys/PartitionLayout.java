@@ -1,0 +1,64 @@
+package dev.staffetta.store.keys;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Which partition holds a name, by linear hashing (docs/decisions/0141). Partitions split in the
+ * order of their numbers, and each new one gets the next number, so two counts describe any layout.
+ * A split moves names from one partition to the new one, and no others.
+ *
+ * @param initial how many partitions the cluster was created with
+ * @param count how many it has
+ */
+public record PartitionLayout(int initial, int count) {
+  public static final int MAX_PARTITIONS = 8192;
+
+  public PartitionLayout {
+    if (initial < 1 || count < initial) {
+      throw new IllegalArgumentException(count + " partitions cannot grow from " + initial);
+    }
+  }
+
+  public boolean isSplit() {
+    return count > initial;
+  }
+
+  public PartitionLayout withCount(int other) {
+    return new PartitionLayout(initial, other);
+  }
+
+  public int partitionOf(String name) {
+    int modulus = modulus();
+    int ifSplit = PartitionHash.of(name, 2 * modulus);
+    return ifSplit < count ? ifSplit : ifSplit - modulus;
+  }
+
+  /** All partitions that have held a name, in ascending order; the last holds it now. */
+  public List<Integer> historyOf(String name) {
+    return IntStream.iterate(initial, n -> n < 2 * count, n -> 2 * n)
+        .mapToObj(n -> withCount(Math.min(n, count)).partitionOf(name))
+        .distinct()
+        .toList();
+  }
+
+  /** The partition that splits next. */
+  public int nextToSplit() {
+    return count - modulus();
+  }
+
+  /** The partition from which one was split off; not for the initial ones. */
+  public int parentOf(int child) {
+    return withCount(child).nextToSplit();
+  }
+
+  /** The next larger count at which all partitions have equal shares. */
+  public int nextDoubling() {
+    return 2 * modulus();
+  }
+
+  /** The count when all partitions last had equal shares. */
+  private int modulus() {
+    return initial * Integer.highestOneBit(count / initial);
+  }
+}

@@ -1,0 +1,191 @@
+package dev.staffetta.store.replica;
+
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.disk.RaftGroupDirectory;
+import dev.staffetta.store.disk.ReplicaDirectory;
+import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.PartitionLayout;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.log.SplitEntry;
+import dev.staffetta.store.volume.ChunkSource;
+import dev.staffetta.store.volume.ReplicaChanges;
+import dev.staffetta.store.volume.ReplicaStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Splits partitions on this node (docs/decisions/0141). When a replica applies the entry, it makes
+ * a checkpoint of itself, which becomes this node's replica of the new partition. All replicas do
+ * so at the same entry, so the new Raft group begins with equal data and an empty log.
+ *
+ * <p>A replica that gets past the entry by a snapshot creates nothing. Neither does a node that has
+ * had the new partition before and replays the entry, since it has forgotten its votes. Such a node
+ * is treated like one that has lost its replica.
+ */
+final class PartitionSplitter {
+  private static final Logger log = LoggerFactory.getLogger(PartitionSplitter.class);
+
+  private static final int DELETIONS_PER_WRITE = 10_000;
+
+  private final Path directory;
+  private final StoreIdentity identity;
+  private final PartitionTable table;
+  private final RaftMembershipManager membership;
+  private final FirstElection firstElection;
+  private final Executor changing;
+
+  /**
+   * For a store's directory.
+   *
+   * @param changing where groups are opened and removed
+   */
+  PartitionSplitter(
+      Path directory,
+      StoreIdentity identity,
+      PartitionTable table,
+      RaftMembershipManager membership,
+      FirstElection firstElection,
+      Executor changing) {
+    this.directory = directory;
+    this.identity = identity;
+    this.table = table;
+    this.membership = membership;
+    this.firstElection = firstElection;
+    this.changing = changing;
+  }
+
+  PartitionLayout layout() {
+    return table.layout();
+  }
+
+  /** See {@code Store.split}. */
+  CompletionStage<Void> propose(int count, Map<String, String> directories) {
+    PartitionLayout layout = table.layout();
+    if (count <= layout.count()) {
+      return CompletableFuture.completedStage(null);
+    }
+    Partition parent = table.all().get(layout.nextToSplit());
+    List<StorePeer> peers = parent.peers().stream().map(StorePeer::of).toList();
+    boolean isReady =
+        count == layout.count() + 1
+            && parent.leads()
+            && parent.opened().filter(open -> open.store().usesVolumes()).isPresent()
+            && parent.replica().filter(here -> here.allPeers().size() == peers.size()).isPresent()
+            && peers.stream().map(StorePeer::node).allMatch(directories::containsKey);
+    if (!isReady) {
+      return CompletableFuture.failedStage(
+          new Refusal(Refusal.Code.UNAVAILABLE, parent + " cannot be split on this node now"));
+    }
+    List<SplitEntry.Founder> founders =
+        peers.stream()
+            .map(peer -> new SplitEntry.Founder(peer, directories.get(peer.node())))
+            .toList();
+    // Followers learn from the next entry that this one is committed, sooner than from a heartbeat.
+    WriteBatch next = WriteBatch.builder().delete(StoreKeys.unused()).build().routedAmong(count);
+    return parent
+        .writeEntry(new SplitEntry(layout.withCount(count), founders, identity.cluster()).toBytes())
+        .thenCompose(applied -> parent.write(next));
+  }
+
+  /** Learns of partitions that this node has or may get replicas of. Blocks. */
+  void recordPartitions(int count) throws IOException {
+    if (count > identity.layout().count()) {
+      identity.markPartitions(directory, count);
+      table.growTo(count);
+    }
+  }
+
+  /** Creates and opens the new partition's replica, if this node is to. On the applying thread. */
+  void createChild(Partition parent, SplitEntry split, ReplicaStore store, TermIndex position)
+      throws IOException {
+    recordPartitions(split.layout().count());
+    Partition child = table.all().get(split.child());
+    boolean isFounder =
+        split.founders().stream()
+            .anyMatch(
+                founder ->
+                    founder.peer().node().equals(identity.node())
+                        && founder.directory().equals(identity.directory()));
+    if (!isFounder || child.directory().wasUsed()) {
+      return;
+    }
+    RaftGroupDirectory staging = child.directory().staging();
+    ReplicaDirectory files = new ReplicaDirectory(staging.root());
+    ReplicaDirectory.delete(staging.root());
+    store.checkpoint(files.level(), files.volumes());
+    try (ReplicaStore copy =
+        ReplicaStore.open(
+            files.level(), files.volumes(), child.options(), ChunkSource.NONE, how -> {})) {
+      // These keys name no owner, so they cannot be left to the clean-up.
+      deleteAll(copy, StoreKeys.relayQueue(), position);
+      deleteAll(copy, StoreKeys.staged(), position);
+      split.applyTo(copy, split.child(), position);
+    }
+    staging.initialize(peers(parent, split), position);
+    if (child.adopt(staging)) {
+      boolean stands = parent.leads();
+      changing.execute(() -> open(child, position, stands));
+    } else {
+      ReplicaDirectory.delete(staging.root());
+    }
+  }
+
+  /** After a recovery from one node, the entry names nodes that are gone. */
+  private List<RaftPeer> peers(Partition parent, SplitEntry split) {
+    return split.cluster().equals(identity.cluster())
+        ? split.founders().stream().map(founder -> founder.peer().toRaft()).toList()
+        : parent.directory().raftPeers();
+  }
+
+  private static void deleteAll(ReplicaStore replica, KeyRange range, TermIndex position) {
+    try (KeyValueScan scan = replica.scan(range)) {
+      while (scan.hasNext()) {
+        ReplicaChanges changes = replica.newChanges();
+        for (int n = 0; n < DELETIONS_PER_WRITE && scan.hasNext(); n++) {
+          changes.delete(scan.next().key());
+        }
+        replica.apply(position, changes);
+      }
+    }
+  }
+
+  private void open(Partition child, TermIndex position, boolean stands) {
+    if (child.replica().isPresent() || !child.directory().exists()) {
+      return;
+    }
+    try {
+      membership.reopen(child);
+      if (stands) {
+        firstElection.begin(child, position);
+      }
+    } catch (RuntimeException e) {
+      log.warn("{} cannot be opened yet: {}", child, e.toString());
+    }
+  }
+
+  /** Whether a partition has no replica here yet because its parent's has not reached the split. */
+  boolean awaitsSplit(Partition child) {
+    PartitionLayout layout = table.layout();
+    if (child.number() < layout.initial() || child.replica().isPresent()) {
+      return false;
+    }
+    Partition parent = table.all().get(layout.parentOf(child.number()));
+    return parent
+        .opened()
+        .map(open -> open.store().epoch() <= child.number())
+        .orElseGet(() -> awaitsSplit(parent));
+  }
+}

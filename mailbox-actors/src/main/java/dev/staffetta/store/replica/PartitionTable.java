@@ -1,0 +1,71 @@
+package dev.staffetta.store.replica;
+
+import dev.staffetta.store.keys.PartitionLayout;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/** The partitions that this node knows of. Their number only grows. Thread-safe. */
+public final class PartitionTable {
+  private final List<Partition> partitions = new CopyOnWriteArrayList<>();
+  private final List<IntConsumer> splitListeners = new CopyOnWriteArrayList<>();
+  private final IntFunction<Partition> factory;
+
+  /** Guarded by this. */
+  private Consumer<Partition> connection = partition -> {};
+
+  private volatile PartitionLayout layout;
+
+  PartitionTable(PartitionLayout layout, IntFunction<Partition> factory) {
+    this.layout = layout;
+    this.factory = factory;
+    partitions.addAll(IntStream.range(0, layout.count()).mapToObj(factory).toList());
+  }
+
+  /** Prepares the present partitions for use, and each later one before it is listed. */
+  synchronized void connect(Consumer<Partition> connect) {
+    connection = connect;
+    partitions.forEach(connect);
+  }
+
+  /** A live view, by number; never shorter than {@link #layout} says. */
+  public List<Partition> all() {
+    return Collections.unmodifiableList(partitions);
+  }
+
+  public PartitionLayout layout() {
+    return layout;
+  }
+
+  /**
+   * Has a listener told the number of each partition that is found to have split; must be quick.
+   */
+  public void onSplit(IntConsumer listener) {
+    splitListeners.add(listener);
+  }
+
+  /** Learns that there are at least so many partitions. Does not block. */
+  public void growTo(int count) {
+    if (count <= layout.count()) {
+      return;
+    }
+    int before;
+    synchronized (this) {
+      before = partitions.size();
+      for (int number = before; number < count; number++) {
+        Partition added = factory.apply(number);
+        connection.accept(added);
+        partitions.add(added);
+      }
+      layout = layout.withCount(partitions.size());
+    }
+    for (int child = before; child < count; child++) {
+      int parent = layout.parentOf(child);
+      splitListeners.forEach(listener -> listener.accept(parent));
+    }
+  }
+}
