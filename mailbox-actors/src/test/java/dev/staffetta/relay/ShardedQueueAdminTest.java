@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -90,6 +91,33 @@ class ShardedQueueAdminTest {
         .extracting(QueuedMessage::destination)
         .containsExactly("d1.example", "d1.example", "d1.example");
     assertThat(all(Optional.of("nowhere.example"), 2)).isEmpty();
+  }
+
+  @Test
+  void mailThatWaitsDuringASplitIsListedAndSentOnce() {
+    List<String> expected = new ArrayList<>();
+    for (String round : List.of("before", "after")) {
+      for (int i = 0; i < 8; i++) {
+        relay.send(round + i + "@example.com", round + "@d" + i + ".example");
+        expected.add("DELIVERED " + round + "@d" + i + ".example");
+      }
+      RunningMailSystem.await(relay.system().mail().nodes().split(OptionalInt.of(4)));
+      relay.eventually(() -> assertThat(relay.system().store().leads(3)).isTrue());
+    }
+
+    assertThat(all(Optional.empty(), 5)).hasSize(16);
+    for (int i = 0; i < 8; i++) {
+      assertThat(all(Optional.of("d" + i + ".example"), 1)).hasSize(2);
+    }
+    assertThat(RunningMailSystem.await(queues().sizes(20)).top())
+        .hasSize(8)
+        .allMatch(destination -> destination.size().messages() == 2);
+    relay.servers.recover();
+    relay.eventually(
+        () -> {
+          RunningMailSystem.await(queues().flush(Optional.empty()));
+          assertThat(relay.servers.answered).containsExactlyInAnyOrderElementsOf(expected);
+        });
   }
 
   @Test

@@ -18,6 +18,10 @@ import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.store.keys.KeyOwner;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.level.ClosedReplicaException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -26,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -185,7 +190,27 @@ public final class RunningMailSystem implements AutoCloseable {
     } catch (Exception e) {
       throw new AssertionError("the actor system did not stop", e);
     }
-    store.close();
+    try (store) {
+      assertKeysAreWhereASplitExpectsThem();
+    }
+  }
+
+  /** Whatever a test has stored: a split would lose a key whose owner {@link KeyOwner} misreads. */
+  private void assertKeysAreWhereASplitExpectsThem() {
+    for (int partition = 0; partition < store.partitions(); partition++) {
+      try (KeyValueScan scan =
+          store.reader(partition).scan(new KeyRange(new byte[] {0x10}, new byte[] {(byte) 0xFF}))) {
+        while (scan.hasNext()) {
+          byte[] key = scan.next().key();
+          if (KeyOwner.partitionOf(key, store.layout()).orElse(partition) != partition) {
+            throw new AssertionError(
+                "partition " + partition + " has the key " + HexFormat.of().formatHex(key));
+          }
+        }
+      } catch (ClosedReplicaException closedByTheTest) {
+        return;
+      }
+    }
   }
 
   /** How long tests wait for what happens by itself. */

@@ -3,7 +3,10 @@ package dev.staffetta.store.disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -26,6 +29,23 @@ public final class DurableFile {
     force(temporary, StandardOpenOption.WRITE);
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     forceDirectory(file.getParent());
+  }
+
+  /**
+   * Gives a file that no longer changes a second name. Where hard links are not supported, that is
+   * a copy. The caller forces the directory.
+   *
+   * @throws NoSuchFileException if there is no such file
+   */
+  public static void linkOrCopy(Path file, Path link) throws IOException {
+    try {
+      Files.createLink(link, file);
+    } catch (NoSuchFileException | FileAlreadyExistsException e) {
+      throw e;
+    } catch (FileSystemException | UnsupportedOperationException e) {
+      Files.copy(file, link);
+      force(link, StandardOpenOption.WRITE);
+    }
   }
 
   /** Brings to the disk which files a directory has, and their names. */

@@ -85,7 +85,7 @@ final class LevelDbCheckpoint {
   private boolean linkIfPresent(String name) throws IOException {
     try {
       if (!Files.exists(target.resolve(name))) {
-        Files.createLink(target.resolve(name), source.resolve(name));
+        DurableFile.linkOrCopy(source.resolve(name), target.resolve(name));
       }
       return true;
     } catch (NoSuchFileException e) {

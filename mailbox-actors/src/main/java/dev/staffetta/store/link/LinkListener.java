@@ -179,6 +179,7 @@ final class LinkListener {
         RaftPeerId leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         links.recordContact(leader);
         connection.leader = Optional.of(leader);
+        requireStarted(request.getServerRequest());
         yield pieces.append(request);
       }
       case READ_INDEX ->
@@ -214,7 +215,7 @@ final class LinkListener {
   /**
    * Ratis takes a snapshot notification while it is still opening the group, and starts the group's
    * follower state for it. Its own start then fails, and the replica never catches up. A group has
-   * no role until that moment has passed.
+   * no role until that moment has passed. An append is refused then too, but logged as an error.
    */
   private void requireStarted(RaftRpcRequestProto head) throws IOException {
     RaftServer.Division group = server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));

@@ -38,7 +38,7 @@ final class SharedVolumes {
     for (int volume : volumes) {
       Path file = files.path(volume);
       if (Files.exists(file)) {
-        Files.createLink(directory.resolve(file.getFileName()), file);
+        DurableFile.linkOrCopy(file, directory.resolve(file.getFileName()));
       }
     }
     DurableFile.forceDirectory(directory);
