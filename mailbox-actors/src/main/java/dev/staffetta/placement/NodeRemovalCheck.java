@@ -38,8 +38,24 @@ final class NodeRemovalCheck {
       throw new Refusal(Refusal.Code.CANNOT, node.node() + " is removed, or about to be");
     }
     requireOther(view, node, "drained");
+    List<Integer> needed =
+        view.partitions().stream()
+            .filter(partition -> isNeededForQuorum(view, partition, node.node()))
+            .map(PartitionView::number)
+            .toList();
     return node.node()
-        + " transfers its leadership and accepts no new connections; its replicas stay";
+        + " transfers its leadership and accepts no new connections; its replicas stay"
+        + (needed.isEmpty()
+            ? ""
+            : ". Do not stop it now: partitions " + numbers(needed) + " would have no quorum");
+  }
+
+  private static boolean isNeededForQuorum(ClusterView view, PartitionView partition, String node) {
+    long others =
+        partition.members().stream()
+            .filter(m -> !m.equals(node) && view.isReplicaAlive(partition, m))
+            .count();
+    return partition.members().contains(node) && others * 2 <= partition.members().size();
   }
 
   private static String remove(ClusterView view, NodeRecord node, boolean isForced) {
@@ -127,18 +143,25 @@ final class NodeRemovalCheck {
     }
   }
 
-  /** Whether a replica can be replaced, or left out, with a majority all the way. */
+  /**
+   * Whether a quorum is left once this and all pending removals are done, with their replacements.
+   */
   private static boolean canDoWithout(ClusterView view, PartitionView partition, String node) {
-    List<String> rest = partition.members().stream().filter(m -> !m.equals(node)).toList();
+    List<String> rest =
+        partition.members().stream()
+            .filter(m -> !m.equals(node) && !isBeingRemoved(view, m))
+            .toList();
     long living = rest.stream().filter(m -> view.isReplicaAlive(partition, m)).count();
-    boolean isReplaced =
+    long replacements =
         view.nodes().values().stream()
-            .anyMatch(
-                n ->
-                    n.takesReplicas()
-                        && !n.name().equals(node)
-                        && !partition.members().contains(n.name()));
-    return isReplaced ? (living + 1) * 2 > rest.size() + 1 : living * 2 > rest.size();
+            .filter(n -> n.takesReplicas() && !partition.members().contains(n.name()))
+            .limit(partition.members().size() - rest.size())
+            .count();
+    return (living + replacements) * 2 > rest.size() + replacements;
+  }
+
+  private static boolean isBeingRemoved(ClusterView view, String node) {
+    return view.nodes().containsKey(node) && !view.nodes().get(node).state().keepsReplicas();
   }
 
   private static String numbers(List<Integer> partitions) {
