@@ -92,7 +92,8 @@ record JoinPolicy(
 
   /** Any number that the cluster has had will do, so that a split makes no setting wrong. */
   private Optional<String> checkPartitions(JoinCandidate applicant) {
-    if (partitions > self.partitions() && applicant.protocol() < JoinCandidate.SPLITTING_PROTOCOL) {
+    boolean isSplit = partitions > self.partitions();
+    if (isSplit && applicant.protocol() < JoinCandidate.SPLITTING_PROTOCOL) {
       return Optional.of(
           "the cluster of %s at %s has split its partitions, which this node's release cannot read; upgrade it first"
               .formatted(self.node(), self.address()));
@@ -102,8 +103,13 @@ record JoinPolicy(
             || (wanted >= self.partitions() && wanted <= partitions)
         ? Optional.empty()
         : Optional.of(
-            "the cluster of %s at %s has %d partitions, this node's store.partitions is %d; set it to %d"
-                .formatted(self.node(), self.address(), partitions, wanted, partitions));
+            "the cluster of %s at %s has %d partitions, this node's store.partitions is %d; %s"
+                .formatted(
+                    self.node(),
+                    self.address(),
+                    partitions,
+                    wanted,
+                    isSplit ? "remove that setting" : "set it to " + partitions));
   }
 
   private JoinResponse ofMember(JoinCandidate applicant) {

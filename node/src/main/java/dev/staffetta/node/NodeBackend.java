@@ -89,7 +89,7 @@ record NodeBackend(Store store, MailSystem mail) {
       hasStore.accept(store);
       // Not later: a node without its majority never gets any further.
       new StoreMeters(store).bindTo(metering.registry());
-      entry.markHasData(store.cluster(), store.partitions(), store::partitions);
+      entry.markHasData(store.cluster(), store.initialPartitions(), store::partitions);
       StoreExtension.of(system).install(store, settings.store());
       entry.join(() -> leadsFirst(store));
     } catch (CannotJoinException e) {

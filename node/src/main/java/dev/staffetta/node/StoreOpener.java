@@ -9,12 +9,12 @@ import dev.staffetta.store.StoreBuilder;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.api.StoreListener;
 import dev.staffetta.store.identity.StoreIdentity;
+import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.link.TransportSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 
 /** Opens or creates a node's store according to its settings and its role in the cluster. */
@@ -49,16 +49,25 @@ final class StoreOpener {
 
   /** Opens what there is. */
   Store open() throws NodeStartException {
-    OptionalInt configured = settings.store().configuredPartitions();
+    PartitionLayout found;
     try {
-      return open(
-          builder(
-              configured.isPresent()
-                  ? configured.getAsInt()
-                  : StoreIdentity.existing(directory).partitions()));
+      PartitionLayout own = StoreIdentity.existing(directory).layout();
+      found = own.withCount(Math.max(own.count(), new PartitionCountFile(directory).read()));
     } catch (IOException | StoreException e) {
       throw new NodeStartException("cannot open the store: " + e.getMessage(), e);
     }
+    // Any number that the cluster has had will do, so that a split makes no setting wrong.
+    int configured = settings.store().configuredPartitions().orElse(found.initial());
+    if (configured < found.initial() || configured > found.count()) {
+      throw new NodeStartException(
+          "cannot open the store: %s was made with store.partitions = %d%s, the setting says %d; remove the setting, and use 'staffetta store split' for more partitions"
+              .formatted(
+                  directory,
+                  found.initial(),
+                  found.isSplit() ? " and has " + found.count() + " partitions now" : "",
+                  configured));
+    }
+    return open(builder(found.initial()));
   }
 
   /** Makes a new one. */
@@ -83,9 +92,11 @@ final class StoreOpener {
     return builder;
   }
 
-  private static Store open(StoreBuilder builder) throws NodeStartException {
+  private Store open(StoreBuilder builder) throws NodeStartException {
     try {
-      return builder.open();
+      Store store = builder.open();
+      new PartitionCountFile(directory).follow(store, readers);
+      return store;
     } catch (StoreException | Refusal e) {
       throw new NodeStartException("cannot open the store: " + e.getMessage(), e);
     }

@@ -91,8 +91,8 @@ class JoinPolicyTest {
   void everyNumberOfPartitionsThatTheClusterHasHadIsAccepted() {
     assertThat(List.of(8, 9, 11))
         .allMatch(count -> splitTo(11).decide(withSetting(count)) instanceof Accepted);
-    assertThat(refusal(splitTo(11), withSetting(7))).endsWith("is 7; set it to 11");
-    assertThat(refusal(splitTo(11), withSetting(12))).endsWith("is 12; set it to 11");
+    assertThat(refusal(splitTo(11), withSetting(7))).endsWith("is 7; remove that setting");
+    assertThat(refusal(splitTo(11), withSetting(12))).endsWith("is 12; remove that setting");
   }
 
   @Test
