@@ -31,6 +31,14 @@ public interface AdminOperations {
    */
   CompletionStage<VerificationRounds> verifyStore(Optional<Integer> partition);
 
+  /**
+   * Has partitions split in the background.
+   *
+   * @param target how many there are to be; empty: the next number at which all have equal shares
+   * @return fails with a refusal that says why not
+   */
+  CompletionStage<SplitTarget> splitStore(Optional<Integer> target);
+
   /** Whether the node takes mail: its store is there and its listeners are open. */
   boolean isReady();
 

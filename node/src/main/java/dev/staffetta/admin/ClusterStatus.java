@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param listeners of the node that was asked
  * @param moves what is being moved
  * @param queue what waits for other servers; none: nobody can tell now
+ * @param split none: no partition is waiting to be split, or cleaning up after a split
  */
 public record ClusterStatus(
     List<NodeStatus> nodes,
@@ -19,13 +20,25 @@ public record ClusterStatus(
     List<PartitionStatus> partitions,
     List<ListenerStatus> listeners,
     List<MoveStatus> moves,
-    Optional<QueueStatus> queue) {
+    Optional<QueueStatus> queue,
+    Optional<SplitStatus> split) {
   public ClusterStatus {
     nodes = List.copyOf(nodes);
     spread = List.copyOf(spread);
     partitions = List.copyOf(partitions);
     listeners = List.copyOf(listeners);
     moves = List.copyOf(moves);
+  }
+
+  /** Of a cluster that is not splitting partitions. */
+  public ClusterStatus(
+      List<NodeStatus> nodes,
+      List<BalanceStatus> spread,
+      List<PartitionStatus> partitions,
+      List<ListenerStatus> listeners,
+      List<MoveStatus> moves,
+      Optional<QueueStatus> queue) {
+    this(nodes, spread, partitions, listeners, moves, queue, Optional.empty());
   }
 
   /**
@@ -190,6 +203,19 @@ public record ClusterStatus(
    */
   public record MoveStatus(
       int partition, String node, String what, long bytes, long ofBytes, long secondsLeft) {}
+
+  /**
+   * How far the splitting of partitions is.
+   *
+   * @param target the number of partitions that the cluster is to have
+   * @param next the partition that splits next; none: the target is reached
+   * @param cleaningUp the partitions that are still deleting what the other half of their split got
+   */
+  public record SplitStatus(int target, Optional<Integer> next, List<Integer> cleaningUp) {
+    public SplitStatus {
+      cleaningUp = List.copyOf(cleaningUp);
+    }
+  }
 
   /**
    * Mail that waits for other servers.

@@ -23,6 +23,11 @@ final class NodeRoutes {
             .returns(
                 VerificationRounds.class,
                 request -> operations.verifyStore(request.integer("partition"))),
+        Endpoint.post("/v1/store/split", "splitStore", "Start to split partitions")
+            .query(
+                Parameter.number(
+                    "to", "The number of partitions to reach; default: the next doubling"))
+            .returns(SplitTarget.class, request -> operations.splitStore(request.integer("to"))),
         Endpoint.post("/v1/invitations", "inviteNode", "Create an invitation for setup --join")
             .query(Parameter.text("name", "The name of the new node"))
             .returns(NodeInvitation.class, request -> operations.inviteNode(request.query("name"))),

@@ -131,7 +131,10 @@ final class NewNodeRestore {
                 : settings)
             .store()
             .configuredPartitions();
-    int count = partitions.orElse(configured.orElse(manifest.getPartitionsCount()));
+    int count =
+        partitions.orElse(
+            configured.orElse(
+                Math.min(manifest.getPartitionsCount(), StoreSettings.MAX_PARTITIONS)));
     if (count < 1 || count > StoreSettings.MAX_PARTITIONS) {
       throw new CommandFailedException("--partitions must be 1 to 256, not " + count);
     }

@@ -52,6 +52,7 @@ final class NodeCommand implements Runnable {
       TablePrinter.print(out, table(status.nodes()));
       printBalance(out, status.spread());
       printMoves(out, status.moves());
+      new SplitFormatter(status).print(out);
     }
     out.flush();
     new ClusterDiagnosis(status).outage().forEach(spec.commandLine().getErr()::println);

@@ -5,21 +5,14 @@ import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.cli.client.CommandFailedException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Polls a node that is being drained or removed, and prints its progress each second. */
 final class NodeProgressPrinter {
-  private static final long POLL_MILLIS = 1_000;
-
-  /** Nodes may come and go meanwhile; so long without any answer is too long. */
-  private static final Duration NO_RESPONSE_TIMEOUT = Duration.ofMinutes(1);
-
   private final AdminApiOptions access;
   private final PrintWriter out;
-  private String last = "";
 
   NodeProgressPrinter(AdminApiOptions access, PrintWriter out) {
     this.access = access;
@@ -47,51 +40,24 @@ final class NodeProgressPrinter {
   private void await(
       String name, Predicate<NodeStatus> isDone, Function<NodeStatus, String> sentence)
       throws CommandFailedException {
-    long heardAt = System.nanoTime();
-    while (true) {
-      Optional<ClusterStatus> status = status();
-      Optional<NodeStatus> node =
-          status.flatMap(s -> s.nodes().stream().filter(n -> n.name().equals(name)).findFirst());
-      if (node.filter(isDone).isPresent()) {
-        return;
-      }
-      if (node.isPresent()) {
-        heardAt = System.nanoTime();
-        print(sentence.apply(node.get()), status.get());
-      } else if (System.nanoTime() - heardAt > NO_RESPONSE_TIMEOUT.toNanos()) {
-        throw new CommandFailedException(
-            "no node has responded for a minute; the operation continues in the background");
-      }
-      pause();
-    }
+    new StatusPoller(access, this::print)
+        .await(
+            status -> node(status, name).filter(isDone).isPresent(),
+            status -> node(status, name).map(node -> sentence.apply(node) + moves(status)));
   }
 
-  private Optional<ClusterStatus> status() {
-    try {
-      return Optional.of(access.client().status());
-    } catch (CommandFailedException unanswered) {
-      // The node that was asked may be the one that goes; another is asked next.
-      return Optional.empty();
-    }
+  private static Optional<NodeStatus> node(ClusterStatus status, String name) {
+    return status.nodes().stream().filter(node -> node.name().equals(name)).findFirst();
   }
 
-  private void print(String sentence, ClusterStatus status) {
+  private static String moves(ClusterStatus status) {
     StringWriter moves = new StringWriter();
     NodeCommand.printMoves(new PrintWriter(moves), status.moves());
-    String now = sentence + moves.toString().stripTrailing();
-    if (!now.equals(last)) {
-      out.println(now);
-      out.flush();
-      last = now;
-    }
+    return moves.toString().stripTrailing();
   }
 
-  private static void pause() throws CommandFailedException {
-    try {
-      Thread.sleep(POLL_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailedException("interrupted; the operation continues in the background", e);
-    }
+  private void print(String line) {
+    out.println(line);
+    out.flush();
   }
 }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
       "Show the status of the cluster.",
       "Lists nodes, partitions with their leader and lag, listeners with their"
           + " connections, the size and age of the outbound queue, postmaster recipients, when"
-          + " the stored data was last verified, and data moves in progress.",
+          + " the stored data was last verified, and data moves and splits in progress.",
       "The exit code is 1 if a node is not up, a partition has no leader, or a replica"
           + " is missing, being copied or more than a few seconds behind; the problems and"
           + " remedies are printed last. With three or more nodes, exit code 0 means that any"
@@ -120,6 +120,7 @@ final class StatusCommand implements Callable<Integer> {
     PostmasterFormatter.print(out, postmasters(client));
     VerificationFormatter.print(out, status.partitions());
     NodeCommand.printMoves(out, status.moves());
+    new SplitFormatter(status).print(out);
     out.flush();
     return isHealthy(status) ? Staffetta.DONE : Staffetta.FAILED;
   }

@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "store",
     description = "Maintain the stored data.",
-    synopsisSubcommandLabel = "COMMAND")
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = StoreSplitCommand.class)
 final class StoreCommand implements Runnable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 

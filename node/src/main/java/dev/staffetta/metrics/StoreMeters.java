@@ -82,6 +82,11 @@ public final class StoreMeters implements MeterBinder {
         all -> all.partitions().size());
     gauge(
         registry,
+        "replicas.cleaning",
+        "Replicas that are still deleting what a split gave to another partition",
+        all -> all.count(PartitionStatus::isCleaningUp));
+    gauge(
+        registry,
         "partitions.led",
         "Partitions that this node leads",
         all -> all.count(PartitionStatus::leads));

@@ -5,6 +5,7 @@ import dev.staffetta.admin.ClusterStatus.MoveStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
 import dev.staffetta.admin.ClusterStatus.PlacementStatus;
 import dev.staffetta.admin.ClusterStatus.ReplicaStatus;
+import dev.staffetta.admin.ClusterStatus.SplitStatus;
 import dev.staffetta.admin.ClusterStatus.VerificationStatus;
 import dev.staffetta.placement.ClusterNodeService.NodeMember;
 import dev.staffetta.placement.DesiredNodeState;
@@ -14,6 +15,7 @@ import dev.staffetta.placement.NodeStatusReport;
 import dev.staffetta.placement.PlacementStep;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.keys.PartitionLayout;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +68,8 @@ record ClusterOverview(
         .flatMap(report -> report.partitions().stream())
         .flatMap(partition -> partition.peers().stream())
         .forEach(peer -> names.add(peer.node()));
-    return names.stream().map(this::node).toList();
+    var partitions = partitions();
+    return names.stream().map(name -> node(name, partitions)).toList();
   }
 
   /** How even they are; a node that is drained or leaves is not to have its share. */
@@ -93,7 +96,8 @@ record ClusterOverview(
     return new BalanceStatus(of, highest, most.name(), mean, overMean);
   }
 
-  private NodeStatus node(String name) {
+  private NodeStatus node(
+      String name, List<dev.staffetta.admin.ClusterStatus.PartitionStatus> partitions) {
     Optional<NodeMember> member = members.stream().filter(m -> m.node().equals(name)).findFirst();
     Optional<NodeStatusReport> report = member.flatMap(NodeMember::report);
     Optional<NodeRecord> record = records.stream().filter(r -> r.node().equals(name)).findFirst();
@@ -102,7 +106,7 @@ record ClusterOverview(
             .filter(PartitionStatus::hasReplica)
             .toList();
     Set<Integer> counted =
-        partitions().stream()
+        partitions.stream()
             .filter(p -> p.replicas().stream().anyMatch(r -> r.node().equals(name)))
             .map(dev.staffetta.admin.ClusterStatus.PartitionStatus::number)
             .collect(Collectors.toSet());
@@ -164,7 +168,7 @@ record ClusterOverview(
 
   /** All partitions, each as its leader says, or whoever knows most of it. */
   List<dev.staffetta.admin.ClusterStatus.PartitionStatus> partitions() {
-    int count = reports().stream().mapToInt(r -> r.partitions().size()).max().orElse(0);
+    int count = partitionCount();
     List<dev.staffetta.admin.ClusterStatus.PartitionStatus> all = new ArrayList<>();
     for (int p = 0; p < count; p++) {
       all.add(partition(p));
@@ -174,7 +178,10 @@ record ClusterOverview(
 
   private dev.staffetta.admin.ClusterStatus.PartitionStatus partition(int number) {
     Map<String, PartitionStatus> byNode = new HashMap<>();
-    reports().forEach(report -> byNode.put(report.node(), report.partitions().get(number)));
+    // Nodes learn of a split at different times.
+    reports().stream()
+        .filter(report -> number < report.partitions().size())
+        .forEach(report -> byNode.put(report.node(), report.partitions().get(number)));
     String teller =
         byNode.entrySet().stream()
             .max(
@@ -207,7 +214,7 @@ record ClusterOverview(
         replicas);
   }
 
-  private static ReplicaStatus replica(
+  private ReplicaStatus replica(
       String node, PartitionStatus told, String teller, Map<String, PartitionStatus> byNode) {
     Optional<PartitionStatus> own = Optional.ofNullable(byNode.get(node));
     long lag =
@@ -218,7 +225,9 @@ record ClusterOverview(
                 .mapToLong(PartitionStatus.Follower::lag)
                 .findFirst()
                 .orElse(-1);
-    String state = own.map(replica -> state(node, replica, told)).orElse("no answer");
+    String state =
+        own.map(replica -> state(node, replica, told))
+            .orElseGet(() -> hasReported(node) ? "behind" : "no answer");
     return new ReplicaStatus(
         node,
         state,
@@ -226,6 +235,10 @@ record ClusterOverview(
         lag,
         own.map(PartitionStatus::diskBytes).orElse(0L),
         own.flatMap(PartitionStatus::verification).map(ClusterOverview::verification));
+  }
+
+  private boolean hasReported(String node) {
+    return reports().stream().anyMatch(report -> report.node().equals(node));
   }
 
   private static VerificationStatus verification(PartitionStatus.Verification found) {
@@ -247,7 +260,7 @@ record ClusterOverview(
       return own.ailment().get();
     }
     if (!own.hasReplica()) {
-      return "lost";
+      return own.awaitsSplit() ? "behind" : "lost";
     }
     if (own.transfer().isPresent()) {
       return "copying";
@@ -264,6 +277,29 @@ record ClusterOverview(
 
   private static boolean isInSync(PartitionStatus.Follower follower) {
     return follower.inSync().orElse(follower.lag() <= MAX_LAG_ENTRIES);
+  }
+
+  /**
+   * How far the splitting of partitions is; empty if none is pending or cleaning up.
+   *
+   * @param known the layout as this node knows it
+   * @param target the number of partitions that was asked for; 0: not known
+   */
+  Optional<SplitStatus> split(PartitionLayout known, int target) {
+    PartitionLayout layout = known.withCount(Math.max(known.initial(), partitionCount()));
+    List<Integer> cleaningUp =
+        reports().stream()
+            .flatMap(report -> report.partitions().stream())
+            .filter(PartitionStatus::isCleaningUp)
+            .map(PartitionStatus::partition)
+            .distinct()
+            .sorted()
+            .toList();
+    Optional<Integer> next =
+        Optional.of(layout.nextToSplit()).filter(partition -> target > layout.count());
+    return next.isEmpty() && cleaningUp.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new SplitStatus(Math.max(target, layout.count()), next, cleaningUp));
   }
 
   /** What is being done and copied. */
@@ -285,6 +321,10 @@ record ClusterOverview(
       }
     }
     return moves;
+  }
+
+  private int partitionCount() {
+    return reports().stream().mapToInt(report -> report.partitions().size()).max().orElse(0);
   }
 
   private List<NodeStatusReport> reports() {

@@ -10,6 +10,7 @@ import dev.staffetta.admin.ClusterStatus.QueueStatus;
 import dev.staffetta.admin.InboundMailQueries;
 import dev.staffetta.admin.NodeChange;
 import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.admin.SplitTarget;
 import dev.staffetta.admin.VerificationRounds;
 import dev.staffetta.config.Settings;
 import dev.staffetta.listen.InvalidCertificateException;
@@ -50,6 +51,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -196,6 +198,20 @@ final class NodeAdminOperations implements AdminOperations {
             all -> new VerificationRounds(started.stream().map(CompletableFuture::join).toList()));
   }
 
+  @Override
+  public CompletionStage<SplitTarget> splitStore(Optional<Integer> target) {
+    return parts
+        .map(
+            there -> {
+              int before = there.store().partitions();
+              return there
+                  .nodes()
+                  .split(target.map(OptionalInt::of).orElse(OptionalInt.empty()))
+                  .thenApply(accepted -> new SplitTarget(before, accepted));
+            })
+        .orElseGet(this::notYet);
+  }
+
   /** The node takes no more mail from now on. */
   void onStopping() {
     isStopping = true;
@@ -217,22 +233,33 @@ final class NodeAdminOperations implements AdminOperations {
             .toCompletableFuture()
             .completeOnTimeout(List.of(), RECORDS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(unknown -> List.of());
+    CompletionStage<Integer> splitTarget =
+        there
+            .nodes()
+            .splitTarget()
+            .toCompletableFuture()
+            .completeOnTimeout(0, RECORDS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(unknown -> 0);
+    CompletionStage<Optional<QueueStatus>> queued = queue();
     return there
         .nodes()
         .members()
         .thenCombine(
             records,
             (members, wanted) -> new ClusterOverview(members, wanted, there.store().lastHeard()))
-        .thenCombine(
-            queue(),
-            (overview, queue) ->
-                new ClusterStatus(
-                    overview.nodes(),
-                    overview.balance(),
-                    overview.partitions(),
-                    there.listeners().get().stream().map(this::listener).toList(),
-                    overview.moves(),
-                    queue));
+        .thenCompose(
+            overview ->
+                queued.thenCombine(
+                    splitTarget,
+                    (queue, target) ->
+                        new ClusterStatus(
+                            overview.nodes(),
+                            overview.balance(),
+                            overview.partitions(),
+                            there.listeners().get().stream().map(this::listener).toList(),
+                            overview.moves(),
+                            queue,
+                            overview.split(there.store().layout(), target))));
   }
 
   private CompletionStage<Optional<QueueStatus>> queue() {

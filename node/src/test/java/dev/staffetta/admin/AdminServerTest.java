@@ -148,6 +148,11 @@ class AdminServerTest {
     }
 
     @Override
+    public CompletionStage<SplitTarget> splitStore(Optional<Integer> target) {
+      return CompletableFuture.completedFuture(new SplitTarget(1, target.orElse(2)));
+    }
+
+    @Override
     public CompletionStage<VerificationRounds> verifyStore(Optional<Integer> partition) {
       return CompletableFuture.completedFuture(
           new VerificationRounds(List.of(new VerificationRounds.Started(0, 1))));

@@ -18,6 +18,7 @@ import dev.staffetta.admin.InboundMailQueries;
 import dev.staffetta.admin.MetricsEndpoint;
 import dev.staffetta.admin.NodeChange;
 import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.admin.SplitTarget;
 import dev.staffetta.admin.StubDomainDnsAdvisor;
 import dev.staffetta.admin.StubInboundMailQueries;
 import dev.staffetta.admin.StubQueueAdmin;
@@ -298,6 +299,11 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
     @Override
     public InboundMailQueries incomingMail() {
       return new StubInboundMailQueries();
+    }
+
+    @Override
+    public CompletionStage<SplitTarget> splitStore(Optional<Integer> target) {
+      return CompletableFuture.completedFuture(new SplitTarget(1, target.orElse(2)));
     }
 
     @Override

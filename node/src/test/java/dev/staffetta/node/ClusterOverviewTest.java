@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.admin.ClusterStatus.BalanceStatus;
 import dev.staffetta.admin.ClusterStatus.NodeStatus;
+import dev.staffetta.admin.ClusterStatus.SplitStatus;
 import dev.staffetta.placement.ClusterNodeService.NodeMember;
 import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.placement.NodeRecord;
 import dev.staffetta.placement.NodeStatusReport;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.keys.PartitionLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,21 @@ class ClusterOverviewTest {
         new ClusterOverview(
             List.of(new NodeMember("node1", "up", false, Optional.empty())), List.of(), Map.of());
     assertThat(overview.balance()).isEmpty();
+  }
+
+  @Test
+  void aNodeThatHasNotLearntOfASplitIsBehindInTheNewPartition() {
+    ClusterOverview overview =
+        new ClusterOverview(
+            List.of(member("node1", 4, 1), member("node2", List.of(partition(0, false, 1)))),
+            List.of(),
+            Map.of());
+    assertThat(overview.partitions().get(3).replicas())
+        .extracting(replica -> replica.state())
+        .containsExactly("ready", "behind", "no answer");
+    PartitionLayout known = new PartitionLayout(3, 3);
+    assertThat(overview.split(known, 6)).contains(new SplitStatus(6, Optional.of(1), List.of()));
+    assertThat(overview.split(known, 4)).isEmpty();
   }
 
   @Test

@@ -70,6 +70,11 @@ public final class TestCluster implements AutoCloseable {
     return new TestCluster(data, size, number -> more);
   }
 
+  /** The same with settings for each node, by its number. */
+  public static TestCluster of(Path data, int size, IntFunction<String> more) {
+    return new TestCluster(data, size, more);
+  }
+
   /** Starts these nodes, counted from 1, at the same time; all are up when it returns. */
   public void start(int... numbers) throws NodeStartException {
     SortedMap<Integer, Node> begun = new TreeMap<>();

@@ -6,6 +6,7 @@ import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.store.Store;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
@@ -89,6 +90,10 @@ public final class TestNode implements AutoCloseable {
         .orElseThrow()
         .address()
         .getPort();
+  }
+
+  public Store store() {
+    return node.store();
   }
 
   /** Whether this node takes the writes of a partition. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.ClusterStatus;
 import dev.staffetta.admin.NodeInvitation;
+import dev.staffetta.admin.SplitTarget;
 import dev.staffetta.admin.VerificationRounds;
 import java.net.URI;
 import java.util.Optional;
@@ -129,6 +130,13 @@ public final class AdminClient {
         "/v1/store/verify"
             + query(Stream.of(parameter("partition", partition.map(String::valueOf))));
     return AdminJson.read(node.call("POST", path), VerificationRounds.class);
+  }
+
+  /** Starts to split partitions, up to a number or to the next doubling. */
+  public SplitTarget splitStore(Optional<Integer> target) throws CommandFailedException {
+    String path =
+        "/v1/store/split" + query(Stream.of(parameter("to", target.map(String::valueOf))));
+    return AdminJson.read(node.call("POST", path), SplitTarget.class);
   }
 
   private static String message(String answer) {
