@@ -2,6 +2,7 @@ package dev.staffetta.imap;
 
 import dev.staffetta.config.ImapSettings;
 import dev.staffetta.imap.acl.SelectionGuard;
+import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.imap.notify.FolderWatchers;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchRequest;
@@ -54,6 +55,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   private final MessageThreader threads;
   private final ReplyConsumptionTracker taken;
   private final SelectionGuard guard;
+  private final VisibleFoldersReader visibleFolders;
   private final Map<Long, MailboxViewTracker> followers = new HashMap<>();
   private final SessionBackchannel<SessionInput<ImapStepBuilder>> session;
 
@@ -82,6 +84,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
     this.threads = new MessageThreader(search, ports.contents(), materializer);
     this.taken = taken;
     this.guard = guard;
+    this.visibleFolders = new VisibleFoldersReader(ports.folders(), ports.sharing(), ports.notes());
     this.session = session;
   }
 
@@ -98,6 +101,11 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   @Override
   public Sharing sharing() {
     return ports.sharing();
+  }
+
+  @Override
+  public VisibleFoldersReader visibleFolders() {
+    return visibleFolders;
   }
 
   @Override

@@ -38,6 +38,11 @@ public final class OtherUsersNamespace {
     return PREFIX + owner.address().replace('/', '／').replace('%', '％').replace('*', '＊');
   }
 
+  /** Whether an account has own folders below the prefix. */
+  static boolean overlaps(FolderTree own) {
+    return own.hasChildren(PREFIX.substring(0, PREFIX.length() - 1));
+  }
+
   static Optional<SharedName> parse(String name) {
     if (!name.startsWith(PREFIX)) {
       return Optional.empty();

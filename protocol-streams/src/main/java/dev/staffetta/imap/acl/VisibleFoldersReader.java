@@ -12,19 +12,86 @@ import dev.staffetta.ports.Sharing;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads {@link VisibleFolders}, asking only the accounts that a command can refer to. */
-public record VisibleFoldersReader(Folders folders, Sharing sharing, AccountNoteStore notes) {
-  /** The user's own folders, and those of the accounts that these names refer to. */
+/**
+ * Reads {@link VisibleFolders} for one connection, asking only the accounts that a command can
+ * refer to. Thread-safe.
+ */
+public final class VisibleFoldersReader {
+  private static final FolderTree NO_FOLDERS = new FolderTree(new TreeMap<>(), new TreeSet<>());
+
+  private final Folders folders;
+  private final Sharing sharing;
+  private final AccountNoteStore notes;
+
+  /**
+   * The user, if no own folder lay in the namespace when they were last read. None can hide a
+   * shared one then, which saves a quorum read when that is opened. A client learns of a new own
+   * folder by LIST, which reads them again.
+   */
+  private volatile Optional<AccountId> withoutCollisions = Optional.empty();
+
+  public VisibleFoldersReader(Folders folders, Sharing sharing, AccountNoteStore notes) {
+    this.folders = folders;
+    this.sharing = sharing;
+    this.notes = notes;
+  }
+
+  /** The folders of the accounts that these names refer to; without names, the user's own. */
   public CompletionStage<VisibleFolders> forNames(AccountId user, List<String> names) {
-    CompletionStage<FolderTree> own = folders.tree(user);
     if (names.stream().noneMatch(OtherUsersNamespace::contains)) {
-      return ownOnly(user, own);
+      return ownOnly(user, ownTree(user));
     }
+    CompletionStage<List<AccountFolders>> others = owners(user, names);
+    if (!withoutCollisions.equals(Optional.of(user))) {
+      return ownTree(user)
+          .thenCombine(others, (own, found) -> withoutSubscriptions(user, own, found));
+    }
+    return others.thenCompose(
+        found -> {
+          VisibleFolders shared = withoutSubscriptions(user, NO_FOLDERS, found);
+          return names.stream().allMatch(name -> shared.find(name).isPresent())
+              ? CompletableFuture.completedStage(shared)
+              : ownTree(user).thenApply(own -> withoutSubscriptions(user, own, found));
+        });
+  }
+
+  /** All folders that the user can name, with the user's subscriptions. */
+  public CompletionStage<VisibleFolders> all(AccountId user) {
+    CompletionStage<FolderTree> own = ownTree(user);
+    return sharing
+        .sharedWith(user)
+        .thenCompose(all -> all.isEmpty() ? ownOnly(user, own) : withOthers(user, own, all));
+  }
+
+  private static CompletionStage<VisibleFolders> ownOnly(
+      AccountId user, CompletionStage<FolderTree> own) {
+    return own.thenApply(tree -> withoutSubscriptions(user, tree, List.of()));
+  }
+
+  private static VisibleFolders withoutSubscriptions(
+      AccountId user, FolderTree own, List<AccountFolders> others) {
+    return new VisibleFolders(user, own, others, SharedSubscriptions.DEFAULT);
+  }
+
+  private CompletionStage<FolderTree> ownTree(AccountId user) {
+    return folders
+        .tree(user)
+        .thenApply(
+            tree -> {
+              withoutCollisions =
+                  OtherUsersNamespace.overlaps(tree) ? Optional.empty() : Optional.of(user);
+              return tree;
+            });
+  }
+
+  private CompletionStage<List<AccountFolders>> owners(AccountId user, List<String> names) {
     Set<String> roots =
         names.stream()
             .map(OtherUsersNamespace::parse)
@@ -37,24 +104,7 @@ public record VisibleFoldersReader(Folders folders, Sharing sharing, AccountNote
             all ->
                 trees(
                     all.stream()
-                        .filter(a -> roots.contains(OtherUsersNamespace.rootOf(a.owner())))))
-        .thenCombine(
-            own,
-            (others, tree) -> new VisibleFolders(user, tree, others, SharedSubscriptions.DEFAULT));
-  }
-
-  /** All folders that the user can name, with the user's subscriptions. */
-  public CompletionStage<VisibleFolders> all(AccountId user) {
-    CompletionStage<FolderTree> own = folders.tree(user);
-    return sharing
-        .sharedWith(user)
-        .thenCompose(all -> all.isEmpty() ? ownOnly(user, own) : withOthers(user, own, all));
-  }
-
-  private static CompletionStage<VisibleFolders> ownOnly(
-      AccountId user, CompletionStage<FolderTree> own) {
-    return own.thenApply(
-        tree -> new VisibleFolders(user, tree, List.of(), SharedSubscriptions.DEFAULT));
+                        .filter(a -> roots.contains(OtherUsersNamespace.rootOf(a.owner())))));
   }
 
   private CompletionStage<VisibleFolders> withOthers(

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.imap.notify.FolderWatchers;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey;
@@ -34,6 +35,8 @@ public interface ImapEnvironment {
   Folders folders();
 
   Sharing sharing();
+
+  VisibleFoldersReader visibleFolders();
 
   CrossAccountCopy crossAccountCopy();
 

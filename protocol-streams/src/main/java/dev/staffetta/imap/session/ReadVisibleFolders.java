@@ -27,15 +27,14 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
         : named(user);
   }
 
-  /** The user's own folders, and those of the accounts that these names refer to. */
+  /** The folders of the accounts that these names refer to; without names, the user's own. */
   static ReadVisibleFolders named(AccountId user, String... names) {
     return new ReadVisibleFolders(user, Optional.of(List.of(names)));
   }
 
   @Override
   public CompletionStage<VisibleFolders> run(ImapEnvironment environment) {
-    VisibleFoldersReader reader =
-        new VisibleFoldersReader(environment.folders(), environment.sharing(), environment.notes());
+    VisibleFoldersReader reader = environment.visibleFolders();
     return names.isEmpty() ? reader.all(user) : reader.forNames(user, names.get());
   }
 }
