@@ -130,6 +130,12 @@ public final class Benchmark implements Callable<Integer> {
   private boolean isOnlyLargeMailbox;
 
   @Option(
+      names = "--shared",
+      description =
+          "instead of the rest: open a shared folder of --messages (default 1000), and an own one")
+  private boolean opensShared;
+
+  @Option(
       names = "--store",
       description =
           "instead of the rest: fill one node with --gigabytes of realistic mail, kill it, and expunge half")
@@ -371,6 +377,9 @@ public final class Benchmark implements Callable<Integer> {
           target(List.of(process.ports().smtp()), List.of(process.ports().imap()));
       process.administer("", "account", "import", target.accountsFile(data).toString());
       loads(target);
+      if (opensShared) {
+        return;
+      }
       process.kill();
       print("start to greeting, after kill -9", milliseconds(process::start));
       server = new ServerProcessStats(List.of(process.pid()));
@@ -403,6 +412,14 @@ public final class Benchmark implements Callable<Integer> {
   }
 
   private void loads(TargetServer target) throws Exception {
+    if (opensShared) {
+      new SharedFolderBenchmark(target, Benchmark::print)
+          .run(
+              givenMessages.orElse(1000),
+              Duration.ofSeconds(warmUpSeconds),
+              Duration.ofSeconds(seconds));
+      return;
+    }
     if (!isOnlyLargeMailbox) {
       acceptAll(target);
     }
