@@ -19,7 +19,7 @@ import java.util.List;
  * Debian's Dovecot or Cyrus on loopback, with the user {@link #USER} and the master user {@link
  * #MASTER}. Its files are in one directory, and its processes run as {@code nobody} under root.
  */
-final class OldServer implements AutoCloseable {
+public final class OldServer implements AutoCloseable {
   static final String USER = "old";
   static final String MASTER = "master";
   static final Path DOVECOT = Path.of("/usr/lib/dovecot");
@@ -31,7 +31,7 @@ final class OldServer implements AutoCloseable {
   private static final String OWNER = IS_ROOT ? "nobody" : System.getProperty("user.name");
 
   final Path home;
-  final int imap = freePort();
+  public final int imap = freePort();
   final int pop3 = freePort();
   private final List<Process> processes = new ArrayList<>();
 
@@ -41,6 +41,12 @@ final class OldServer implements AutoCloseable {
 
   /** Serves {@code home/Maildir} with the prefix {@code INBOX.}, and offers STARTTLS. */
   static OldServer dovecot(Path home) throws IOException, InterruptedException {
+    return dovecot(home, "");
+  }
+
+  /** The same with more settings, which override the others; {@code HOME} is the directory. */
+  public static OldServer dovecot(Path home, String settings)
+      throws IOException, InterruptedException {
     OldServer server = new OldServer(home);
     run(
         home,
@@ -90,7 +96,8 @@ final class OldServer implements AutoCloseable {
           chroot =
         }
         """
-            .concat(loginService("imap", server.imap) + loginService("pop3", server.pop3))
+            .concat(
+                loginService("imap", server.imap) + loginService("pop3", server.pop3) + settings)
             .replace("OWNER", OWNER)
             .replace("GROUP", group)
             .replace("HOME", home.toString()));

@@ -454,6 +454,34 @@ class RealMailClientsTest {
     assertThat(folder(address, FOLDER)).hasSize(2);
   }
 
+  /** Shares a folder in the settings; the other user subscribes to it and takes a message out. */
+  @Test
+  void roundcubeAclPlugin() throws Exception {
+    assumeTrue(Files.exists(Path.of("/var/lib/roundcube/plugins/acl/acl.php")));
+    String owner = account("php", "owner");
+    String reader = "reader@example.com";
+    node.addAccount(reader, "secret");
+    resource("roundcube.py");
+    run(
+        "python3",
+        resource("roundcube_acl.py").toString(),
+        home.toString(),
+        Integer.toString(node.port(ListenerService.IMAP)),
+        Integer.toString(FreePorts.take()),
+        owner,
+        reader,
+        "secret",
+        FOLDER);
+    assertThat(read(home.resolve("output")).lines())
+        .containsExactly(
+            "listed in the sharing tab: True",
+            "shown after subscribing: True",
+            "subjects: ['filed']",
+            "shown after revoking: False");
+    assertThat(folder(owner, FOLDER)).isEmpty();
+    assertThat(folder(reader, "INBOX")).containsExactly("filed \\Flagged \\Recent");
+  }
+
   /** A library for Node, where NODE_PATH leads to it. */
   @Test
   void imapflow() throws Exception {

@@ -128,7 +128,7 @@ public final class ImapFixture {
     public final InMemoryConnection<ImapState, ?, ?, ?, ?> connection;
     private int tags;
 
-    Client(InMemoryConnection<ImapState, ?, ?, ?, ?> connection) {
+    public Client(InMemoryConnection<ImapState, ?, ?, ?, ?> connection) {
       this.connection = connection;
       lines();
     }
