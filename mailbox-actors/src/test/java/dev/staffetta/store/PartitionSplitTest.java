@@ -219,6 +219,20 @@ class PartitionSplitTest {
   }
 
   @Test
+  void aRecoveredNodeThatLacksBothHalvesBeginsThemEmpty() throws IOException {
+    try (StoreCluster cluster = StoreCluster.of(1, directory, "partitions = 1")) {
+      split(cluster, 2);
+    }
+    ReplicaDirectory.delete(directory.resolve("node1/raft"));
+
+    assertThat(SingleNodeRecovery.recover(directory.resolve("node1")).lost()).containsExactly(0, 1);
+
+    try (Store alone = TestStores.at(directory.resolve("node1"), "partitions = 1").open()) {
+      assertThat(alone.status()).hasSize(2).allMatch(PartitionStatus::leads);
+    }
+  }
+
+  @Test
   void aSharedVolumeIsCompactedOnceItsMailIsDeleted() throws IOException {
     try (StoreCluster cluster = StoreCluster.of(1, directory, "partitions = 1")) {
       Store store = cluster.node(1);

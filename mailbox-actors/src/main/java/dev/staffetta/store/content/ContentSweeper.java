@@ -13,6 +13,7 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -104,11 +105,12 @@ public final class ContentSweeper implements AutoCloseable {
   /** Returns whether there was something to do, and it was done. */
   private boolean cleanUpSome(int partition) {
     try {
-      Optional<CompletionStage<Void>> step =
-          store.cleanUpSome(partition, clock.instant().minusSeconds(1));
+      Instant due = clock.instant();
+      Optional<CompletionStage<Void>> step = store.cleanUpSome(partition, due);
       if (step.isPresent()) {
         step.get().toCompletableFuture().join();
-        sweep(partition);
+        // Only its own marks: before them lie the tombstones of all earlier steps.
+        sweep(partition, StoreKeys.sweepsDueAt(due));
       }
       return step.isPresent();
     } catch (RuntimeException e) {
@@ -122,7 +124,7 @@ public final class ContentSweeper implements AutoCloseable {
     for (int partition = 0; partition < store.partitions(); partition++) {
       if (store.leads(partition)) {
         try {
-          sweep(partition);
+          sweep(partition, StoreKeys.sweepsDueBefore(clock.instant()));
         } catch (RuntimeException e) {
           if (store.leads(partition)) {
             log.warn(
@@ -135,10 +137,10 @@ public final class ContentSweeper implements AutoCloseable {
     }
   }
 
-  /** Sweeps all that is due, as long as this node leads. */
-  private void sweep(int partition) {
+  /** Sweeps the contents of a range of marks, as long as this node leads. */
+  private void sweep(int partition, KeyRange range) {
     ReplicaReader reader = store.reader(partition);
-    KeyRange due = StoreKeys.sweepsDueBefore(clock.instant());
+    KeyRange due = range;
     List<byte[]> marks = firstKeys(reader, due);
     while (!marks.isEmpty() && store.leads(partition)) {
       List<CompletableFuture<Void>> swept = new ArrayList<>();

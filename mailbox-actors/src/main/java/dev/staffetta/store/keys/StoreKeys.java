@@ -299,6 +299,11 @@ public final class StoreKeys {
         ByteBuffer.allocate(1 + Long.BYTES).put(SWEEP).putLong(now.toEpochMilli()).array());
   }
 
+  /** All sweep keys of one millisecond. */
+  public static KeyRange sweepsDueAt(Instant due) {
+    return new KeyRange(sweepsDueBefore(due).to(), sweepsDueBefore(due.plusMillis(1)).to());
+  }
+
   /** The content of a sweep key. */
   public static ContentId sweptContent(byte[] sweepKey) {
     ByteBuffer key = ByteBuffer.wrap(sweepKey);

@@ -303,11 +303,12 @@ record LocalRaftGroups(
 
   /** Makes the groups that are not there, with this node as their only peer. */
   private void found() {
-    List<CompletableFuture<Void>> made =
+    // Listed before any is made: a child would wait for the split of its new, empty parent.
+    List<Partition> missing =
         partitions().stream()
             .filter(p -> !p.awaitsSplit() && p.replica().isEmpty() && !p.directory().exists())
-            .map(membership::bootstrap)
             .toList();
+    List<CompletableFuture<Void>> made = missing.stream().map(membership::bootstrap).toList();
     try {
       made.forEach(CompletableFuture::join);
     } catch (CompletionException e) {

@@ -185,7 +185,7 @@ final class PartitionSplitter {
     Partition parent = table.all().get(layout.parentOf(child.number()));
     return parent
         .opened()
-        .map(open -> open.store().epoch() <= child.number())
+        .map(open -> open.store().epoch() <= child.number() && !child.directory().wasUsed())
         .orElseGet(() -> awaitsSplit(parent));
   }
 }
