@@ -113,6 +113,8 @@ final class BackupRoutes {
           case FOLDER -> step.getFolder().getAddress() + " " + step.getFolder().getName();
           case ALIAS -> step.getAlias().getAddress();
           case SETTINGS -> step.getSettings().getDomain();
+          case GRANT ->
+              step.getGrant().getOwner().getKey() + " " + step.getGrant().getGrantee().getKey();
           case STEP_NOT_SET -> "";
         });
     return target.get().apply(step);

@@ -206,6 +206,35 @@ class BackupCommandTest {
   }
 
   @Test
+  void aRecreatedAccountGetsItsGrantsBackButNotWithASuccessorOfAnother() throws Exception {
+    String desk = "desk@example.com";
+    String temp = "temp@example.com";
+    node.addAccount(desk, TestNode.PASSWORD);
+    node.addAccount(temp, TestNode.PASSWORD);
+    live("account", "share", desk, BOB, "--send-as").succeeded();
+    live("account", "share", desk, temp).succeeded();
+    live("account", "share", BOB, desk, "--read-only").succeeded();
+    try (ImapClient imap = imap(node, desk)) {
+      imap.ok("CREATE Open/Private");
+      imap.ok("CREATE Open");
+      imap.ok("SETACL Open " + TestNode.ALICE + " lrs");
+    }
+    Path backups = directory.resolve("grants");
+    create(backups).succeeded();
+    live("account", "remove", desk).succeeded();
+    live("account", "remove", temp).succeeded();
+    node.addAccount(temp, TestNode.PASSWORD);
+
+    live("restore", backups, "--key-file", key, "--account", desk).succeeded();
+
+    assertThat(live("account", "shares", desk).succeeded().replaceAll(" +", " ").lines().skip(1))
+        .containsExactly(
+            desk + " " + TestNode.ALICE + " Open lrs",
+            desk + " " + BOB + " (all) read-write, send-as",
+            BOB + " " + desk + " (all) read-only");
+  }
+
+  @Test
   void aWrongSecretOrDamageGetsOneSentenceAndLeavesNoStore() throws Exception {
     Path backups = directory.resolve("damaged");
     Path passphrase =

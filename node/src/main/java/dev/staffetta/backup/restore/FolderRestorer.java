@@ -129,7 +129,7 @@ final class FolderRestorer {
     if (step.getIsSubscribed() || !isInPlace) {
       await(mail.folders().subscribe(account, name));
     }
-    return await(mail.folders().create(account, name, use));
+    return await(mail.unsharedFolders().create(account, name, use));
   }
 
   private long lastUid(MailboxId mailbox, long mark) {

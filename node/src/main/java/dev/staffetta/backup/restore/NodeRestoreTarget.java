@@ -55,6 +55,7 @@ public final class NodeRestoreTarget implements RestoreTarget {
       case FOLDER -> folders.begin(step.getFolder());
       case ALIAS -> created(restore(step.getAlias()));
       case SETTINGS -> created(restore(step.getSettings()));
+      case GRANT -> created(new GrantRestorer(mail).restore(step.getGrant()));
       case STEP_NOT_SET ->
           throw new IllegalArgumentException("this node does not know that step of a restore");
     };

@@ -18,6 +18,7 @@ import dev.staffetta.backup.proto.AliasStep;
 import dev.staffetta.backup.proto.DomainSettingsStep;
 import dev.staffetta.backup.proto.DomainStep;
 import dev.staffetta.backup.proto.FolderStep;
+import dev.staffetta.backup.proto.GrantStep;
 import dev.staffetta.backup.proto.Manifest;
 import dev.staffetta.backup.proto.RestoreReply;
 import dev.staffetta.backup.proto.RestoreStep;
@@ -64,7 +65,7 @@ public final class PartialRestorer implements AutoCloseable {
   private final BackupId backup;
   private final PackReader packs;
   private final SavedCluster saved;
-  private final List<String> createdAccounts = new ArrayList<>();
+  private final Map<AccountId, String> createdAccounts = new LinkedHashMap<>();
   private final Set<String> foldersBeside = new TreeSet<>();
   private int folders;
   private long messages;
@@ -119,6 +120,7 @@ public final class PartialRestorer implements AutoCloseable {
     if (isNew) {
       addSettings(name, domain.settings().values());
     }
+    addGrants();
     return result();
   }
 
@@ -141,6 +143,7 @@ public final class PartialRestorer implements AutoCloseable {
     }
     job.progress().begin("restoring", bytes(account, folder));
     addAliases(restore(domain, account, folder).stream().toList());
+    addGrants();
     return result();
   }
 
@@ -182,7 +185,7 @@ public final class PartialRestorer implements AutoCloseable {
     if (!current.getIsCreated()) {
       return Optional.empty();
     }
-    createdAccounts.add(current.getName());
+    createdAccounts.put(account, current.getName());
     return domain
         .forward(account)
         .map(
@@ -265,6 +268,20 @@ public final class PartialRestorer implements AutoCloseable {
     }
   }
 
+  private void addGrants() {
+    SavedGrants grants = new SavedGrants(saved, createdAccounts);
+    createdAccounts.forEach(
+        (account, address) -> {
+          for (GrantStep grant : grants.of(account)) {
+            try {
+              apply(RestoreStep.newBuilder().setGrant(grant));
+            } catch (BackupException e) {
+              reportIfRefused(address, e);
+            }
+          }
+        });
+  }
+
   private void reportIfRefused(String address, BackupException failure) {
     job.problems()
         .add(address + " was not restored in full: " + requireRefusal(failure).getMessage());
@@ -333,7 +350,7 @@ public final class PartialRestorer implements AutoCloseable {
   private Result result() {
     return new Result(
         backup.text(),
-        List.copyOf(createdAccounts),
+        List.copyOf(createdAccounts.values()),
         folders,
         messages,
         foldersBeside.stream().findAny(),

@@ -1,0 +1,81 @@
+package dev.staffetta.backup.restore;
+
+import dev.staffetta.backup.proto.GrantStep;
+import dev.staffetta.model.Access;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.sharing.SharingNote;
+import dev.staffetta.store.keys.StoreKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Finds the grants in a backup that were made by, or to, accounts that a restore has recreated.
+ * Grants between other accounts are left alone, since they may have been revoked on purpose.
+ *
+ * @param recreated the new address of each such account
+ */
+record SavedGrants(SavedCluster saved, Map<AccountId, String> recreated) {
+  /** The steps for one recreated account. Those of all accounts have each grant once. */
+  List<GrantStep> of(AccountId account) {
+    SharingNote note = note(account);
+    return Stream.concat(
+            note.grantees().stream().map(user -> step(account, note, user, note(user))),
+            note.owners().stream()
+                .filter(owner -> !recreated.containsKey(owner))
+                .map(owner -> step(owner, note(owner), account, note)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<GrantStep> step(
+      AccountId owner, SharingNote ownersNote, AccountId user, SharingNote usersNote) {
+    Access grant = ownersNote.grantTo(owner, user, usersNote);
+    if (grant.isEmpty()) {
+      return Optional.empty();
+    }
+    GrantStep.Builder step =
+        GrantStep.newBuilder()
+            .setOwner(party(owner, ownersNote))
+            .setGrantee(party(user, usersNote));
+    grant
+        .team()
+        .ifPresent(
+            team ->
+                step.setIsTeamGrant(true)
+                    .setIsReadOnly(team.isReadOnly())
+                    .setMaySendAs(team.maySendAs()));
+    saved
+        .account(owner)
+        .map(row -> row.folders())
+        .orElse(Map.of())
+        .forEach(
+            (name, number) -> {
+              if (grant.folders().containsKey(number)) {
+                step.addFoldersBuilder()
+                    .setName(name)
+                    .setMailbox(number)
+                    .setRights(grant.folderGrant(number).toString());
+              }
+            });
+    return Optional.of(step.build());
+  }
+
+  private GrantStep.Party.Builder party(AccountId account, SharingNote note) {
+    return GrantStep.Party.newBuilder()
+        .setKey(account.key())
+        .setIncarnation(note.incarnation())
+        .setRecreatedAs(recreated.getOrDefault(account, ""));
+  }
+
+  private SharingNote note(AccountId account) {
+    return SharingNote.parse(
+        saved
+            .of(account.key())
+            .records()
+            .get(StoreKeys.note(account.key(), SharingNote.NAME))
+            .map(ByteString::fromArray));
+  }
+}
