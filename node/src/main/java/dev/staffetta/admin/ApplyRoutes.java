@@ -10,6 +10,7 @@ import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
+import dev.staffetta.ports.Sharing;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +61,7 @@ final class ApplyRoutes {
             services.supplier(Identities.class).get(),
             services.supplier(DeclaredPasswords.class).get(),
             services.supplier(DeliveryService.class).get(),
+            services.supplier(Sharing.class).get(),
             new AccountRoutes(directory, services)::remove);
     Materializer materializer = request.materializer();
     Executor blocking =

@@ -6,6 +6,7 @@ import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
+import dev.staffetta.ports.Sharing;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -20,4 +21,5 @@ public record ApplyPorts(
     Identities identities,
     DeclaredPasswords passwords,
     DeliveryService deliveries,
+    Sharing sharing,
     Function<AccountId, CompletionStage<Void>> removeAccount) {}

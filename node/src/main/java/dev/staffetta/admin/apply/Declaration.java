@@ -4,6 +4,7 @@ import dev.staffetta.admin.ImportedPassword;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Suspension;
+import dev.staffetta.model.TeamGrant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +55,7 @@ public record Declaration(Map<String, Domain> domains) {
    * @param isPasswordEnforced false: the password only counts when the account is created
    * @param quota in bytes
    * @param forward no targets: it forwards nothing
+   * @param sharedWith all its team grants
    */
   record Account(
       int line,
@@ -64,7 +66,8 @@ public record Declaration(Map<String, Domain> domains) {
       Optional<At<Long>> quota,
       Optional<At<List<At<MailAddress>>>> forward,
       boolean keepsCopy,
-      Optional<At<Optional<Suspension>>> suspension) {}
+      Optional<At<Optional<Suspension>>> suspension,
+      Optional<At<Map<MailAddress, TeamGrant>>> sharedWith) {}
 
   /** An alias; {@code list} is empty if the file has none of the list settings. */
   record Alias(

@@ -14,6 +14,7 @@ import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.SettingType;
 import dev.staffetta.model.Suspension;
+import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.Quotas;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class DeclarationParser {
   private static final List<String> ACCOUNT_KEYS =
       Stream.concat(
               PASSWORD_KEYS.stream(),
-              Stream.of("quota", "forward", "keep-copy", "suspended", "state"))
+              Stream.of("quota", "forward", "keep-copy", "shared-with", "suspended", "state"))
           .toList();
   private static final List<String> LIST_KEYS =
       List.of("post", "senders", "list-id", "list-name", "rewrite-from");
@@ -183,7 +184,37 @@ public final class DeclarationParser {
                                 new IllegalArgumentException("'keep-copy' must be true or false")))
             .map(At::value)
             .orElse(false),
-        yaml.value(field(fields, "suspended"), DeclarationParser::suspension));
+        yaml.value(field(fields, "suspended"), DeclarationParser::suspension),
+        field(fields, "shared-with")
+            .map(node -> new At<>(YamlReader.line(node), teamGrants(node, address.domain()))));
+  }
+
+  /** A list of users, or a mapping from each user to their options. */
+  private Map<MailAddress, TeamGrant> teamGrants(Node node, String domain) {
+    Map<MailAddress, TeamGrant> grants = new LinkedHashMap<>();
+    for (Entry entry : yaml.entries(node)) {
+      List<String> options =
+          entry.body().map(yaml::items).orElse(List.of()).stream()
+              .flatMap(
+                  item -> yaml.value(Optional.of(item), DeclarationParser::shareOption).stream())
+              .map(At::value)
+              .toList();
+      TeamGrant grant = new TeamGrant(options.contains("read-only"), options.contains("send-as"));
+      problems
+          .check(entry.line(), () -> AddressValidator.address(qualified(entry.name(), domain)))
+          .filter(user -> grants.put(user, grant) != null)
+          .ifPresent(user -> problems.add(entry.line(), user + " is listed twice"));
+    }
+    return grants;
+  }
+
+  private static String shareOption(String text) {
+    String option = text.strip().replace('_', '-');
+    if (!List.of("read-write", "read-only", "send-as").contains(option)) {
+      throw new IllegalArgumentException(
+          "'" + text + "' must be read-write, read-only or send-as; write several as a list");
+    }
+    return option;
   }
 
   private Alias alias(Entry entry, MailAddress address) {

@@ -42,6 +42,7 @@ public final class Planner {
   private List<Step> plan() {
     AccountPlanner accounts = new AccountPlanner(desired, ports, problems, steps::add);
     AliasPlanner aliases = new AliasPlanner(desired, ports.directory(), problems, steps::add);
+    SharePlanner shares = new SharePlanner(desired, ports, problems, steps::add);
     for (Domain domain : desired.declared().domains().values()) {
       if (domain.isAbsent()) {
         planRemoval(domain);
@@ -53,6 +54,7 @@ public final class Planner {
       DomainSettings settings = planSettings(domain);
       accounts.plan(domain, settings);
       aliases.plan(domain, settings);
+      shares.plan(domain);
     }
     problems.requireNone();
     return steps;

@@ -31,6 +31,8 @@ public record Step(
     /** Few, since they share the hashing threads with logins. */
     PASSWORDS(2),
     QUOTAS(16),
+    /** Few, since the grants to one user are all written to that user's note. */
+    SHARES(4),
     ALIASES(16),
     /** Many, since each waits until all nodes know of it. */
     FORWARDS_AND_SUSPENSIONS(256),
