@@ -7,6 +7,7 @@ import {rename, suspendOrResume, undeleteAccount, undeleteMail} from './lifecycl
 import {listMark, listSettings} from './list-settings.js';
 import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
 import {sendingLimits} from './settings.js';
+import {share, sharesView} from './sharing.js';
 
 const LINES = 100;
 
@@ -18,13 +19,14 @@ export async function loadAccounts() {
 
 /** What is only asked of an account that somebody looks at. */
 async function loadAccount(/** @type {string} */ address) {
-  const [quota, limits, suspension, forwards] = await Promise.all([
+  const [quota, limits, suspension, shares, forwards] = await Promise.all([
     ask(`GET /v1/accounts/${part(address)}/quota`),
     ask(`GET /v1/accounts/${part(address)}/sending-limits`),
     ask(`GET /v1/accounts/${part(address)}/suspension`),
+    ask(`GET /v1/accounts/${part(address)}/shares`),
     ask(`GET ${withQuery('/v1/forwards', {prefix: address, limit: '10'})}`),
   ]);
-  change({opened: {...state.opened, [address]: {quota, limits, suspension, forward: forwards.find((/** @type {any} */ each) => each.address === address)}}});
+  change({opened: {...state.opened, [address]: {quota, limits, suspension, shares, forward: forwards.find((/** @type {any} */ each) => each.address === address)}}});
 }
 
 const password = {name: 'password', label: 'Password', type: 'password', hint: 'The command prompts for it.'};
@@ -113,6 +115,7 @@ function commands(/** @type {string} */ address, /** @type {any} */ {quota, limi
           : ask(`DELETE /v1/forwards/${part(address)}`),
     },
     sendingLimits(address, limits),
+    share(address),
     rename(address),
     suspendOrResume('account', address, suspension),
     undeleteMail(address),
@@ -144,6 +147,7 @@ function opened(/** @type {Event} */ event, /** @type {string} */ address) {
 const accountView = (/** @type {string} */ address, /** @type {any} */ account) => html`
   <p class="soft">${bytes(account.quota.used)} used of ${account.quota.limit ? bytes(account.quota.limit) : 'unlimited storage'}
     ${account.suspension.suspended || account.suspension.domainSuspended ? html`<span class="pill bad">${account.suspension.suspended ? 'suspended' : 'domain suspended'}</span>` : ''}</p>
+  ${sharesView(account.shares)}
   <div class="line">${commands(address, account).map((command) => commandButton(command))}</div>`;
 
 const routeView = (/** @type {any} */ {address, targets}, /** @type {unknown} */ button) =>

@@ -73,6 +73,14 @@ class AdminConsolePageTest {
     browser.click("dialog .first");
     browser.waitUntil("a quota of 2 GiB", () -> limit("carla@example.com") == 2L << 30);
     browser.see("details[open] p", "used of 2.0 GiB");
+    browser.click("details[open] button", "Share");
+    browser.write("dialog input", "alice@example.com");
+    browser.see("dialog code", "staffetta account share carla@example.com alice@example.com");
+    browser.click("dialog .first");
+    browser.see("details[open] p", "all folders, read-write");
+    browser.click("details[open] button", "Unshare");
+    browser.click("dialog .first");
+    browser.seeNo("details[open] p", "Shared with");
     browser.click("details[open] button", "Remove");
     browser.write("dialog input", "carla@example.com");
     browser.click("dialog .first");
