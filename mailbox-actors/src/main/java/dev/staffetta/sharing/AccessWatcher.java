@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells subscribers when a user's access has changed. Announcements are passed on at once. The
@@ -16,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * suspensions, removals, renames and domain settings. Thread-safe.
  */
 final class AccessWatcher {
+  private static final Logger log = LoggerFactory.getLogger(AccessWatcher.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final AccessResolver resolver;
@@ -85,7 +88,7 @@ final class AccessWatcher {
         last = Optional.empty();
       }
       polled.add(this);
-      listeners.forEach(Runnable::run);
+      callListeners();
     }
 
     void poll() {
@@ -99,9 +102,20 @@ final class AccessWatcher {
             .thenAccept(
                 now -> {
                   if (finish(now)) {
-                    listeners.forEach(Runnable::run);
+                    callListeners();
                   }
                 });
+      }
+    }
+
+    /** One that throws must not end the polling or the announcements for all others. */
+    private void callListeners() {
+      for (Runnable listener : listeners) {
+        try {
+          listener.run();
+        } catch (RuntimeException e) {
+          log.warn("A session of {} failed to handle a change of its grants", user, e);
+        }
       }
     }
 
