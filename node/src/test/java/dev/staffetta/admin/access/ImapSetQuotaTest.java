@@ -28,7 +28,11 @@ class ImapSetQuotaTest {
           .isEqualTo(512 * 1024);
       assertThat(boss.ok("GETQUOTA ann@setquota.example").untagged())
           .containsExactly("* QUOTA ann@setquota.example (STORAGE 0 512)");
-      assertThat(api.ok("GET /v1/audit?domain=setquota.example").findParents("action").get(0).toString())
+      assertThat(
+              api.ok("GET /v1/audit?domain=setquota.example")
+                  .findParents("action")
+                  .get(0)
+                  .toString())
           .contains(
               "boss@setquota.example",
               "setQuota",
@@ -73,7 +77,8 @@ class ImapSetQuotaTest {
       assertDenied(boss, "SETQUOTA alice@example.com (STORAGE 5)");
       assertDenied(boss, "GETQUOTA nobody@example.com");
       assertDenied(boss, "SETQUOTA both@noperm.example (STORAGE 5)");
-      assertThat(api.ok("GET /v1/audit?domain=noperm.example").findParents("action").get(0).toString())
+      assertThat(
+              api.ok("GET /v1/audit?domain=noperm.example").findParents("action").get(0).toString())
           .contains("setQuota", "denied");
 
       api.ok("DELETE /v1/domains/noperm.example/administrators/boss@noperm.example");
