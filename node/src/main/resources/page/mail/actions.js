@@ -1,16 +1,22 @@
 import {begin} from '../parts/dialog.js';
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {batches, set} from './jmap.js';
-import {folderFor, folderOf, nameOf} from './mailboxes.js';
+import {account, batches, set} from './jmap.js';
+import {folderFor, folderOf, foldersIn, labelOf, nameOf} from './mailboxes.js';
 import {loadRows} from './mails.js';
 import {go, here, threadLink} from './place.js';
 import {selectedRows} from './selection.js';
+import {mayFileAs, mayHere, mayOn} from './sharing/rights.js';
+import {copyEmails} from './sharing/transfer.js';
 import {cancel, scheduleOf} from './submissions.js';
 import {t} from './texts.js';
 
 /** @typedef {import('./mails.js').Row} Row */
 /** @typedef {import('./mails.js').Mail} Mail */
+/** @typedef {import('./mailboxes.js').Mailbox} Mailbox */
+
+/** The folder of a role in the account that is open. */
+export const folderHere = (/** @type {string} */ role) => folderOf(role, here().accountId);
 
 /** The conversations of these ids that the list knows. */
 export const rowsOf = (/** @type {Iterable<string>} */ ids) => {
@@ -36,7 +42,7 @@ export function openRows() {
 /** Of a conversation only what is in this folder is meant; of a search all that is not deleted. */
 const mailsHere = (/** @type {Row[]} */ rows) => {
   const {folder} = here();
-  const passed = [folderOf('trash')?.id, folderOf('junk')?.id];
+  const passed = [folderHere('trash')?.id, folderHere('junk')?.id];
   return rows.flatMap((row) => {
     const mails = row.mails.filter((mail) => (folder ? mail.mailboxIds[folder] : !passed.some((each) => each && mail.mailboxIds[each])));
     // A search also finds conversations that are wholly in Trash or Junk.
@@ -44,19 +50,22 @@ const mailsHere = (/** @type {Row[]} */ rows) => {
   });
 };
 
+/** Those of them that the user may take away from here. */
+const removableHere = (/** @type {Row[]} */ rows) => mailsHere(rows).filter((mail) => (here().folder ? mayHere('mayRemoveItems') : mayOn(mail, 'mayRemoveItems')));
+
 /** Changes mails on the server. @param {[Mail, object][]} changes what of each */
 async function update(changes) {
   for (const batch of batches(changes)) {
-    await set('Email', {update: Object.fromEntries(batch.map(([mail, patch]) => [mail.id, patch]))});
+    await set('Email', {accountId: batch[0][0].accountId, update: Object.fromEntries(batch.map(([mail, patch]) => [mail.id, patch]))});
   }
 }
 
-/** Deletes messages from a folder for good. Those that are in another folder too stay there. */
+/** Deletes messages from a folder for good. Those that are in another folder too stay there, unless no folder is named. */
 async function expunge(/** @type {Mail[]} */ mails, /** @type {string} */ folder) {
-  const isElsewhere = (/** @type {Mail} */ mail) => Object.keys(mail.mailboxIds).some((id) => id !== folder);
+  const isElsewhere = (/** @type {Mail} */ mail) => folder && Object.keys(mail.mailboxIds).some((id) => id !== folder);
   await update(mails.filter(isElsewhere).map((mail) => [mail, {[`mailboxIds/${folder}`]: null}]));
   for (const batch of batches(mails.filter((mail) => !isElsewhere(mail)))) {
-    await set('Email', {destroy: batch.map((mail) => mail.id)});
+    await set('Email', {accountId: batch[0].accountId, destroy: batch.map((mail) => mail.id)});
   }
 }
 
@@ -103,8 +112,8 @@ function hide(/** @type {Row[]} */ rows) {
 
 /** Moves conversations, with a way back from the first moment on, which it also returns. */
 export async function moveTo(/** @type {Row[]} */ rows, /** @type {string} */ to, said = '') {
-  const {folder} = here();
-  const mails = mailsHere(rows).filter((mail) => !mail.mailboxIds[to]);
+  const {accountId, folder} = here();
+  const mails = removableHere(rows).filter((mail) => !mail.mailboxIds[to]);
   if (!mails.length) {
     return;
   }
@@ -113,55 +122,98 @@ export async function moveTo(/** @type {Row[]} */ rows, /** @type {string} */ to
     return {...others, [to]: true};
   };
   hide(rows);
-  const name = nameOf(state.folders.find((/** @type {any} */ each) => each.id === to));
+  const name = nameOf(foldersIn(accountId).find((/** @type {any} */ each) => each.id === to));
   // Where they are now: what is known of them changes as soon as they have moved.
   const back = mails.map((mail) => /** @type {[Mail, object]} */ ([mail, {mailboxIds: mail.mailboxIds}]));
   const patches = mails.map((mail) => /** @type {[Mail, object]} */ ([mail, {mailboxIds: after(mail)}]));
   // A scheduled message that is deleted must not be sent. Cancelling makes it a draft, and Undo restores it as one.
-  const scheduled = to === folderOf('trash')?.id ? mails.flatMap((mail) => scheduleOf(mail) ?? []) : [];
+  const scheduled = to === folderHere('trash')?.id ? mails.flatMap((mail) => scheduleOf(mail) ?? []) : [];
   for (const each of back.filter(([mail]) => scheduled.some(({emailId}) => emailId === mail.id))) {
     each[1] = {mailboxIds: {[folderOf('drafts').id]: true}};
   }
   const moved = Promise.all(scheduled.map(({id}) => cancel(id))).then(() => update(patches));
   const undo = () => moved.then(() => update(back)).then(() => dispatchEvent(new Event('changed')), failed);
-  notify(said || t('moved', rows.length, name), t('undo'), undo);
+  notify(said || t('moved', rows.length, name), mayHere('mayAddItems') ? t('undo') : undefined, mayHere('mayAddItems') ? undo : undefined);
   await moved.catch(failed);
   return undo;
 }
 
+/** Moves conversations to a folder of any account. */
+export const moveInto = (/** @type {Row[]} */ rows, /** @type {Mailbox} */ to) => (to.accountId === here().accountId ? moveTo(rows, to.id) : moveAcross(rows, to));
+
+/** Each original is deleted only once its copy is stored. */
+async function moveAcross(/** @type {Row[]} */ rows, /** @type {Mailbox} */ to) {
+  const {accountId, folder} = here();
+  const mails = removableHere(rows);
+  if (!mails.length) {
+    return;
+  }
+  hide(rows);
+  const places = new Map(mails.map((mail) => [mail.id, folder ? {[folder]: true} : mail.mailboxIds]));
+  /** @type {Parameters<typeof copyEmails>[2]} */
+  const back = [];
+  const undo = () => copyEmails(to.accountId, accountId, back, (made) => set('Email', {accountId: to.accountId, destroy: [...made.keys()]}))
+    .then(() => dispatchEvent(new Event('changed')), failed);
+  const mayUndo = mayHere('mayAddItems') && to.myRights.mayRemoveItems;
+  try {
+    // A scheduled message that leaves the account must not be sent.
+    await Promise.all(mails.flatMap((mail) => scheduleOf(mail) ?? []).map(({id}) => cancel(id)));
+    await copyEmails(accountId, to.accountId, mails.map(({id}) => ({id, mailboxIds: {[to.id]: true}})), (made) => {
+      made.forEach((id, original) => back.push({id, mailboxIds: places.get(original) ?? {}}));
+      return expunge(mails.filter(({id}) => made.has(id)), folder);
+    });
+    notify(t('moved', rows.length, labelOf(to)), mayUndo ? t('undo') : undefined, mayUndo ? undo : undefined);
+  } catch (refusal) {
+    failed(/** @type {Error} */ (refusal));
+  }
+}
+
+/** Copies conversations to a folder of any account. */
+export async function copyInto(/** @type {Row[]} */ rows, /** @type {Mailbox} */ to) {
+  const {accountId} = here();
+  const mails = mailsHere(rows);
+  const copied = to.accountId === accountId
+    ? update(mails.map((mail) => [mail, {[`mailboxIds/${to.id}`]: true}]))
+    : copyEmails(accountId, to.accountId, mails.map(({id}) => ({id, mailboxIds: {[to.id]: true}})));
+  await copied.then(() => notify(t('copiedTo', rows.length, labelOf(to))), failed);
+}
+
 const toRole = async (/** @type {string} */ role, /** @type {any} */ text, /** @type {Row[]} */ rows) => {
-  if (rows.length) {
-    await moveTo(rows, (await folderFor(role)).id, t(text, rows.length));
+  if (rows.length && mayFileAs(role)) {
+    await moveTo(rows, (await folderFor(role, here().accountId)).id, t(text, rows.length));
   }
 };
 
 export const archive = (/** @type {Row[]} */ rows) => toRole('archive', 'archived', rows);
 
 /** To Junk, or out of it again: the server learns from either. */
-export const junk = (/** @type {Row[]} */ rows) => (here().folder === folderOf('junk')?.id ? toRole('inbox', 'notJunkDone', rows) : toRole('junk', 'junkDone', rows));
+export const junk = (/** @type {Row[]} */ rows) => (here().folder === folderHere('junk')?.id ? toRole('inbox', 'notJunkDone', rows) : toRole('junk', 'junkDone', rows));
 
-/** To the trash; from there for good, which is asked before. */
+/** To the trash; from there, or where the trash is not shared, for good, which is asked before. */
 export function remove(/** @type {Row[]} */ rows) {
-  const trash = folderOf('trash')?.id;
-  if (!rows.length || here().folder !== trash) {
+  const {accountId, folder} = here();
+  if (folder !== folderHere('trash')?.id && mayFileAs('trash')) {
     return toRole('trash', 'deleted', rows);
   }
-  const mails = mailsHere(rows);
+  const mails = removableHere(rows);
+  if (!mails.length) {
+    return;
+  }
   begin({
     title: t('deleteForGood', rows.length),
-    text: t('deleteForGoodText'),
+    text: accountId === account() ? t('deleteForGoodText') : t('deleteSharedText'),
     button: t('delete'),
     isDanger: true,
     run: async () => {
       hide(rows);
-      await expunge(mails, trash);
+      await expunge(mails, folder);
     },
   });
 }
 
 /** Sets or takes a keyword; the screen has it at once. */
 export async function mark(/** @type {Mail[]} */ mails, /** @type {string} */ keyword, /** @type {boolean} */ isOn) {
-  const others = mails.filter((mail) => Boolean(mail.keywords[keyword]) !== isOn);
+  const others = mails.filter((mail) => Boolean(mail.keywords[keyword]) !== isOn && mayOn(mail, keyword === '$seen' ? 'maySetSeen' : 'maySetKeywords'));
   if (!others.length) {
     return;
   }

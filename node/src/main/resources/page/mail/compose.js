@@ -8,7 +8,7 @@ import {attach} from './attach.js';
 import {lookUpContacts, suggestionsFor} from './contacts.js';
 import {close, discard, edit, focusOn, send} from './draft.js';
 import {changeSender, editorView, formatView} from './editor.js';
-import {fromOf, identityOf, updateIdentity} from './identities.js';
+import {fromOf, identityOf, teamOf, updateIdentity} from './identities.js';
 import {askWhenToSend} from './send-later.js';
 import {maxDelayInSeconds} from './submissions.js';
 import {t} from './texts.js';
@@ -43,7 +43,7 @@ const picked = (/** @type {any} */ event) => {
 };
 
 /** The letter that is being written, beside what is read. */
-export function composeView(/** @type {any} */ {letter, isSaved, uploads, letterTrouble, identities, isCopyShown}) {
+export function composeView(/** @type {any} */ {letter, isSaved, uploads, letterTrouble, identities, teamIdentities, isCopyShown}) {
   if (!letter) {
     return '';
   }
@@ -52,7 +52,7 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
     <header class="line"><b class="grow cut" dir=${wayOf(letter.subject)}>${letter.subject || t('newLetter')}</b>
       <span class="soft small" role="status">${isSaved ? t('saved') : ''}</span>
       ${iconButton('close', t('closeLetter'), close)}</header>
-    ${senderView(letter, identities)}
+    ${senderView(letter, [...identities, ...teamIdentities])}
     ${peopleView('to', letter.to, hasCopies ? '' : html`<button type="button" class="link small" @click=${() => (change({isCopyShown: true}), focusOn('[name=cc]'))}>${t('copies')}</button>`)}
     ${hasCopies ? html`${peopleView('cc', letter.cc)}${peopleView('bcc', letter.bcc)}` : ''}
     <label class="entry"><span>${t('fieldSubject')}</span>
@@ -79,7 +79,7 @@ export function composeView(/** @type {any} */ {letter, isSaved, uploads, letter
 /** The From field: shown if there is a choice, or if mail would leave without the user's name. */
 function senderView(/** @type {import('./draft.js').Letter} */ letter, /** @type {import('./senders.js').Identity[]} */ identities) {
   const current = identityOf(letter);
-  const hasName = Boolean(fromOf(letter).name);
+  const hasName = Boolean(fromOf(letter).name || teamOf(letter));
   const choices = [
     ...(letter.from ? [{identity: letter.identity, from: letter.from}] : []),
     ...identities.filter((each) => !each.email.startsWith('*@')).map((each) => ({identity: each.id})),

@@ -13,6 +13,7 @@ import {go, here, threadLink} from './place.js';
 import {printOnly} from './print.js';
 import {answer, forward, resume} from './reply.js';
 import {isOwn} from './senders.js';
+import {isShared, mayHere} from './sharing/rights.js';
 import {cancel, scheduleOf} from './submissions.js';
 import {longTime, briefTime, t} from './texts.js';
 import {unsubscribeView} from './unsubscribe.js';
@@ -28,7 +29,7 @@ export function conversationView(/** @type {any} */ {thread}) {
       <span class="back">${iconButton('back', `${t('back')} (u)`, () => go(threadLink('')))}</span>
       ${toolsView(openRows)}
       <span class="grow"></span>
-      <span class=${thread.mails.some((/** @type {any} */ mail) => mail.keywords.$flagged) ? 'star' : ''}>${iconButton('star', `${t('star')} (s)`, () => toggleStar(openRows()))}</span>
+      <span class=${thread.mails.some((/** @type {any} */ mail) => mail.keywords.$flagged) ? 'star' : ''}>${mayHere('maySetKeywords') ? iconButton('star', `${t('star')} (s)`, () => toggleStar(openRows())) : ''}</span>
     </div>
     ${thread.isGone
       ? html`<p class="soft pad">${t('gone')}</p>`
@@ -83,7 +84,7 @@ const closedView = (/** @type {any} */ mail) => html`<article class="mail closed
     <time class="soft small" datetime=${mail.receivedAt}>${briefTime(mail.receivedAt)}</time></button></article>`;
 
 const draftView = (/** @type {any} */ mail) => html`<article class="mail closed">
-  <button class="plain" @click=${() => resume(mail.id)}>
+  <button class="plain" @click=${() => resume(mail)}>
     <span class="avatar" aria-hidden="true">${icon('write')}</span><b class="wrong">${t('draft')}</b>
     <span class="grow cut soft" dir="auto">${clean(mail.preview)}</span></button></article>`;
 
@@ -118,7 +119,7 @@ function scheduleView(/** @type {any} */ mail) {
   const submission = scheduleOf(mail);
   return submission
     ? html`<div class="ask small">${icon('clock')}<span class="grow">${t('scheduledFor', longTime(submission.sendAt))}</span>
-        <button class="link" @click=${() => cancel(submission.id).then(() => resume(mail.id), () => notify(t('tooLate')))}>${t('cancelSend')}</button></div>`
+        <button class="link" @click=${() => cancel(submission.id).then(() => resume(mail), () => notify(t('tooLate')))}>${t('cancelSend')}</button></div>`
     : '';
 }
 
@@ -134,8 +135,8 @@ const menuView = (/** @type {any} */ mail) => {
   };
   return html`<details class="menu" @focusout=${left}><summary class="button plain only-icon" title=${t('more')} aria-label=${t('more')}>${icon('more')}</summary>
     <ul>${item('all', t('replyAll'), () => answer(mail, true))}${item('forward', t('forward'), () => forward(mail))}
-      ${capability(SIEVE) ? item('settings', t('filterLikeThis'), () => filterLike(mail)) : ''}
-      ${capability(SENDER_LISTS) && mail.from?.[0]?.email && !isOwn(mail.from[0], state.identities)
+      ${capability(SIEVE) && !isShared() ? item('settings', t('filterLikeThis'), () => filterLike(mail)) : ''}
+      ${capability(SENDER_LISTS) && !isShared() && mail.from?.[0]?.email && !isOwn(mail.from[0], state.identities)
         ? html`${item('block', t('blockSender'), () => listSender(mail, 'blocked'))}${item('check', t('allowSender'), () => listSender(mail, 'allowed'))}`
         : ''}
       ${item('print', t('print'), printOnly)}</ul></details>`;
@@ -170,7 +171,7 @@ const fieldsView = (/** @type {any} */ mail) => html`<dl>${[['fieldFrom', mail.f
 function verdictView(/** @type {any} */ mail) {
   const {status, domain} = mail.senderVerdict ?? {status: 'unverified', domain: ''};
   // The user's own copy never went through the checks.
-  if (status === 'unverified' && mail.mailboxIds[folderOf('sent')?.id] && isOwn(mail.from[0], state.identities)) {
+  if (status === 'unverified' && mail.mailboxIds[folderOf('sent', mail.accountId)?.id] && isOwn(mail.from[0], [...state.identities, ...state.teamIdentities])) {
     return '';
   }
   const [look, text, why] = /** @type {[string, string, string][]} */ ([

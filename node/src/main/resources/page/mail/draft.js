@@ -2,11 +2,13 @@ import {notify, patience} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import {firstBad, read} from './addresses.js';
 import {refreshContacts} from './contacts.js';
-import {fromOf, identityOf, loadIdentities, signatureOf} from './identities.js';
-import {ask, call, from, set, userName} from './jmap.js';
+import {defaultSender, fromOf, identityOf, loadIdentitiesOf, signatureOf, teamOf} from './identities.js';
+import {account, ask, call, from, set, userName} from './jmap.js';
 import {folderFor} from './mailboxes.js';
+import {here} from './place.js';
 import {Unreachable} from './reach.js';
 import {cleaned} from './sanitize.js';
+import {adoptFiles, copyEmails} from './sharing/transfer.js';
 import {cancel, maxDelayInSeconds, submit} from './submissions.js';
 import {escaped, isPlain} from './text.js';
 import {longTime, t} from './texts.js';
@@ -26,8 +28,9 @@ import {longTime, t} from './texts.js';
  * @property {any[]} files attachments, as JMAP has them
  * @property {string[]=} inReplyTo
  * @property {string[]=} references
- * @property {{id: string, keyword: string}=} answered what it answers or forwards
- * @property {string=} draft id of the saved draft
+ * @property {{id: string, accountId?: string, keyword: string}=} answered what it answers or forwards
+ * @property {string=} draft id of the saved draft, which is always in the user's own account
+ * @property {{id: string, accountId: string, mailboxIds: Record<string, true>}=} sharedDraft the draft of a shared account that it began as
  * @property {string=} identity
  * @property {string=} from the From address, if it is not the identity's own
  * @property {boolean=} isPrefilled it came from a URL and the user has not edited it: it is not autosaved
@@ -63,13 +66,14 @@ export const newId = () => `${crypto.randomUUID()}@${userName().split('@')[1] ??
 export const signatureHtml = (/** @type {string} */ text) => (text ? `<div class="signature"><br>-- <br>${escaped(text.replace(/^-- ?\n/, ''))}</div>` : '');
 
 /** Begins a letter. @param {Partial<Letter> & {text?: string}} about */
-export function write({text = '', ...about} = {}) {
+export function write({text = '', ...given} = {}) {
+  const about = {...defaultSender(here().accountId), ...given};
   const body = () => `<div>${escaped(text) || '<br>'}</div>${signatureHtml(signatureOf(about))}${about.html ?? ''}`;
   const first = body();
   const letter = {id: newId(), to: '', cc: '', bcc: '', subject: '', files: [], ...about, text: '', html: first};
   open(letter);
   // The form does not wait for the signature, or keys typed meanwhile would run shortcuts. A new id gives it a new editor.
-  loadIdentities().then(() => {
+  loadIdentitiesOf(about).then(() => {
     if (state.letter === letter && letter.html === first && !letter.draft && body() !== first) {
       const hadFocus = document.activeElement?.matches('.editor');
       Object.assign(letter, {id: newId(), html: body()});
@@ -85,11 +89,22 @@ export const focusOn = (/** @type {string} */ selector) =>
 
 export function open(/** @type {Letter} */ letter) {
   if (state.letter) {
-    save();
+    saveAndReturn();
   }
   change({letter, isSaved: Boolean(letter.draft), isMenuOpen: false, letterTrouble: ''});
   focusOn(letter.to ? '.editor' : '[name=to]');
   refreshContacts();
+  saved = saved.then(() => ownFiles(letter)).then(() => {}, () => {});
+}
+
+/** Takes the files of a shared message along at once, while the user has access to it. */
+async function ownFiles(/** @type {Letter} */ letter) {
+  const lost = await adoptFiles(letter.files);
+  if (lost.length) {
+    letter.files = letter.files.filter((file) => !lost.includes(file));
+    notify(t('filesLost', lost.map((file) => file.name).join(', ')));
+  }
+  return lost.length;
 }
 
 /** A change of it, kept at once. */
@@ -161,7 +176,7 @@ export function save() {
  * @param {string=} sentAt its Date, if that is not now
  */
 async function put(letter, sentAt) {
-  await loadIdentities();
+  await Promise.all([loadIdentitiesOf(letter), ownFiles(letter)]);
   const written = JSON.stringify(letter);
   const before = letter.isUncertain ? await earlier(letter) : letter.draft ? [letter.draft] : [];
   letter.isUncertain = true;
@@ -172,6 +187,27 @@ async function put(letter, sentAt) {
   if (state.letter === letter) {
     keep();
     change({isSaved: JSON.stringify({...letter, draft: undefined, isUncertain: undefined}) === JSON.stringify({...JSON.parse(written), draft: undefined, isUncertain: undefined})});
+  }
+}
+
+/** Saves the open draft. If it began as a shared one, it goes back there; failing that, it stays in the user's Drafts. */
+function saveAndReturn() {
+  const {letter} = state;
+  saved = save().then(async () => {
+    const {draft, sharedDraft, isUncertain} = letter;
+    if (draft && sharedDraft && !isUncertain) {
+      await copyEmails(account(), sharedDraft.accountId, [{id: draft, mailboxIds: sharedDraft.mailboxIds}]);
+      await Promise.all([set('Email', {destroy: [draft]}), dropSharedDraft(letter)]);
+    }
+  }).catch(() => notify(t('keptInOwnDrafts')));
+  return saved;
+}
+
+async function dropSharedDraft(/** @type {Letter} */ letter) {
+  const {sharedDraft} = letter;
+  if (sharedDraft) {
+    letter.sharedDraft = undefined;
+    await ask(['Email/set', {accountId: sharedDraft.accountId, destroy: [sharedDraft.id]}]).catch(() => {});
   }
 }
 
@@ -189,7 +225,7 @@ async function earlier(/** @type {Letter} */ letter) {
 export function close() {
   const {letter} = state;
   const isEmpty = !letter.to && !letter.subject && !letter.files.length && !letter.draft && !letter.text.replace(/^-- [\s\S]*/m, '').trim();
-  const done = isEmpty ? saved : save();
+  const done = isEmpty ? saved : saveAndReturn();
   end();
   return done;
 }
@@ -209,6 +245,7 @@ export async function discard() {
   if (letter.draft) {
     await set('Email', {destroy: [letter.draft]}).catch(() => {});
   }
+  await dropSharedDraft(letter);
   notify(t('discarded'), t('undo'), () => open({...letter, draft: undefined}));
 }
 
@@ -228,7 +265,14 @@ export async function send(sendAt) {
   end();
   keep(letter);
   try {
-    saved = saved.then(() => put(letter, sendAt));
+    saved = saved.then(async () => {
+      await loadIdentitiesOf(letter);
+      // What leaves must be what the form showed.
+      if ((await ownFiles(letter)) || (teamOf(letter) && !identityOf(letter))) {
+        throw new Error(t('checkAgain'));
+      }
+      await put(letter, sendAt);
+    });
     await saved;
     await submitDraft(letter, sendAt);
   } catch (refusal) {
@@ -250,8 +294,9 @@ async function submitDraft(letter, sendAt) {
   const held = patience() + ON_ITS_WAY;
   const hold = sendAt ? {HOLDUNTIL: sendAt} : maxDelayInSeconds() >= held ? {HOLDFOR: String(held)} : null;
   const id = await submit(/** @type {string} */ (letter.draft), letter, [...read(letter.to), ...read(letter.cc), ...read(letter.bcc)], hold);
+  dropSharedDraft(letter);
   if (letter.answered) {
-    ask(['Email/set', {update: {[letter.answered.id]: {[`keywords/${letter.answered.keyword}`]: true}}}]);
+    ask(['Email/set', {accountId: letter.answered.accountId ?? account(), update: {[letter.answered.id]: {[`keywords/${letter.answered.keyword}`]: true}}}]);
   }
   notify(sendAt ? t('scheduledFor', longTime(sendAt)) : t('sentDone'), hold ? t('undo') : undefined,
     () => cancel(id).then(() => open(letter), () => notify(t('tooLate'))));

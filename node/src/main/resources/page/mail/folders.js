@@ -1,37 +1,42 @@
 import {begin} from '../parts/dialog.js';
-import {html, nothing} from '../parts/html.js';
+import {html, nothing, repeat} from '../parts/html.js';
 import {icon, mark} from '../parts/icons.js';
 import {change, state} from '../parts/state.js';
-import {moveTo, rowsOf} from './actions.js';
+import {copyInto, moveInto, rowsOf} from './actions.js';
+import {clean} from './addresses.js';
 import {write} from './draft.js';
-import {SIEVE, capability, set, userName} from './jmap.js';
-import {ROLES, folderOf, loadFolders, nameOf, pathOf, wholeName} from './mailboxes.js';
+import {SIEVE, account, capability, set, userName} from './jmap.js';
+import {ROLES, foldersIn, loadFolders, nameOf, pathOf, wholeName} from './mailboxes.js';
 import {folderLink, go, here, settingsLink} from './place.js';
 import {selectedRows} from './selection.js';
+import {mayCreateTopLevel, mayHere} from './sharing/rights.js';
 import {t} from './texts.js';
 
 /** @typedef {import('./mailboxes.js').Mailbox} Mailbox */
 
 /**
  * The field that chooses a parent folder.
+ * @param {string} accountId
  * @param {string | null} value
  * @param {Mailbox=} moved cannot become a child of itself or of its subfolders
  * @returns {import('../parts/dialog.js').Field}
  */
-function parentField(value, moved) {
-  const parents = state.folders.filter((/** @type {Mailbox} */ each) => !moved || !`${wholeName(each)}/`.startsWith(`${wholeName(moved)}/`));
-  return {name: 'parent', label: t('parentFolder'), value: value ?? '', options: [['', t('topLevel')], ...parents.map((/** @type {Mailbox} */ each) => [each.id, pathOf(each)])]};
+function parentField(accountId, value, moved) {
+  const parents = foldersIn(accountId).filter((each) => (each.myRights.mayCreateChild || each.id === value) && (!moved || !`${wholeName(each)}/`.startsWith(`${wholeName(moved)}/`)));
+  /** @type {[string, string][]} */
+  const options = parents.map((each) => [each.id, pathOf(each)]);
+  return {name: 'parent', label: t('parentFolder'), value: value ?? '', options: !value || mayCreateTopLevel(accountId) ? [['', t('topLevel')], ...options] : options};
 }
 
 /** Asks for the name and parent of a new folder, and opens it. */
-export const add = (/** @type {string | null} */ parentId) => begin({
+export const add = (/** @type {string | null} */ parentId, accountId = account()) => begin({
   title: t('newFolder'),
   button: t('make'),
-  fields: [{name: 'name', label: t('name')}, parentField(parentId)],
+  fields: [{name: 'name', label: t('name')}, parentField(accountId, parentId)],
   run: async ({name, parent}) => {
-    const [{created}] = await set('Mailbox', {create: {new: {name: name.trim(), parentId: parent || null}}});
-    await loadFolders();
-    go(folderLink(created.new.id));
+    const [{created}] = await set('Mailbox', {accountId, create: {new: {name: name.trim(), parentId: parent || null}}});
+    await loadFolders(accountId);
+    go(folderLink(created.new.id, accountId));
   },
 });
 
@@ -39,12 +44,12 @@ export const add = (/** @type {string | null} */ parentId) => begin({
 export const rename = (/** @type {Mailbox} */ folder) => begin({
   title: t('rename'),
   button: t('rename'),
-  fields: [{name: 'name', label: t('name'), value: folder.name}, parentField(folder.parentId, folder)],
+  fields: [{name: 'name', label: t('name'), value: folder.name}, parentField(folder.accountId, folder.parentId, folder)],
   run: async ({name, parent}) => {
     const changes = {name: name.trim(), parentId: parent || null};
     const [before, after] = [wholeName(folder), wholeName({...folder, ...changes})];
-    await set('Mailbox', {update: {[folder.id]: changes}});
-    if (capability(SIEVE)) {
+    await set('Mailbox', {accountId: folder.accountId, update: {[folder.id]: changes}});
+    if (capability(SIEVE, folder.accountId)) {
       await (await import('./rules/cards.js')).followFolder(before, after);
     }
   },
@@ -56,39 +61,52 @@ export const remove = (/** @type {Mailbox} */ folder) => begin({
   button: t('delete'),
   isDanger: true,
   run: async () => {
-    await set('Mailbox', {destroy: [folder.id], onDestroyRemoveEmails: true});
-    go(folderLink(folderOf('inbox').id));
+    await set('Mailbox', {accountId: folder.accountId, destroy: [folder.id], onDestroyRemoveEmails: true});
+    const next = foldersIn(folder.accountId).find((each) => each.id !== folder.id) ?? state.folders[0];
+    go(folderLink(next.id, next.accountId));
   },
 });
 
-/** Dragging a selected row moves the whole selection. */
-async function dropped(/** @type {DragEvent} */ event, /** @type {string} */ folder) {
+/** Dragging a selected row moves the whole selection, or copies it if it may not be removed. */
+async function dropped(/** @type {DragEvent} */ event, /** @type {Mailbox} */ folder) {
   event.preventDefault();
   const thread = event.dataTransfer?.getData('text/x-thread');
   if (thread) {
-    moveTo(state.chosen.has(thread) ? await selectedRows() : rowsOf([thread]), folder);
+    (mayHere('mayRemoveItems') ? moveInto : copyInto)(state.chosen.has(thread) ? await selectedRows() : rowsOf([thread]), folder);
   }
 }
 
 const count = (/** @type {Mailbox} */ {role, totalThreads, unreadThreads}) => (role === 'drafts' ? totalThreads : role === 'trash' || role === 'sent' ? 0 : unreadThreads);
 
+function folderView(/** @type {Mailbox & {depth?: number}} */ each) {
+  const {accountId, folder} = here();
+  const number = count(each);
+  return html`<li><a href=${folderLink(each.id, each.accountId)} aria-current=${each.id === folder && each.accountId === accountId ? 'page' : nothing} .style=${`--depth: ${each.depth}`}
+      @dragover=${(/** @type {Event} */ event) => each.myRights.mayAddItems && event.preventDefault()} @drop=${(/** @type {DragEvent} */ event) => dropped(event, each)}>
+    ${icon(/** @type {any} */ (ROLES.includes(each.role ?? '') ? each.role : 'folder'))}<bdi class="grow cut">${nameOf(each)}</bdi>
+    ${each.shareWith ? html`<span class="soft is-shared" role="img" title=${t('shared')} aria-label=${t('shared')}>${icon('people')}</span>` : ''}
+    ${number ? html`<span class="number">${number.toLocaleString(t.locale)}</span>` : ''}</a></li>`;
+}
+
+/** The folders of a shared account; collapsed, it shows the unread count of its first. */
+const sharedView = (/** @type {import('./sharing/accounts.js').SharedFolders} */ {id, name, folders}) => html`<details class="shared" open>
+  <summary title=${clean(name)} @click=${(/** @type {Event} */ event) => event.stopPropagation()}>${icon('down')}<bdi class="grow cut">${clean(name)}</bdi>
+    <span class="number">${count(folders[0]) ? count(folders[0]).toLocaleString(t.locale) : ''}</span></summary>
+  <ul aria-label=${clean(name)}>${folders.map(folderView)}</ul>
+  ${mayCreateTopLevel(id) ? html`<button class="plain soft" @click=${() => add(null, id)}>${icon('add')} ${t('newFolder')}</button>` : ''}</details>`;
+
 /** Folders, and the way to all that is no list of mail. */
-export function foldersView(/** @type {any} */ {folders, isMenuOpen}) {
-  const {folder, isSettings} = here();
+export function foldersView(/** @type {any} */ {folders, shared, isMenuOpen}) {
+  const {isSettings} = here();
   const close = () => change({isMenuOpen: false});
   return html`
     <div class="veil" ?hidden=${!isMenuOpen} @click=${close}></div>
     <nav class="folders ${isMenuOpen ? 'open' : ''}" aria-label=${t('folders')} @click=${close}>
       <a class="mark" href=${folderLink(folders[0]?.id ?? '')}>${mark} Staffetta</a>
       <button class="first write" title="${t('write')} (c)" @click=${() => write()}>${icon('write')} ${t('write')}</button>
-      <ul>${folders.map((/** @type {any} */ each) => {
-        const number = count(each);
-        return html`<li><a href=${folderLink(each.id)} aria-current=${each.id === folder ? 'page' : nothing} .style=${`--depth: ${each.depth}`}
-            @dragover=${(/** @type {Event} */ event) => event.preventDefault()} @drop=${(/** @type {DragEvent} */ event) => dropped(event, each.id)}>
-          ${icon(ROLES.includes(each.role) ? each.role : 'folder')}<bdi class="grow cut">${nameOf(each)}</bdi>
-          ${number ? html`<span class="number">${number.toLocaleString(t.locale)}</span>` : ''}</a></li>`;
-      })}</ul>
+      <ul>${folders.map(folderView)}</ul>
       <button class="plain soft" @click=${() => add(null)}>${icon('add')} ${t('newFolder')}</button>
+      ${repeat(shared, (/** @type {any} */ each) => each.id, sharedView)}
       <a class="user" href=${settingsLink} aria-current=${isSettings ? 'page' : nothing}>${icon('settings')}<span class="grow cut">${userName()}</span></a>
     </nav>`;
 }

@@ -1,5 +1,5 @@
 import {change, state} from '../parts/state.js';
-import {ask, call, set, userName} from './jmap.js';
+import {account, ask, call, set, sharedAccounts, userName} from './jmap.js';
 import {isOwn, senderForReply, visibleRecipients} from './senders.js';
 
 /** @typedef {import('./senders.js').Identity} Identity */
@@ -18,6 +18,35 @@ export function loadIdentities(isRefresh = false) {
   return identities.loaded;
 }
 
+/** Loads the identities of the teams that the user may send as. Their ids here begin with the account's and a slash. */
+export async function loadTeamIdentities() {
+  const teams = sharedAccounts().filter((each) => each.maySendAs);
+  const lists = await Promise.all(teams.map(async ({id}) => {
+    const [{list}] = await ask(['Identity/get', {accountId: id, ids: null}]);
+    return list?.map((/** @type {Identity} */ each) => ({...each, id: `${id}/${each.id}`})) ?? identitiesIn(id);
+  }));
+  change({teamIdentities: lists.flat()});
+}
+
+/** The account of a sender that is a team's; else empty. */
+export const teamOf = (/** @type {Sender} */ {identity = ''}) => identity.slice(0, Math.max(0, identity.indexOf('/')));
+
+/** @returns {Identity[]} */
+export const identitiesIn = (/** @type {string} */ accountId) =>
+  (accountId === account() ? state.identities : state.teamIdentities.filter((/** @type {Identity} */ each) => teamOf({identity: each.id}) === accountId));
+
+/** The identities of the sender's account, its main one first. */
+export const identitiesOf = (/** @type {Sender} */ sender) => identitiesIn(teamOf(sender) || account());
+
+/** The sender of a new message in an account: the team, if the user may send as it. @returns {Sender} */
+export const defaultSender = (/** @type {string} */ accountId) =>
+  (sharedAccounts().some((each) => each.id === accountId && each.maySendAs) ? {identity: `${accountId}/`} : {});
+
+/** Waits until the identities that a sender may need are known. */
+export async function loadIdentitiesOf(/** @type {Sender} */ sender) {
+  await Promise.all([loadIdentities(), teamOf(sender) && !identitiesOf(sender).length && loadTeamIdentities()]);
+}
+
 /** How many recipients of a message are tried as an identity. */
 const MAX_TRIED = 10;
 
@@ -28,9 +57,15 @@ const MAX_TRIED = 10;
  * @returns {Promise<Sender>}
  */
 export async function findSender(mail) {
+  if (mail.accountId !== account()) {
+    const team = defaultSender(mail.accountId);
+    await loadIdentitiesOf(team).catch(() => {});
+    return {...team, ...senderForReply(mail, identitiesOf(team))};
+  }
   try {
     await loadIdentities();
-    const recipients = visibleRecipients(mail);
+    // A team's address must not become an identity of the user's own account.
+    const recipients = visibleRecipients(mail).filter((each) => !isOwn(each, state.teamIdentities));
     if (recipients.length && ![...(mail.from ?? []), ...recipients].some((each) => isOwn(each, state.identities))) {
       const emails = [...new Set(recipients.slice(0, MAX_TRIED).map(({email}) => email.toLowerCase()))];
       await ask(['Identity/set', {create: Object.fromEntries(emails.map((email, index) => [`n${index}`, {email}]))}]);
@@ -39,7 +74,8 @@ export async function findSender(mail) {
   } catch {
     // Offline, the draft opens with what is known.
   }
-  return senderForReply(mail, state.identities);
+  const own = senderForReply(mail, state.identities);
+  return own.identity ? own : senderForReply(mail, state.teamIdentities);
 }
 
 /**
@@ -47,16 +83,16 @@ export async function findSender(mail) {
  * @param {Sender} sender
  * @returns {Identity | undefined} undefined until the identities are loaded
  */
-export const identityOf = (sender) => state.identities.find((/** @type {Identity} */ each) => each.id === sender.identity) ?? state.identities[0];
+export const identityOf = (sender) => identitiesOf(sender).find((each) => each.id === sender.identity) ?? identitiesOf(sender)[0];
 
 /** The From address. An identity without a name has that of the account's own. */
 export function fromOf(/** @type {Sender} */ sender) {
   const identity = identityOf(sender);
-  return {name: identity?.name || state.identities[0]?.name || null, email: sender.from ?? identity?.email ?? userName()};
+  return {name: identity?.name || identitiesOf(sender)[0]?.name || null, email: sender.from ?? identity?.email ?? userName()};
 }
 
 /** An identity without a signature has that of the account's own. @returns {string} */
-export const signatureOf = (/** @type {Sender} */ sender) => identityOf(sender)?.textSignature || state.identities[0]?.textSignature || '';
+export const signatureOf = (/** @type {Sender} */ sender) => identityOf(sender)?.textSignature || identitiesOf(sender)[0]?.textSignature || '';
 
 /**
  * @param {string} id

@@ -18,15 +18,44 @@ export const SUBMISSION = 'urn:ietf:params:jmap:submission';
 export const SIEVE = 'urn:ietf:params:jmap:sieve';
 export const VACATION = 'urn:ietf:params:jmap:vacationresponse';
 export const SENDER_LISTS = 'urn:staffetta:jmap:senderlists';
-const USED = [CORE, MAIL, SUBMISSION, SIEVE, VACATION, SENDER_LISTS, 'urn:ietf:params:jmap:quota'];
+const QUOTA = 'urn:ietf:params:jmap:quota';
+const PRINCIPALS = 'urn:ietf:params:jmap:principals';
+const USED = [CORE, MAIL, SUBMISSION, SIEVE, VACATION, SENDER_LISTS, QUOTA, PRINCIPALS, 'urn:ietf:params:jmap:mail:share'];
 
 /** @type {any} the session object (RFC 8620 2) */
 let session = null;
 
 /** Whose mail it is. */
-export const account = () => session.primaryAccounts[MAIL];
+export const account = () => session?.primaryAccounts[MAIL] ?? '';
 export const userName = () => session?.username ?? '';
-export const capability = (/** @type {string} */ name) => session.accounts[account()].accountCapabilities[name];
+export const capability = (/** @type {string} */ name, accountId = account()) => session.accounts[accountId]?.accountCapabilities[name];
+
+/** @typedef {{id: string, name: string, isTeam: boolean, maySendAs: boolean}} SharedAccount */
+
+/** The accounts that others share with the user, by name. Only who has all of one sees its quota. @returns {SharedAccount[]} */
+export const sharedAccounts = () => Object.entries(session.accounts)
+  .filter(([id]) => id !== account())
+  .map(([id, {name, accountCapabilities}]) => ({id, name, isTeam: QUOTA in accountCapabilities, maySendAs: SUBMISSION in accountCapabilities}))
+  .sort((a, b) => a.name.localeCompare(b.name));
+
+/** The session state that the last response had (RFC 8620 3.4), and whether the accounts are older than that. */
+const heard = {state: '', isNewer: false};
+
+/** Loads the accounts again if a response has said that they changed; returns whether it did. */
+export async function refreshSession() {
+  if (!heard.isNewer) {
+    return false;
+  }
+  const wanted = heard.state;
+  const response = await reach('/.well-known/jmap');
+  const now = response.ok ? await response.json() : null;
+  if (now?.primaryAccounts[MAIL] !== account()) {
+    return false;
+  }
+  session = {...session, accounts: now.accounts, state: now.state};
+  heard.isNewer = heard.state !== wanted;
+  return true;
+}
 
 /** Finds out what there is for whoever is logged in; false: nobody is. @param {any=} told the same, where the login has said it */
 export async function connect(told) {
@@ -73,7 +102,7 @@ async function post(/** @type {string} */ body) {
 }
 
 /**
- * Calls methods, all in one request, on the user's account.
+ * Calls methods, all in one request, on the user's account unless a call has an accountId.
  * @param {[string, object][]} calls names and arguments
  * @returns {Promise<any[]>} what each answered, or a Refused in its place
  */
@@ -84,6 +113,13 @@ export async function ask(...calls) {
   }));
   if (!response.ok) {
     throw new Refused(answer.type ?? String(response.status), answer.detail);
+  }
+  if (answer.sessionState !== heard.state) {
+    heard.state = answer.sessionState;
+    if (heard.state !== session.state) {
+      heard.isNewer = true;
+      dispatchEvent(new Event('changed'));
+    }
   }
   /** @type {any[]} */
   const results = calls.map(() => new Refused('serverFail'));
@@ -138,11 +174,11 @@ const filled = (/** @type {string} */ template, /** @type {Record<string, string
   path(template).replace(/\{(\w+)\}/g, (_, name) => encodeURIComponent(values[name] ?? ''));
 
 /** Where the bytes of something are (RFC 8620 6.2). */
-export const downloadPath = (/** @type {{blobId: string, type: string, name?: string | null}} */ blob) =>
-  filled(session.downloadUrl, {accountId: account(), blobId: blob.blobId, type: blob.type, name: blob.name || 'attachment'});
+export const downloadPath = (/** @type {{blobId: string, type: string, name?: string | null, accountId?: string}} */ blob) =>
+  filled(session.downloadUrl, {accountId: blob.accountId ?? account(), blobId: blob.blobId, type: blob.type, name: blob.name || 'attachment'});
 
 /** Where a one-click unsubscribe is requested (docs/web.md). */
-export const unsubscribePath = (/** @type {string} */ emailId) => `/jmap/unsubscribe/${encodeURIComponent(account())}/${encodeURIComponent(emailId)}`;
+export const unsubscribePath = (/** @type {{accountId: string, id: string}} */ mail) => `/jmap/unsubscribe/${encodeURIComponent(mail.accountId)}/${encodeURIComponent(mail.id)}`;
 
 /** Where all of the account's mail is downloaded. */
 export const exportPath = () => `/jmap/export/${encodeURIComponent(account())}`;
@@ -170,13 +206,14 @@ let source = null;
 
 /**
  * Hears at once what changes (RFC 8620 7.3); and looks after each silence, in which something may have.
- * @param {() => void} changed
+ * @param {(event?: Event) => void} changed
  * @param {() => void} look a server says nothing of what came before it began to listen itself: by the first ping it has
  */
 export function listen(changed, look) {
   let isAgain = false;
   source?.close();
-  const mine = new EventSource(filled(session.eventSourceUrl, {types: 'Mailbox,Email,Thread,EmailSubmission', closeafter: 'no', ping: '30'}));
+  const types = `Mailbox,Email,Thread,EmailSubmission${PRINCIPALS in session.capabilities ? ',ShareNotification' : ''}`;
+  const mine = new EventSource(filled(session.eventSourceUrl, {types, closeafter: 'no', ping: '30'}));
   source = mine;
   mine.addEventListener('state', changed);
   mine.addEventListener('open', () => {

@@ -43,9 +43,18 @@ const onMeant = (/** @type {(rows: Row[]) => unknown} */ run) => async () => run
 /** Runs with the last message of the open conversation, else with that of the highlighted row. */
 const answered = (/** @type {(letter: any) => unknown} */ run) => async () => {
   const listed = highlighted()?.mails.findLast((mail) => !mail.keywords.$draft);
-  const letter = lastLetter() ?? (listed && (await wholeMails([listed.id]))[0]);
+  const letter = lastLetter() ?? (listed && (await wholeMails([listed.id], listed.accountId))[0]);
   letter && run(letter);
 };
+
+/** Goes to the first folder of the next shared account. */
+function nextSharedAccount() {
+  const at = state.shared.findIndex((/** @type {any} */ each) => each.id === here().accountId);
+  const next = state.shared[(at + 1) % state.shared.length];
+  if (next) {
+    go(folderLink(next.folders[0].id, next.id));
+  }
+}
 
 /** What a key does, as people know it. @type {Record<string, () => unknown>} */
 const KEYS = {
@@ -69,12 +78,14 @@ const KEYS = {
   Delete: onMeant(actions.remove),
   '!': onMeant(actions.junk),
   v: onMeant(askWhere),
+  V: onMeant((rows) => askWhere(rows, true)),
   m: onMeant(actions.toggleSeen),
   s: onMeant(actions.toggleStar),
   z: () => state.notice?.run && takeBack(),
   '/': () => /** @type {HTMLElement | null} */ (document.querySelector('.search input'))?.focus(),
   '?': () => change({isHelpOpen: true}),
   gi: () => go(folderLink(folderOf('inbox').id)),
+  gs: nextSharedAccount,
 };
 
 let before = '';

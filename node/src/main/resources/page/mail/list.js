@@ -5,12 +5,14 @@ import {change, state} from '../parts/state.js';
 import * as actions from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
 import * as folders from './folders.js';
-import {folderOf, nameOf as folderName, pathOf} from './mailboxes.js';
+import {foldersIn, labelOf, nameOf as folderName, ownerOf} from './mailboxes.js';
 import {ensure} from './mails.js';
 import {folderLink, go, here, searchLink, threadLink} from './place.js';
 import {KNOWN} from './query.js';
 import {resume} from './reply.js';
 import {extendTo, selectAll, selectNone, selectedRows, toggle} from './selection.js';
+import {isReadOnly, mayFileAs, mayHere} from './sharing/rights.js';
+import {openSharing} from './sharing/share-dialog.js';
 import {scheduleOf} from './submissions.js';
 import {briefTime, t} from './texts.js';
 
@@ -47,21 +49,25 @@ function scrolled(/** @type {Event} */ event) {
 function search(/** @type {SubmitEvent} */ event) {
   event.preventDefault();
   const text = String(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('text')).trim();
-  go(text ? searchLink(text) : folderLink(folderOf('inbox').id));
+  const {accountId} = here();
+  go(text ? searchLink(text) : folderLink(foldersIn(accountId)[0].id, accountId));
 }
 
 /** The folder or what was found, however long: only what is seen is there. */
-export function listView(/** @type {any} */ {list, chosen, folders: all, listTrouble}) {
-  const {folder, sought, thread} = here();
-  const mailbox = all.find((/** @type {any} */ each) => each.id === folder);
+export function listView(/** @type {any} */ {list, chosen, listTrouble}) {
+  const {accountId, folder, sought, thread} = here();
+  const mailbox = foldersIn(accountId).find((each) => each.id === folder);
+  const owner = ownerOf(accountId);
+  const searchLabel = owner ? t('searchIn', owner) : t('search');
   return html`<section class="list" aria-label=${t('conversations')}>
     <header>
       <form class="search" role="search" @submit=${search}>
         <button type="button" class="plain only-icon menu" aria-label=${t('folders')} @click=${() => change({isMenuOpen: true})}>${icon('menu')}</button>
-        <label class="field grow">${icon('search')}<input type="search" name="text" dir="auto" aria-label=${t('search')} placeholder=${t('search')} .value=${sought} list="known" spellcheck="false"></label>
+        <label class="field grow">${icon('search')}<input type="search" name="text" dir="auto" aria-label=${searchLabel} placeholder=${searchLabel} .value=${sought} list="known" spellcheck="false"></label>
         <datalist id="known">${KNOWN.map((word) => html`<option value=${word}></option>`)}</datalist>
       </form>
       ${chosen.size ? chosenView(chosen, list.total) : titleView(mailbox, sought, list)}
+      ${owner ? html`<p class="owner small soft">${icon('people')}<bdi class="cut">${owner}</bdi>${isReadOnly() ? html`<span class="pill">${t('readOnly')}</span>` : ''}</p>` : ''}
     </header>
     ${listTrouble ? html`<p class="wrong pad" role="alert">${listTrouble}</p>` : ''}
     ${list.total === 0 ? emptyView(mailbox, sought) : rowsView(list, thread, chosen)}
@@ -72,10 +78,14 @@ const titleView = (/** @type {any} */ mailbox, /** @type {string} */ sought, /**
   ${list.total > 0 ? selectAllView('false', t('selectAll'), selectAll) : ''}
   <h1 class="cut grow">${sought ? t('found') : folderName(mailbox)}</h1>
   <span class="soft small">${list.total > 0 ? list.total.toLocaleString(t.locale) : ''}</span>
-  ${['trash', 'junk'].includes(mailbox?.role) && list.total > 0 ? html`<button class="empty-folder small" @click=${() => actions.empty(mailbox)}>${t('empty')}</button>` : ''}
-  ${mailbox && !mailbox.role
-    ? html`${iconButton('subfolder', t('newSubfolder'), () => folders.add(mailbox.id))}${iconButton('write', t('rename'), () => folders.rename(mailbox))}${iconButton('trash', t('delete'), () => folders.remove(mailbox))}`
-    : ''}</div>`;
+  ${['trash', 'junk'].includes(mailbox?.role) && list.total > 0 && mayHere('mayRemoveItems') ? html`<button class="empty-folder small" @click=${() => actions.empty(mailbox)}>${t('empty')}</button>` : ''}
+  ${mailbox ? folderToolsView(mailbox) : ''}</div>`;
+
+const folderToolsView = (/** @type {import('./mailboxes.js').Mailbox} */ mailbox) => html`
+  ${mailbox.myRights.mayShare ? iconButton('people', t('share'), () => openSharing(mailbox)) : ''}
+  ${!mailbox.role && mailbox.myRights.mayCreateChild ? iconButton('subfolder', t('newSubfolder'), () => folders.add(mailbox.id, mailbox.accountId)) : ''}
+  ${!mailbox.role && mailbox.myRights.mayRename ? iconButton('write', t('rename'), () => folders.rename(mailbox)) : ''}
+  ${!mailbox.role && mailbox.myRights.mayDelete ? iconButton('trash', t('delete'), () => folders.remove(mailbox)) : ''}`;
 
 const selectAllView = (/** @type {string} */ checked, /** @type {string} */ title, /** @type {() => void} */ run) =>
   html`<button class="plain only-icon select-all" role="checkbox" aria-checked=${checked} aria-label=${t('selectAll')} title=${title} @click=${run}></button>`;
@@ -87,33 +97,40 @@ const chosenView = (/** @type {Map<string, Row>} */ chosen, /** @type {number} *
 
 /** What can be done with conversations, chosen or read. */
 export const toolsView = (/** @type {() => Row[] | Promise<Row[]>} */ rows) => {
-  const isJunk = here().folder === folderOf('junk')?.id;
+  const isJunk = here().folder === actions.folderHere('junk')?.id;
   const on = (/** @type {(rows: Row[]) => unknown} */ action) => async () => action(await rows());
   return html`
-    ${iconButton('archive', `${t('toArchive')} (e)`, on(actions.archive))}
-    ${iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, on(actions.junk))}
-    ${iconButton('trash', `${t('delete')} (#)`, on(actions.remove))}
-    ${iconButton('move', `${t('move')} (v)`, on(askWhere))}
-    ${iconButton('read', `${t('toggleSeen')} (m)`, on(actions.toggleSeen))}`;
+    ${mayFileAs('archive') ? iconButton('archive', `${t('toArchive')} (e)`, on(actions.archive)) : ''}
+    ${mayFileAs(isJunk ? 'inbox' : 'junk') ? iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, on(actions.junk)) : ''}
+    ${mayHere('mayRemoveItems') ? html`${iconButton('trash', `${t('delete')} (#)`, on(actions.remove))}${iconButton('move', `${t('move')} (v)`, on(askWhere))}` : ''}
+    ${state.shared.length ? iconButton('copy', `${t('copy')} (V)`, on((chosen) => askWhere(chosen, true))) : ''}
+    ${mayHere('maySetSeen') ? iconButton('read', `${t('toggleSeen')} (m)`, on(actions.toggleSeen)) : ''}`;
 };
 
-/** Asks for a folder. */
-export function askWhere(/** @type {Row[]} */ rows) {
-  const others = state.folders.filter((/** @type {any} */ each) => each.id !== here().folder);
-  if (rows.length) {
+/** Asks for a folder to move or copy to; those of the open account come first. */
+export function askWhere(/** @type {Row[]} */ rows, isCopy = false) {
+  const {accountId, folder} = here();
+  const accounts = new Set([accountId, state.folders[0].accountId, ...state.shared.map((/** @type {any} */ each) => each.id)]);
+  const key = (/** @type {import('./mailboxes.js').Mailbox} */ each) => (each.accountId === accountId ? each.id : `${each.accountId} ${each.id}`);
+  const others = [...accounts].flatMap(foldersIn).filter((each) => each.myRights.mayAddItems && key(each) !== folder);
+  if (rows.length && (isCopy || mayHere('mayRemoveItems'))) {
     begin({
-      title: t('moveTo', rows.length),
-      button: t('move'),
-      fields: [{name: 'to', label: t('folder'), options: others.map((/** @type {any} */ each) => [each.id, pathOf(each)])}],
+      title: isCopy ? t('copyTo', rows.length) : t('moveTo', rows.length),
+      button: isCopy ? t('copy') : t('move'),
+      fields: [{name: 'to', label: t('folder'), options: others.map((each) => [key(each), labelOf(each)])}],
       run: async ({to}) => {
-        actions.moveTo(rows, to);
+        const target = others.find((each) => key(each) === to);
+        // Access may have ended while the dialog was open.
+        if (target && here().accountId === accountId) {
+          (isCopy ? actions.copyInto : actions.moveInto)(rows, target);
+        }
       },
     });
   }
 }
 
 const emptyView = (/** @type {any} */ mailbox, /** @type {string} */ sought) => html`<div class="empty">
-  ${icon(sought ? 'search' : 'inbox')}<p>${sought ? t('nothingFound') : mailbox?.role === 'inbox' ? t('inboxEmpty') : t('folderEmpty')}</p>
+  ${icon(sought ? 'search' : 'inbox')}<p>${sought ? t('nothingFound') : mailbox?.role === 'inbox' && !ownerOf(mailbox.accountId) ? t('inboxEmpty') : t('folderEmpty')}</p>
   ${sought ? html`<p class="small">${t('searchHint')}<br><code>${KNOWN.slice(0, 8).join(' ')}</code></p>` : ''}</div>`;
 
 function rowsView(/** @type {any} */ list, /** @type {string} */ thread, /** @type {Map<string, Row>} */ chosen) {
@@ -141,7 +158,7 @@ function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place
       select(event);
     } else if (mail.keywords.$draft && mails.length === 1) {
       event.preventDefault();
-      resume(mail.id);
+      resume(mail);
     }
   };
   return html`<li class="row ${isUnseen ? 'unseen-mail' : ''} ${chosen.has(row.id) ? 'chosen' : ''} ${row.id === state.cursor ? 'cursor' : ''}" .style=${top} aria-setsize=${total} aria-posinset=${place + 1}>
@@ -159,7 +176,7 @@ function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place
 /** Whose conversation it is: who wrote, or to whom, where the reader wrote it all. */
 function who(/** @type {Row} */ {mail, mails}) {
   const {folder} = here();
-  const own = [folderOf('sent')?.id, folderOf('drafts')?.id];
+  const own = [actions.folderHere('sent')?.id, actions.folderHere('drafts')?.id];
   if (folder && own.includes(folder)) {
     return mail.to ?? [];
   }

@@ -1,5 +1,5 @@
 import {change, state} from '../parts/state.js';
-import {ask, batchSize, batches, call, from} from './jmap.js';
+import {account, ask, batchSize, batches, call, from} from './jmap.js';
 import {foldersNamed} from './mailboxes.js';
 import {here} from './place.js';
 import {filterOf} from './query.js';
@@ -7,6 +7,7 @@ import {filterOf} from './query.js';
 /**
  * @typedef {object} Mail as RFC 8621 4.1 has it, what of it is asked for
  * @property {string} id
+ * @property {string} accountId added here
  * @property {string} threadId
  * @property {Record<string, true>} mailboxIds
  * @property {Record<string, true>} keywords
@@ -39,16 +40,20 @@ const known = new Map();
 /** More are forgotten with the list that they were in. */
 const MOST_KNOWN = 5000;
 
-function remember(/** @type {Mail} */ mail) {
-  const one = Object.assign(known.get(mail.id) ?? {}, mail);
-  known.set(mail.id, one);
+/** A message that was delivered to two accounts has the same id in both. */
+function remember(/** @type {string} */ accountId, /** @type {Mail} */ mail) {
+  const one = Object.assign(known.get(`${accountId} ${mail.id}`) ?? {}, mail, {accountId});
+  known.set(`${accountId} ${mail.id}`, one);
   return one;
 }
 
 /** Before the server has said what there is. @type {List} */
 export const UNKNOWN = {key: '', total: -1, rows: []};
 
-const keyOf = () => here().sought || here().folder;
+function keyOf() {
+  const {accountId, sought, folder} = here();
+  return sought || folder ? `${accountId} ${sought || folder}` : '';
+}
 
 /** Begins the list of the place where the reader is, unless it is there. */
 export function openList() {
@@ -57,7 +62,7 @@ export function openList() {
     if (known.size > MOST_KNOWN) {
       known.clear();
     }
-    change({list: {...UNKNOWN, key}, chosen: new Map(), cursor: '', first: 0});
+    change({list: {...UNKNOWN, key}, chosen: new Map(), cursor: '', first: 0, listTrouble: ''});
     return load(0);
   }
 }
@@ -119,8 +124,8 @@ export async function refreshList(/** @type {number} */ first, /** @type {number
 
 /** The query of the open folder or search. */
 function listQuery() {
-  const {sought, folder} = here();
-  return {filter: sought ? filterOf(sought, foldersNamed) : {inMailbox: folder}, sort: [{property: 'receivedAt', isAscending: false}], collapseThreads: true};
+  const {accountId, sought, folder} = here();
+  return {accountId, filter: sought ? filterOf(sought, (name) => foldersNamed(name, accountId)) : {inMailbox: folder}, sort: [{property: 'receivedAt', isAscending: false}], collapseThreads: true};
 }
 
 /**
@@ -131,25 +136,26 @@ function listQuery() {
  */
 export async function loadRows(first, last) {
   const query = listQuery();
+  const {accountId} = query;
   /** @type {Row[]} */
   const rows = [];
   for (let position = first; position <= last;) {
     const [{ids}, mails, threads] = await call(
       ['Email/query', {...query, position, limit: Math.min(batchSize(), last - position + 1)}],
-      ['Email/get', {'#ids': from(0, 'Email/query', '/ids'), properties: OF_OTHERS}],
-      ['Thread/get', {'#ids': from(1, 'Email/get', '/list/*/threadId')}],
+      ['Email/get', {accountId, '#ids': from(0, 'Email/query', '/ids'), properties: OF_OTHERS}],
+      ['Thread/get', {accountId, '#ids': from(1, 'Email/get', '/list/*/threadId')}],
     );
     if (!ids.length) {
       break;
     }
     /** @type {Map<string, Mail>} */
-    const byId = new Map(mails.list.map((/** @type {Mail} */ mail) => [mail.id, remember(mail)]));
+    const byId = new Map(mails.list.map((/** @type {Mail} */ mail) => [mail.id, remember(accountId, mail)]));
     /** @type {Map<string, string[]>} */
     const ofThread = new Map(threads.list.map((/** @type {any} */ thread) => [thread.id, thread.emailIds]));
     const listed = [...byId.values()];
     for (const batch of batches([...ofThread.values()].flat().filter((id) => !byId.has(id)))) {
-      const [{list}] = await call(['Email/get', {ids: batch, properties: OF_OTHERS}]);
-      list.forEach((/** @type {Mail} */ mail) => byId.set(mail.id, remember(mail)));
+      const [{list}] = await call(['Email/get', {accountId, ids: batch, properties: OF_OTHERS}]);
+      list.forEach((/** @type {Mail} */ mail) => byId.set(mail.id, remember(accountId, mail)));
     }
     rows.push(...listed.map((mail) => ({id: mail.threadId, mail, mails: (ofThread.get(mail.threadId) ?? [mail.id]).flatMap((id) => byId.get(id) ?? [])})));
     position += ids.length;
@@ -160,6 +166,7 @@ export async function loadRows(first, last) {
 /** A page of the list: conversations, newest first, each with its mails. */
 async function load(/** @type {number} */ page) {
   const {key} = state.list;
+  const {accountId} = here();
   const mine = `${key} ${page}`;
   if (asked.has(mine)) {
     return;
@@ -168,19 +175,21 @@ async function load(/** @type {number} */ page) {
   try {
     const [found, mails, threads, others] = await ask(
       ['Email/query', {...listQuery(), position: page * PAGE, limit: PAGE, calculateTotal: true}],
-      ['Email/get', {'#ids': from(0, 'Email/query', '/ids'), properties: PROPERTIES}],
-      ['Thread/get', {'#ids': from(1, 'Email/get', '/list/*/threadId')}],
-      ['Email/get', {'#ids': from(2, 'Thread/get', '/list/*/emailIds'), properties: OF_OTHERS}],
+      ['Email/get', {accountId, '#ids': from(0, 'Email/query', '/ids'), properties: PROPERTIES}],
+      ['Thread/get', {accountId, '#ids': from(1, 'Email/get', '/list/*/threadId')}],
+      ['Email/get', {accountId, '#ids': from(2, 'Thread/get', '/list/*/emailIds'), properties: OF_OTHERS}],
     );
     if (found instanceof Error || mails instanceof Error) {
       throw found instanceof Error ? found : mails;
     }
-    if (state.list?.key === key) {
+    if (state.list?.key === key && key === keyOf()) {
       standing = mails.state;
       place(page * PAGE, found, mails.list, threads.list ?? [], others.list ?? []);
     }
   } catch (refusal) {
-    change({listTrouble: /** @type {Error} */ (refusal).message});
+    if (key === keyOf()) {
+      change({listTrouble: /** @type {Error} */ (refusal).message});
+    }
   } finally {
     asked.delete(mine);
   }
@@ -191,13 +200,14 @@ let standing = '';
 
 /** Whether there is anything that no list here knows. */
 export async function isBehind() {
-  const [{state: now}] = await call(['Email/get', {ids: [], properties: ['id']}]);
+  const [{state: now}] = await call(['Email/get', {accountId: here().accountId, ids: [], properties: ['id']}]);
   return now !== standing;
 }
 
 /** Very long conversations may be more than a server tells at once: then a row has its own mail only. */
 function place(/** @type {number} */ first, /** @type {any} */ found, /** @type {Mail[]} */ mails, /** @type {any[]} */ threads, /** @type {Mail[]} */ others) {
-  const byId = new Map([...others, ...mails].map((mail) => [mail.id, remember(mail)]));
+  const {accountId} = here();
+  const byId = new Map([...others, ...mails].map((mail) => [mail.id, remember(accountId, mail)]));
   const ofThread = new Map(threads.map((thread) => [thread.id, thread.emailIds]));
   const rows = state.list.rows.slice();
   rows.length = Math.max(0, found.total);
@@ -221,31 +231,31 @@ const WHOLE = [
 const LONGEST_BODY = 1_000_000;
 
 /** Loads all that is read of mails. @returns {Promise<any[]>} */
-export async function wholeMails(/** @type {string[]} */ ids) {
+export async function wholeMails(/** @type {string[]} */ ids, /** @type {string} */ accountId) {
   const [mails, ...extras] = await ask(
-    ['Email/get', {ids, properties: WHOLE, bodyProperties: BODY, fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes: LONGEST_BODY}],
+    ['Email/get', {accountId, ids, properties: WHOLE, bodyProperties: BODY, fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes: LONGEST_BODY}],
     // Calls of their own: during an upgrade, a node of the previous release refuses these properties.
-    ['Email/get', {ids, properties: ['senderVerdict']}],
-    ['Email/get', {ids, properties: ['oneClickUnsubscribe']}],
-    ['Email/get', {ids, properties: ['tnefAttachments']}],
+    ['Email/get', {accountId, ids, properties: ['senderVerdict']}],
+    ['Email/get', {accountId, ids, properties: ['oneClickUnsubscribe']}],
+    ['Email/get', {accountId, ids, properties: ['tnefAttachments']}],
   );
   if (mails instanceof Error) {
     throw mails;
   }
-  extras.forEach((extra) => extra.list?.forEach(remember));
-  mails.list.forEach((/** @type {Mail} */ mail) => unpackTnef(mail, /** @type {any} */ (known.get(mail.id))?.tnefAttachments));
-  await nameAttachedMessages(mails.list);
-  return mails.list.map(remember);
+  extras.forEach((extra) => extra.list?.forEach((/** @type {Mail} */ mail) => remember(accountId, mail)));
+  mails.list.forEach((/** @type {Mail} */ mail) => unpackTnef(mail, /** @type {any} */ (known.get(`${accountId} ${mail.id}`))?.tnefAttachments));
+  await describeParts(mails.list, accountId);
+  return mails.list.map((/** @type {Mail} */ mail) => remember(accountId, mail));
 }
 
 /** Loads an attached message (RFC 8621 4.9); undefined if it is not one, or too large. @returns {Promise<any>} */
-export async function parsedMail(/** @type {string} */ blobId) {
+export async function parsedMail(/** @type {{accountId?: string, blobId: string}} */ {accountId = account(), blobId}) {
   const [{parsed}, tnef] = await ask(['Email/parse', {
-    blobIds: [blobId], properties: ['from', 'to', 'cc', 'replyTo', 'subject', 'sentAt', 'htmlBody', 'attachments', 'bodyValues'],
+    accountId, blobIds: [blobId], properties: ['from', 'to', 'cc', 'replyTo', 'subject', 'sentAt', 'htmlBody', 'attachments', 'bodyValues'],
     bodyProperties: BODY, fetchHTMLBodyValues: true, maxBodyValueBytes: LONGEST_BODY,
-  }], ['Email/parse', {blobIds: [blobId], properties: ['tnefAttachments']}]);
+  }], ['Email/parse', {accountId, blobIds: [blobId], properties: ['tnefAttachments']}]);
   Object.values(parsed ?? {}).forEach((mail) => unpackTnef(mail, tnef.parsed?.[blobId]?.tnefAttachments));
-  await nameAttachedMessages(Object.values(parsed ?? {}));
+  await describeParts(Object.values(parsed ?? {}), accountId);
   return parsed?.[blobId];
 }
 
@@ -258,11 +268,14 @@ function unpackTnef(mail, files) {
   mail.attachments = mail.attachments.flatMap((/** @type {any} */ part) => files?.[part.partId] ?? part);
 }
 
-/** Names attached messages that have no file name by their subjects. */
-async function nameAttachedMessages(/** @type {any[]} */ mails) {
+/** Notes the account of each part, and names attached messages that have no file name by their subjects. */
+async function describeParts(/** @type {any[]} */ mails, /** @type {string} */ accountId) {
+  for (const part of mails.flatMap((mail) => [...(mail.textBody ?? []), ...mail.htmlBody, ...mail.attachments])) {
+    part.accountId = accountId;
+  }
   const parts = mails.flatMap((mail) => mail.attachments).filter((part) => part.type === 'message/rfc822' && !part.name).slice(0, AT_ONCE);
   if (parts.length) {
-    const [{parsed}] = await ask(['Email/parse', {blobIds: parts.map((part) => part.blobId), properties: ['subject']}]);
+    const [{parsed}] = await ask(['Email/parse', {accountId, blobIds: parts.map((part) => part.blobId), properties: ['subject']}]);
     for (const part of parts.filter((each) => parsed?.[each.blobId]?.subject)) {
       part.name = `${parsed[part.blobId].subject.slice(0, 100)}.eml`;
     }
@@ -274,37 +287,38 @@ const AT_ONCE = 20;
 
 /** The conversation that the reader is at; of its letters those are open that he has not read, and the last. */
 export async function openThread(isRefresh = false) {
-  const {thread} = here();
-  if (!thread || (state.thread?.id === thread && !isRefresh)) {
+  const {accountId, thread} = here();
+  const isOpen = () => state.thread?.id === thread && state.thread.accountId === accountId;
+  if (!thread || (isOpen() && !isRefresh)) {
     if (!thread && state.thread) {
       change({thread: null});
     }
     return;
   }
-  if (state.thread?.id !== thread) {
-    change({thread: {id: thread, mails: [], opened: new Set()}, cursor: thread});
+  if (!isOpen()) {
+    change({thread: {id: thread, accountId, mails: [], opened: new Set()}, cursor: thread});
   }
   const [, found] = await ask(
-    ['Thread/get', {ids: [thread]}],
-    ['Email/get', {'#ids': from(0, 'Thread/get', '/list/*/emailIds'), properties: PROPERTIES}],
+    ['Thread/get', {accountId, ids: [thread]}],
+    ['Email/get', {accountId, '#ids': from(0, 'Thread/get', '/list/*/emailIds'), properties: PROPERTIES}],
   );
-  if (state.thread?.id !== thread) {
+  if (!isOpen()) {
     return;
   }
   const before = new Set(state.thread.mails.map((/** @type {Mail} */ mail) => mail.id));
-  const mails = (found.list ?? []).map(remember).sort((/** @type {Mail} */ a, /** @type {Mail} */ b) => a.receivedAt.localeCompare(b.receivedAt));
+  const mails = (found.list ?? []).map((/** @type {Mail} */ mail) => remember(accountId, mail)).sort((/** @type {Mail} */ a, /** @type {Mail} */ b) => a.receivedAt.localeCompare(b.receivedAt));
   const letters = mails.filter((/** @type {Mail} */ mail) => !mail.keywords.$draft);
   const fresh = letters.filter((/** @type {Mail} */ mail, /** @type {number} */ index) => !before.has(mail.id) && (!mail.keywords.$seen || index === letters.length - 1));
-  change({thread: {id: thread, mails, isGone: !mails.length, opened: new Set([...state.thread.opened, ...fresh.map((/** @type {Mail} */ mail) => mail.id)])}});
+  change({thread: {id: thread, accountId, mails, isGone: !mails.length, opened: new Set([...state.thread.opened, ...fresh.map((/** @type {Mail} */ mail) => mail.id)])}});
   await readOpened();
 }
 
 /** Loads the letters that are open and not there yet. */
 export async function readOpened() {
-  const {opened, mails} = state.thread;
+  const {accountId, opened, mails} = state.thread;
   const missing = mails.filter((/** @type {Mail} */ mail) => opened.has(mail.id) && !mail.bodyValues);
   for (let first = 0; first < missing.length; first += AT_ONCE) {
-    await wholeMails(missing.slice(first, first + AT_ONCE).map((/** @type {Mail} */ mail) => mail.id));
+    await wholeMails(missing.slice(first, first + AT_ONCE).map((/** @type {Mail} */ mail) => mail.id), accountId);
     change();
   }
 }

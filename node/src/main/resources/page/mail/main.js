@@ -11,7 +11,7 @@ import {goOn, keep, write} from './draft.js';
 import {moveToNode, takeCarriedDraft} from './failover.js';
 import {foldersView} from './folders.js';
 import {loadIdentities} from './identities.js';
-import {connect, listen, userName} from './jmap.js';
+import {account, connect, listen, userName} from './jmap.js';
 import {pressed} from './keys.js';
 import {trustedSenders} from './letter.js';
 import {listView, seen} from './list.js';
@@ -21,6 +21,7 @@ import {folderLink, go, here} from './place.js';
 import {preparePrinting} from './print.js';
 import {prepare} from './sanitize.js';
 import {loadSettings, settingsView} from './settings.js';
+import {loadShared, noteChange} from './sharing/accounts.js';
 import {claimStorage} from './storage.js';
 import {loadScheduled} from './submissions.js';
 import {loadTexts, t} from './texts.js';
@@ -28,7 +29,7 @@ import {loadTexts, t} from './texts.js';
 /** All that the page knows, before it knows anything. */
 change({
   isIn: null, isBusy: false, wantsCode: false, doorTrouble: '', question: null, notice: null, isAlone: false,
-  folders: [], list: null, first: 0, chosen: new Map(), cursor: '', thread: null, listTrouble: '', isMenuOpen: false, isHelpOpen: false, isWide: false,
+  folders: [], shared: [], teamIdentities: [], list: null, first: 0, chosen: new Map(), cursor: '', thread: null, listTrouble: '', isMenuOpen: false, isHelpOpen: false, isWide: false,
   letter: null, isSaved: false, uploads: [], letterTrouble: '', identities: [], scheduled: [], writtenTo: '', offered: 0,
   sheet: null, picturesIn: new Set(), picturesOf: new Set(), hasNotices: false,
 });
@@ -106,7 +107,7 @@ async function shutOut() {
       reloadForAnotherUser();
       return;
     }
-    change({isIn: false, folders: [], list: null, thread: null, letter: null, notice: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: t('logInAgain')});
+    change({isIn: false, folders: [], shared: [], list: null, thread: null, letter: null, notice: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: t('logInAgain')});
   }
 }
 
@@ -126,7 +127,9 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
   claimStorage(user);
   change({picturesOf: trustedSenders(), hasNotices: localStorage.getItem('staffetta-notices') === 'yes'});
   const {folder, sought, isSettings} = here();
-  const folders = loadFolders();
+  noteChange();
+  // The user's own first list does not wait for other accounts.
+  const folders = here().accountId === account() ? loadFolders() : loadFolders().then(loadShared);
   if (!folder && !sought && !isSettings) {
     inbox ? go(folderLink(inbox), false) : await folders;
   }
@@ -138,12 +141,17 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
   await Promise.all([folders, arrive()]);
   // Browsers' own tools show it among the timings.
   performance.measure('first list', {start});
-  if (here().folder && !state.folders.some((/** @type {any} */ each) => each.id === here().folder)) {
+  if (here().folder && here().accountId === account() && !state.folders.some((/** @type {any} */ each) => each.id === here().folder)) {
     // Somebody else was here before, or the folder is no more.
     go(folderLink(folderOf('inbox').id), false);
   }
   goOn();
-  listen(changed, async () => (await isBehind()) && changed());
+  listen(changed, async () => {
+    const isOld = await isBehind().catch(() => true);
+    noteChange();
+    isOld || here().accountId !== account() ? changed() : loadShared();
+  });
+  loadShared();
   loadIdentities().catch(() => {});
   loadScheduled().catch(() => {});
   for (const type of ['pointerdown', 'keydown']) {
@@ -155,7 +163,12 @@ let isRefreshing = false;
 let isOutdated = false;
 
 /** Something is new, here or elsewhere: what is seen is loaded again, once however much it was. */
-async function changed() {
+async function changed(/** @type {Event | null} */ event = null) {
+  noteChange(event);
+  await refresh();
+}
+
+async function refresh() {
   if (isRefreshing) {
     isOutdated = true;
     return;
@@ -164,13 +177,13 @@ async function changed() {
   const before = folderOf('inbox')?.unreadEmails ?? 0;
   const {first, last} = state.list ? seen() : {first: 0, last: 0};
   try {
-    await Promise.all([loadFolders(), refreshList(first, last), openThread(true), loadScheduled().catch(() => {})]);
+    await Promise.all([loadFolders(), loadShared(), refreshList(first, last), openThread(true), loadScheduled().catch(() => {})]);
     tell((folderOf('inbox')?.unreadEmails ?? 0) - before);
   } finally {
     isRefreshing = false;
     if (isOutdated) {
       isOutdated = false;
-      changed();
+      refresh();
     }
   }
 }
@@ -178,7 +191,7 @@ async function changed() {
 /** Tells of new mail whoever wants to hear of it and looks elsewhere. */
 function tell(/** @type {number} */ number) {
   if (number > 0 && state.hasNotices && document.hidden) {
-    const mail = state.list?.rows[0]?.mail;
+    const mail = here().accountId === account() ? state.list?.rows[0]?.mail : undefined;
     const notice = new Notification(t('newMail', number), {body: mail ? `${nameOf(mail.from?.[0])}: ${clean(mail.subject)}` : '', tag: 'mail'});
     notice.onclick = () => focus();
   }

@@ -1,9 +1,11 @@
 import {decoded} from '../parts/text.js';
+import {account} from './jmap.js';
 
 // Where the reader is: it stands in the address, so that going back works, and a page that moves to another node stays there.
 
 /**
  * @typedef {object} Place
+ * @property {string} accountId whose folder or search it is: ids of folders and messages are unique only within an account
  * @property {string} folder id of a mailbox; '' while something is searched for
  * @property {string} sought
  * @property {string} thread the conversation that is read; '': none
@@ -12,8 +14,11 @@ import {decoded} from '../parts/text.js';
 
 /** @returns {Place} */
 export function here() {
-  const [kind = '', what = '', thread = ''] = location.hash.slice(2).split('/').map(decoded);
+  const parts = location.hash.slice(2).split('/').map(decoded);
+  const [, shared] = parts[0] === 'shared' ? parts.splice(0, 2) : [];
+  const [kind = '', what = '', thread = ''] = parts;
   return {
+    accountId: shared || account(),
     folder: kind === 'in' ? what : '',
     sought: kind === 'search' ? what : '',
     thread,
@@ -23,14 +28,16 @@ export function here() {
 
 const part = encodeURIComponent;
 
-export const folderLink = (/** @type {string} */ id) => `#/in/${part(id)}`;
-export const searchLink = (/** @type {string} */ text) => `#/search/${part(text)}`;
+const root = (/** @type {string} */ accountId) => (accountId === account() ? '#' : `#/shared/${part(accountId)}`);
+
+export const folderLink = (/** @type {string} */ id, accountId = account()) => `${root(accountId)}/in/${part(id)}`;
+export const searchLink = (/** @type {string} */ text) => `${root(here().accountId)}/search/${part(text)}`;
 export const settingsLink = '#/settings';
 
 /** The list that is seen, with a conversation of it or none. */
 export function threadLink(/** @type {string} */ thread) {
-  const {folder, sought} = here();
-  const list = sought ? searchLink(sought) : folderLink(folder);
+  const {accountId, folder, sought} = here();
+  const list = sought ? searchLink(sought) : folderLink(folder, accountId);
   return thread ? `${list}/${part(thread)}` : list;
 }
 

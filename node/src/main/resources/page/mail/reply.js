@@ -3,10 +3,12 @@ import {state} from '../parts/state.js';
 import {allWritten, clean, nameOf} from './addresses.js';
 import {currentDraftId, newId, open, write} from './draft.js';
 import {fileNameOf} from './file-types.js';
-import {findSender, loadIdentities} from './identities.js';
+import {defaultSender, findSender, identitiesOf, loadIdentitiesOf} from './identities.js';
+import {account} from './jmap.js';
 import {wholeMails} from './mails.js';
 import {cleaned} from './sanitize.js';
 import {isOwn, senderOf} from './senders.js';
+import {mayOn} from './sharing/rights.js';
 import {escaped} from './text.js';
 import {longTime, t} from './texts.js';
 
@@ -16,7 +18,7 @@ import {longTime, t} from './texts.js';
 export async function answer(/** @type {any} */ mail, /** @type {boolean} */ toAll) {
   const {html, files} = await contentOf(mail);
   const sender = await findSender(mail);
-  const others = (/** @type {Address[]} */ people) => people.filter((each) => !isOwn(each, state.identities) && each.email !== sender.from);
+  const others = (/** @type {Address[]} */ people) => people.filter((each) => !isOwn(each, identitiesOf(sender)) && each.email !== sender.from);
   const author = mail.replyTo?.length ? mail.replyTo : mail.from ?? [];
   /** @type {Address[]} */
   const to = others(author).length ? author : mail.to ?? [];
@@ -29,7 +31,7 @@ export async function answer(/** @type {any} */ mail, /** @type {boolean} */ toA
     subject: prefixed('Re', mail.subject),
     inReplyTo: mail.messageId,
     references: [...(mail.references ?? mail.inReplyTo ?? []), ...(mail.messageId ?? [])],
-    answered: {id: mail.id, keyword: '$answered'},
+    answered: {id: mail.id, accountId: mail.accountId, keyword: '$answered'},
     files: files.filter((file) => file.disposition === 'inline'),
     html: `<div class="quote-start"><br></div><div dir="auto">${attribution}</div><blockquote type="cite" dir="auto">${html}</blockquote>`,
   });
@@ -44,22 +46,24 @@ export async function forward(/** @type {any} */ mail) {
     ...(await findSender(mail)),
     subject: prefixed('Fwd', mail.subject),
     files,
-    answered: {id: mail.id, keyword: '$forwarded'},
+    answered: {id: mail.id, accountId: mail.accountId, keyword: '$forwarded'},
     html: `<div class="quote-start"><br></div><div>— ${escaped(t('forwarded'))} —</div>${header}<div><br></div>${html}`,
   });
 }
 
-/** Reopens a draft. */
-export async function resume(/** @type {string} */ listedId) {
-  const id = await currentDraftId(listedId);
-  const [[mail]] = await Promise.all([wholeMails([id]), loadIdentities()]);
+/** Reopens a draft. One of a shared account is edited as a copy, which replaces it when the form is closed. */
+export async function resume(/** @type {{id: string, accountId: string}} */ listed) {
+  const {accountId} = listed;
+  const id = accountId === account() ? await currentDraftId(listed.id) : listed.id;
+  const [[mail]] = await Promise.all([wholeMails([id], accountId), loadIdentitiesOf(defaultSender(accountId))]);
   const content = mail && (await contentOf(mail));
   // After a double click it is open already, and this copy may be out of date.
   if (mail && !(state.letter && (state.letter.draft === id || state.letter.id === mail.messageId?.[0]))) {
     open({
       ...content,
-      ...(mail.from?.[0] && senderOf(mail.from[0], state.identities)),
-      id: mail.messageId?.[0] ?? newId(), draft: id, to: allWritten(mail.to), cc: allWritten(mail.cc), bcc: allWritten(mail.bcc),
+      ...(mail.from?.[0] && (senderOf(mail.from[0], state.identities) ?? senderOf(mail.from[0], state.teamIdentities))),
+      ...(accountId === account() ? {draft: id} : mayOn(mail, 'mayRemoveItems') && mayOn(mail, 'mayAddItems') && {sharedDraft: {id, accountId, mailboxIds: mail.mailboxIds}}),
+      id: mail.messageId?.[0] ?? newId(), to: allWritten(mail.to), cc: allWritten(mail.cc), bcc: allWritten(mail.bcc),
       subject: mail.subject ?? '', text: '', inReplyTo: mail.inReplyTo ?? undefined, references: mail.references ?? undefined,
     });
   }

@@ -1,8 +1,8 @@
 // Sending a stored draft, now or later (RFC 8621 7).
 import {patience} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {fromOf, identityOf} from './identities.js';
-import {SUBMISSION, call, capability, from, set} from './jmap.js';
+import {fromOf, identityOf, teamOf} from './identities.js';
+import {SUBMISSION, account, call, capability, from, set} from './jmap.js';
 import {folderFor} from './mailboxes.js';
 
 /** @typedef {{id: string, emailId: string, sendAt: string}} Submission */
@@ -13,7 +13,8 @@ const UNDO_SLACK_IN_SECONDS = 15;
 export const maxDelayInSeconds = () => capability(SUBMISSION)?.maxDelayedSend ?? 0;
 
 /**
- * Submits a draft and moves it to Sent.
+ * Submits a draft and moves it to Sent. Mail from a team is submitted in the user's own account too; when it
+ * leaves, the server files a copy in the team's Sent.
  * @param {string} emailId
  * @param {import('./senders.js').Sender} sender
  * @param {{email: string}[]} recipients
@@ -26,7 +27,7 @@ export async function submit(emailId, sender, recipients, hold) {
     create: {
       message: {
         emailId,
-        identityId: identity?.id,
+        identityId: (teamOf(sender) ? identityOf({}) : identity)?.id,
         envelope: {
           mailFrom: {email: fromOf(sender).email, parameters: hold},
           rcptTo: [...recipients, ...(identity?.bcc ?? [])].map(({email}) => ({email, parameters: null})),
@@ -58,8 +59,8 @@ export async function loadScheduled() {
 
 /**
  * The pending submission of a message, unless it is held only for the undo period.
- * @param {{id: string, receivedAt: string}} mail
+ * @param {{id: string, accountId: string, receivedAt: string}} mail
  * @returns {Submission | undefined}
  */
 export const scheduleOf = (mail) => state.scheduled.find((/** @type {Submission} */ each) =>
-  each.emailId === mail.id && Date.parse(each.sendAt) - Date.parse(mail.receivedAt) > (patience() + UNDO_SLACK_IN_SECONDS) * 1000);
+  each.emailId === mail.id && mail.accountId === account() && Date.parse(each.sendAt) - Date.parse(mail.receivedAt) > (patience() + UNDO_SLACK_IN_SECONDS) * 1000);

@@ -6,6 +6,7 @@ import {clean} from './addresses.js';
 import {findSender} from './identities.js';
 import {unsubscribePath} from './jmap.js';
 import {writeTo} from './letter.js';
+import {mayOn} from './sharing/rights.js';
 import {t} from './texts.js';
 
 const UNSUBSCRIBED = 'unsubscribed';
@@ -18,6 +19,9 @@ export function unsubscribeView(/** @type {any} */ mail) {
   const button = (/** @type {() => unknown} */ run) => html`<button class="link small unsubscribe" @click=${run}>${t('unsubscribe')}</button>`;
   if (mail.keywords[UNSUBSCRIBED]) {
     return html`<span class="pill">${t('unsubscribed')}</span>`;
+  }
+  if (!mayOn(mail, 'maySetKeywords')) {
+    return '';
   }
   if (mail.oneClickUnsubscribe) {
     return button(() => confirmOneClick(mail, page));
@@ -38,7 +42,7 @@ const confirmOneClick = (/** @type {any} */ mail, /** @type {string | undefined}
   button: t('unsubscribe'),
   run: async () => {
     // Not by reach(): a 502 here is about the list's server, and no reason for a failover.
-    const response = await fetch(unsubscribePath(mail.id), {method: 'POST'});
+    const response = await fetch(unsubscribePath(mail), {method: 'POST'});
     if (!response.ok) {
       throw new Error(t('notDone', (await response.text()).trim()));
     }

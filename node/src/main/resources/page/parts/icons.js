@@ -34,6 +34,7 @@ const LINES = {
   move: 'M3 6h6l2 2h10v11H3zM9 13.5h6M12.5 11l2.5 2.5L12.5 16',
   next: 'M9 6l6 6-6 6',
   out: 'M14 4H5v16h9M10 12h11M17 8l4 4-4 4',
+  people: 'M5.5 8.5a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0M3 20a6 6 0 0 1 12 0M16 5.2a3.5 3.5 0 0 1 0 6.6M18 14.8a6 6 0 0 1 3 5.2',
   previous: 'M15 6l-6 6 6 6',
   print: 'M7 9V4h10v5M7 17H4V9h16v8h-3M7 14h10v6H7z',
   quote: 'M5 6v12M10 8h9M10 12h9M10 16h6',

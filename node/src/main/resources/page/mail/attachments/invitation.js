@@ -2,12 +2,13 @@
 import {html} from '../../parts/html.js';
 import {icon} from '../../parts/icons.js';
 import {notify} from '../../parts/notice.js';
-import {change, state} from '../../parts/state.js';
+import {change} from '../../parts/state.js';
 import {clean, nameOf, written} from '../addresses.js';
-import {findSender, fromOf, identityOf, loadIdentities} from '../identities.js';
+import {findSender, fromOf, identitiesIn, identityOf, loadIdentities} from '../identities.js';
 import {set} from '../jmap.js';
 import {folderFor} from '../mailboxes.js';
 import {isOwn, senderOf} from '../senders.js';
+import {mayOn} from '../sharing/rights.js';
 import {submit} from '../submissions.js';
 import {t} from '../texts.js';
 import {bytesOf, textOf} from './download.js';
@@ -52,7 +53,7 @@ export function invitationView(mail, part) {
  */
 function cardView(mail, invitation) {
   const {method, summary, location, organizer, attendees} = invitation;
-  const mayAnswer = method === 'REQUEST' && mail.mailboxIds && organizer?.email && !isOwn(organizer, state.identities);
+  const mayAnswer = method === 'REQUEST' && mail.mailboxIds && organizer?.email && identitiesIn(mail.accountId).length && !isOwn(organizer, identitiesIn(mail.accountId));
   const row = (/** @type {string} */ name, /** @type {unknown} */ value) => (value ? html`<dt class="soft">${name}</dt><dd>${value}</dd>` : '');
   return html`<section class="invitation" aria-label=${t('invitation')}>
     <h2 class="line">${icon('calendar')}<bdi class="grow">${clean(summary) || t('invitation')}</bdi>${method === 'CANCEL' ? html`<span class="pill bad">${t('cancelled')}</span>` : ''}</h2>
@@ -77,7 +78,7 @@ const meaningOf = (/** @type {string} */ status) => ANSWERS.filter(([each]) => e
  * @param {import('./icalendar.js').Person} person
  */
 function attendeeView(mail, person) {
-  const meaning = meaningOf((isOwn(person, state.identities) && answerIn(mail)) || person.status);
+  const meaning = meaningOf((isOwn(person, identitiesIn(mail.accountId)) && answerIn(mail)) || person.status);
   return html`<div title=${clean(person.email)}><bdi>${nameOf(person)}</bdi> ${meaning ? html`<span class="soft small">${meaning}</span>` : ''}</div>`;
 }
 
@@ -117,7 +118,9 @@ async function answer(mail, invitation, status) {
   try {
     await sendReply(mail, invitation, status);
     const keywords = ANSWERS.map(([each]) => [`keywords/${keywordOf(each)}`, each === status || null]);
-    await set('Email', {update: {[mail.id]: Object.fromEntries(keywords)}});
+    if (mayOn(mail, 'maySetKeywords')) {
+      await set('Email', {accountId: mail.accountId, update: {[mail.id]: Object.fromEntries(keywords)}});
+    }
     ANSWERS.forEach(([each]) => delete mail.keywords[keywordOf(each)]);
     mail.keywords[keywordOf(status)] = true;
     notify(t('answerSent', nameOf(invitation.organizer)));
@@ -137,9 +140,9 @@ async function answer(mail, invitation, status) {
  */
 async function sendReply(mail, invitation, status) {
   const addressed = await findSender(mail);
-  const own = invitation.attendees.filter((each) => isOwn(each, state.identities));
-  const invited = own.find((each) => senderOf(each, state.identities)?.identity === identityOf(addressed)?.id) ?? own[0];
-  const sender = (invited && senderOf(invited, state.identities)) ?? addressed;
+  const own = invitation.attendees.filter((each) => isOwn(each, identitiesIn(mail.accountId)));
+  const invited = own.find((each) => senderOf(each, identitiesIn(mail.accountId))?.identity === identityOf(addressed)?.id) ?? own[0];
+  const sender = (invited && senderOf(invited, identitiesIn(mail.accountId))) ?? addressed;
   const from = fromOf(sender);
   const to = [{name: invitation.organizer?.name, email: invitation.organizer?.email ?? ''}];
   const subject = `${meaningOf(status)}: ${clean(invitation.summary)}`;

@@ -86,7 +86,7 @@ async function contentOf(/** @type {Level} */ level) {
       return () => html`<iframe class="pdf" src=${url} title=${name}></iframe>`;
     }
     case 'message': {
-      const mail = await parsedMail(part.blobId);
+      const mail = await parsedMail(part);
       const attached = {...mail, id: part.blobId};
       return mail ? () => messageView(attached, level.bodyView) : cannotShow;
     }
