@@ -42,6 +42,7 @@
     <dnsjava.version>3.6.3</dnsjava.version>
     <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
     <acme4j.version>4.0.0</acme4j.version>
+    <jose4j.version>0.9.6</jose4j.version>
     <jackson.version>2.19.2</jackson.version>
     <typesafe-config.version>1.4.5</typesafe-config.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -135,6 +136,7 @@
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId><version>${acme4j.version}</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
       <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>${typesafe-config.version}</version></dependency>

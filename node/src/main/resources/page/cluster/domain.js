@@ -5,6 +5,7 @@ import {commandButton, word, words} from './command.js';
 import {dkimView, loadDkim} from './dkim.js';
 import {checkIfDue, dnsView, forgetCheck, loadRecords} from './dns.js';
 import {suspendOrResume} from './lifecycle.js';
+import {oidcView} from './oidc.js';
 import {loadSettings, settingsView} from './settings.js';
 
 /** @typedef {import('./command.js').Command} Command */
@@ -113,6 +114,7 @@ export function domainView(/** @type {string} */ name) {
     <section class="card line"><p class="grow">Postmaster mail goes to ${postmaster.targets.join(', ') || 'nobody yet'}.</p>
       ${aliases.aliasOf ? '' : commandButton(setPostmaster(name, postmaster.targets))}</section>
     ${settingsView(name, settings)}
+    ${oidcView(name, settings)}
     ${administratorsView(name, administrators)}
     ${aliasDomainsView(name, aliases)}
     ${dkimView(name, dkim)}

@@ -1,5 +1,6 @@
 import {html} from '../parts/html.js';
 import {mark} from '../parts/icons.js';
+import {enteredAddress, isSsoOffered, startSso} from '../parts/sso.js';
 import {change, state} from '../parts/state.js';
 import {ask, forgetToken, isHttps, keepToken} from './api.js';
 
@@ -7,6 +8,13 @@ import {ask, forgetToken, isHttps, keepToken} from './api.js';
  * Who is logged in.
  * @typedef {{kind: string, name: string, operator: boolean, domains: string[], readOnly: boolean}} Caller
  */
+
+async function logInAtProvider(/** @type {string} */ address) {
+  if (address) {
+    const problems = {leaving: '', none: 'This address has no single sign-on.', unavailable: 'The identity provider is unavailable. Try again later.'};
+    change({loginError: problems[await startSso(address, true)]});
+  }
+}
 
 /** @param {SubmitEvent} event */
 async function submit(event) {
@@ -28,6 +36,13 @@ async function submit(event) {
 
 /** Continues with this tab's token or the session cookie, if either is valid. */
 export async function resume() {
+  if (isHttps) {
+    isSsoOffered().then((hasSso) => hasSso && change({hasSso}));
+  }
+  if (location.search === '?sso') {
+    history.replaceState(null, '', location.pathname);
+    await ask('POST /v1/session', {}).catch((failure) => change({loginError: failure.message}));
+  }
   change({caller: state.token || isHttps ? await ask('GET /v1/session').catch(() => null) : null, isStarted: true});
 }
 
@@ -56,6 +71,7 @@ export function loginView() {
       ${usesAccount ? accountFields() : tokenField()}
       ${state.loginError ? html`<p class="wrong" role="alert">${state.loginError}</p>` : ''}
       <button class="first">Log in</button>
+      ${usesAccount && state.hasSso ? html`<button type="button" class="sso" @click=${(/** @type {Event} */ event) => logInAtProvider(enteredAddress(event))}>Log in with single sign-on</button>` : ''}
       ${isHttps ? html`<button type="button" class="link" @click=${() => change({prefersToken: usesAccount, loginError: ''})}>${usesAccount ? 'Use a token' : 'Use an account'}</button>` : ''}
     </form>
   </main>`;

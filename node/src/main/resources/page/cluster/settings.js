@@ -29,7 +29,7 @@ const field = (/** @type {Definition} */ {name, type, choices, description}, /**
  * One dialog for all settings that the caller may change, since some must be changed together.
  * @returns {import('./command.js').Command}
  */
-function edit(/** @type {string} */ domain, /** @type {Settings} */ {definitions, values}) {
+export function editSettings(/** @type {string} */ domain, /** @type {Settings} */ {definitions, values}, command = 'set', secretOption = '--password-stdin') {
   const editable = definitions.filter((each) => state.caller.operator || !each.operatorOnly);
   const changed = (/** @type {Record<string, string>} */ entered) => editable.filter(({name}) => entered[name] !== (values[name] ?? ''));
   return {
@@ -37,16 +37,21 @@ function edit(/** @type {string} */ domain, /** @type {Settings} */ {definitions
     button: 'Change settings',
     text: 'An empty field means the default. Changes take effect on all nodes within seconds.',
     fields: editable.map((each) => field(each, values[each.name] ?? '')),
-    line: (entered) => `staffetta domain set ${word(domain)} ${changed(entered).map(({name, type}) => (type === 'secret' && entered[name] ? '--password-stdin' : word(`${name}=${entered[name]}`))).join(' ')}`,
+    line: (entered) => `staffetta domain ${command} ${word(domain)} ${changed(entered).map(({name, type}) => (type === 'secret' && entered[name] ? secretOption : word(`${name}=${entered[name]}`))).join(' ')}`,
     run: (entered) => ask(`PATCH /v1/domains/${part(domain)}/settings`, {settings: Object.fromEntries(changed(entered).map(({name}) => [name, entered[name]]))}),
   };
 }
 
+/** Whether a setting is about single sign-on, which has its own card. */
+export const isOidc = (/** @type {string} */ name) => name.startsWith('oidc-');
+
+export const valuesView = (/** @type {[string, string][]} */ entries) => html`<dl>${entries.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+
 /** The limits and other settings of a domain that are not at their default. */
 export const settingsView = (/** @type {string} */ domain, /** @type {Settings} */ settings) => html`<section class="card key settings">
-  <div class="line"><h2 class="grow">Limits and settings</h2>${commandButton(edit(domain, settings))}</div>
-  ${Object.keys(settings.values).length
-    ? html`<dl>${Object.entries(settings.values).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
+  <div class="line"><h2 class="grow">Limits and settings</h2>${commandButton(editSettings(domain, {...settings, definitions: settings.definitions.filter(({name}) => !isOidc(name))}))}</div>
+  ${Object.keys(settings.values).some((name) => !isOidc(name))
+    ? valuesView(Object.entries(settings.values).filter(([name]) => !isOidc(name)))
     : html`<p class="soft">All settings have their defaults.</p>`}
 </section>`;
 

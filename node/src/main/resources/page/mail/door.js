@@ -1,10 +1,13 @@
 import {html} from '../parts/html.js';
 import {mark} from '../parts/icons.js';
+import {enteredAddress, isSsoOffered, startSso} from '../parts/sso.js';
 import {change, state} from '../parts/state.js';
 import {close} from './draft.js';
 import {reach} from './reach.js';
 import {clearStorage} from './storage.js';
 import {t} from './texts.js';
+
+const PROVIDER_LOGOUT = 'staffetta-provider-logout';
 
 /**
  * Logs in: the browser gets a cookie that no script can read, and that every node knows.
@@ -14,8 +17,9 @@ import {t} from './texts.js';
 async function logIn(who) {
   const response = await reach('/login', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(who)});
   if (response.status === 401 || response.status === 403) {
-    if ((await response.text()).includes('suspended')) {
-      throw new Error(t('suspended'));
+    const reason = await response.text();
+    if (reason.includes('suspended') || reason.includes('single sign-on')) {
+      throw new Error(t(reason.includes('suspended') ? 'suspended' : 'ssoRequired'));
     }
     return {outcome: 'wrong'};
   }
@@ -31,14 +35,43 @@ export async function logOut() {
   if (state.letter) {
     await close();
   }
+  const {logoutUrl} = await fetch('/login/sso/link').then((response) => response.json()).catch(() => ({}));
   await reach('/login', {method: 'DELETE'});
   clearStorage();
+  if (logoutUrl) {
+    sessionStorage.setItem(PROVIDER_LOGOUT, logoutUrl);
+  }
   location.reload();
+}
+
+async function logInAtProvider(/** @type {string} */ address) {
+  if (address) {
+    const outcome = await startSso(address, false);
+    change({doorTrouble: outcome === 'leaving' ? '' : t(outcome === 'none' ? 'ssoNone' : 'ssoUnavailable')});
+  }
+}
+
+let isSsoAsked = false;
+
+/** Asks the server when the login page is first shown. */
+function ssoView() {
+  if (!isSsoAsked) {
+    isSsoAsked = true;
+    const providerLogout = sessionStorage.getItem(PROVIDER_LOGOUT);
+    sessionStorage.removeItem(PROVIDER_LOGOUT);
+    isSsoOffered().then((hasSso) => hasSso && change({hasSso, providerLogout}));
+  }
+  return state.hasSso ? html`<button type="button" class="sso" @click=${(/** @type {Event} */ event) => logInAtProvider(enteredAddress(event))}>${t('ssoLogIn')}</button>
+    ${state.providerLogout ? html`<p><a href=${state.providerLogout} rel="noreferrer">${t('ssoLogOut')}</a></p>` : ''}` : '';
 }
 
 async function entered(/** @type {SubmitEvent} */ event) {
   event.preventDefault();
   const who = /** @type {Record<string, string>} */ (Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target))));
+  if (!who.password) {
+    await logInAtProvider(who.address);
+    return;
+  }
   change({isBusy: true, doorTrouble: ''});
   try {
     const {outcome, begun} = await logIn(who);
@@ -66,7 +99,7 @@ export const doorView = (/** @type {any} */ {isBusy, wantsCode, isPhoneLost, doo
   <form @submit=${entered}>
     <h1 class="mark">${mark} Staffetta</h1>
     <label ?hidden=${wantsCode}>${t('address')}<input name="address" type="email" autocomplete="username" placeholder="anna@example.com" required autofocus></label>
-    <label ?hidden=${wantsCode}>${t('password')}<input name="password" type="password" autocomplete="current-password" required></label>
+    <label ?hidden=${wantsCode}>${t('password')}<input name="password" type="password" autocomplete="current-password" ?required=${!state.hasSso}></label>
     ${wantsCode
       ? html`${isPhoneLost ? '' : html`<p>${t('codeWanted')}</p>`}
           <label>${t(isPhoneLost ? 'recoveryCode' : 'code')}<input name="code" autocomplete=${isPhoneLost ? 'off' : 'one-time-code'} inputmode=${isPhoneLost ? 'text' : 'numeric'}
@@ -75,4 +108,5 @@ export const doorView = (/** @type {any} */ {isBusy, wantsCode, isPhoneLost, doo
       : ''}
     ${doorTrouble ? html`<p class="wrong" role="alert">${doorTrouble}</p>` : ''}
     <button class="first" ?disabled=${isBusy}>${t('logIn')}</button>
+    ${wantsCode ? '' : ssoView()}
   </form></main>`;

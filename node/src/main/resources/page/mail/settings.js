@@ -32,15 +32,16 @@ const said = (/** @type {string} */ refusal, /** @type {boolean} */ hasCode) =>
   refusal === 'user name or password is wrong'
     ? t(hasCode ? 'wrongPasswordOrCode' : 'wrongPassword')
     : refusal === 'the code is wrong' ? t('wrongCode')
+    : refusal === 'this needs a recent login with single sign-on' ? t('ssoLogInAgain')
     : refusal.startsWith('too many wrong codes') ? t('tooManyCodes')
     : refusal.startsWith('there is an app password') ? t('nameTaken') : refusal;
 
 export async function loadSettings() {
-  const [{isOn}, programs, {identitiesView}, {loadSenderLists, senderListsView}, {closeDeletedMail, deletedMailView}, rules] = await Promise.all([
-    own('GET two-factor'), own('GET programs'),
+  const [{isOn}, {isLinked}, programs, {identitiesView}, {loadSenderLists, senderListsView}, {closeDeletedMail, deletedMailView}, rules] = await Promise.all([
+    own('GET two-factor'), own('GET sso/link').catch(() => ({})), own('GET programs'),
     import('./settings/identities.js'), import('./settings/sender-lists.js'), import('./settings/deleted-mail.js'), import('./rules/cards.js'), loadIdentities(true),
   ]);
-  change({isTwoFactorOn: isOn, programs, identitiesView, senderListsView, deletedMailView});
+  change({isTwoFactorOn: isOn, isLinked, programs, identitiesView, senderListsView, deletedMailView});
   closeDeletedMail();
   await Promise.all([rules.load(), loadSenderLists()]);
 }
@@ -109,8 +110,8 @@ const addProgram = () => begin({
   button: t('make'),
   fields: [
     {name: 'name', label: t('name')},
-    ownPassword(),
-    ...(state.isTwoFactorOn ? [{name: 'code', label: t('code'), complete: 'one-time-code'}] : []),
+    ...(state.isLinked ? [] : [ownPassword()]),
+    ...(state.isTwoFactorOn && !state.isLinked ? [{name: 'code', label: t('code'), complete: 'one-time-code'}] : []),
   ],
   run: async (values) => {
     const {name} = values;
@@ -157,10 +158,11 @@ export const settingsView = (/** @type {any} */ {isTwoFactorOn, programs, hasNot
   ${all.deletedMailView?.() ?? ''}
   <section class="card export"><div class="line"><h2 class="grow">${t('exportMail')}</h2><a class="button" href=${exportPath()} download>${t('exportMailDownload')}</a></div>
     <p class="soft">${t('exportMailText')}</p></section>
+  ${state.isLinked ? html`<section class="card"><h2>${t('password')}</h2><p class="soft">${t('ssoPassword')}</p></section>` : html`
   <section class="card"><div class="line"><h2 class="grow">${t('password')}</h2><button @click=${changePassword}>${t('change')}</button></div></section>
   <section class="card"><div class="line"><h2 class="grow">${t('twoFactor')}</h2>${isTwoFactorOn === undefined ? '' : isTwoFactorOn
     ? html`<button @click=${turnOff}>${t('turnOff')}</button>` : html`<button @click=${turnOn}>${t('turnOn')}</button>`}</div>
-    <p class="soft">${isTwoFactorOn ? t('twoFactorIsOn') : t('twoFactorText')}</p></section>
+    <p class="soft">${isTwoFactorOn ? t('twoFactorIsOn') : t('twoFactorText')}</p></section>`}
   <section class="card"><div class="line"><h2 class="grow">${t('appPasswords')}</h2><button @click=${addProgram}>${t('make')}</button></div>
     <p class="soft">${t('appPasswordsText')}</p>
     ${(programs ?? []).map((/** @type {any} */ each) => html`<p class="line"><span class="grow">${each.name} <span class="soft small">${each.lastUsed ? t('lastUsed', new Date(each.lastUsed).toLocaleDateString(t.locale)) : t('neverUsed')}</span></span>

@@ -196,6 +196,37 @@ public sealed interface LoginCommand<R>
     OTHER_PASSWORD
   }
 
+  /**
+   * Lets a browser in whose user has logged in at an OpenID provider. The second factor is the
+   * provider's matter.
+   *
+   * @param token its digest
+   */
+  record OpenProviderSession(String token, Instant until, ActorRef<EntityReply<Done>> replyTo)
+      implements Simple {
+    @Override
+    public LoginState changed(LoginState logins, Instant now) {
+      return logins.hasBrowserSession(token, now)
+          ? logins
+          : logins
+              .plusBrowserSession(new StoredBrowserSession(token, until), now)
+              .afterLogin(MailProtocol.JMAP, Optional.empty(), now);
+    }
+  }
+
+  /** An OpenID provider no longer confirms the user. */
+  record CloseBrowserSessions(ActorRef<EntityReply<Done>> replyTo) implements Simple {
+    @Override
+    public LoginState changed(LoginState logins, Instant now) {
+      return logins.withoutBrowserSessions();
+    }
+
+    @Override
+    public boolean endsPushSubscriptions() {
+      return true;
+    }
+  }
+
   /** A browser's user has logged out. */
   @JsonTypeName("LoginCommand.ClosePage")
   record CloseBrowserSession(String token, ActorRef<EntityReply<Done>> replyTo) implements Simple {

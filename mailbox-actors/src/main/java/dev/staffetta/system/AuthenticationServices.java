@@ -3,25 +3,36 @@ package dev.staffetta.system;
 import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.Authenticator;
+import dev.staffetta.account.auth.OidcSingleSignOn;
+import dev.staffetta.account.auth.ProviderAccessGuard;
 import dev.staffetta.account.auth.SessionRechecker;
 import dev.staffetta.account.auth.SessionRevoker;
 import dev.staffetta.account.auth.ShardedAccounts;
 import dev.staffetta.account.auth.ShardedAppPasswords;
 import dev.staffetta.account.auth.ShardedBrowserSessions;
 import dev.staffetta.account.auth.ShardedTwoFactorAuth;
+import dev.staffetta.account.auth.TokenAuthenticator;
+import dev.staffetta.account.oidc.AccountLinks;
+import dev.staffetta.account.oidc.OidcClient;
+import dev.staffetta.account.oidc.ProviderRegistry;
 import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.config.AccountSettings;
 import dev.staffetta.limits.SendingRateLimiter;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
+import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.sharding.EntitySharding;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -33,7 +44,8 @@ final class AuthenticationServices implements AutoCloseable {
   private final SessionRevoker revocations;
   private final Map<MailProtocol, Accounts> accounts = new EnumMap<>(MailProtocol.class);
   private final AppPasswords appPasswords;
-  private final BrowserSessions pageLogins;
+  private final ShardedBrowserSessions pageLogins;
+  private final SingleSignOn singleSignOn;
   private final TwoFactorAuth secondFactors;
 
   /**
@@ -46,6 +58,9 @@ final class AuthenticationServices implements AutoCloseable {
       AccountSettings settings,
       AccountLocator locator,
       Authenticator.AccountProvisioner newcomers,
+      ProviderRegistry providers,
+      OidcClient oidc,
+      AccountNoteStore notes,
       SendingRateLimiter rates,
       Clock clock,
       MeterRegistry registry) {
@@ -53,18 +68,46 @@ final class AuthenticationServices implements AutoCloseable {
     this.revocations = new SessionRevoker(system);
     SessionRechecker.start(system, revocations, locator);
     CredentialStore logins = new CredentialStore(system, shards);
+    Function<AccountId, CompletionStage<Void>> endSessions =
+        account -> ProviderAccessGuard.endSessions(logins, revocations, account);
+    AccountLinks links = new AccountLinks(notes, providers, oidc, endSessions, clock);
+    links.startKeepAlive(
+        account ->
+            locator
+                .byKey(account)
+                .thenApply(found -> found.map(AccountLocator.LocatedAccount::account)));
     Authenticator entrance =
         new Authenticator(
-            system, logins, locator, passwords, revocations, settings, newcomers, registry);
+            system,
+            logins,
+            locator,
+            passwords,
+            revocations,
+            settings,
+            newcomers,
+            new ProviderAccessGuard(system, providers, links),
+            registry);
+    TokenAuthenticator tokens = new TokenAuthenticator(entrance, providers, oidc, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
           new ShardedAccounts(
-              protocol, system, shards, timeout, entrance, logins, rates::countRecipient, clock));
+              protocol,
+              system,
+              shards,
+              timeout,
+              entrance,
+              tokens,
+              logins,
+              rates::countRecipient,
+              clock));
     }
     this.appPasswords = new ShardedAppPasswords(logins, revocations);
     this.pageLogins =
         new ShardedBrowserSessions(logins, entrance, revocations, settings.pageLogin(), clock);
+    this.singleSignOn =
+        new OidcSingleSignOn(
+            providers, oidc, links, entrance, pageLogins, appPasswords, endSessions, clock);
     this.secondFactors = new ShardedTwoFactorAuth(logins, revocations);
   }
 
@@ -88,6 +131,10 @@ final class AuthenticationServices implements AutoCloseable {
 
   BrowserSessions browserSessions() {
     return pageLogins;
+  }
+
+  SingleSignOn singleSignOn() {
+    return singleSignOn;
   }
 
   TwoFactorAuth twoFactorAuth() {

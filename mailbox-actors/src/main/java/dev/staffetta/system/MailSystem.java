@@ -39,6 +39,7 @@ import dev.staffetta.ports.SendAs;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SendingLimits;
 import dev.staffetta.ports.SieveScriptStore;
+import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.UsageReport;
@@ -185,6 +186,10 @@ public final class MailSystem implements AutoCloseable {
 
   public BrowserSessions browserSessions() {
     return parts.logins.browserSessions();
+  }
+
+  public SingleSignOn singleSignOn() {
+    return parts.logins.singleSignOn();
   }
 
   public TwoFactorAuth twoFactorAuth() {

@@ -7,6 +7,8 @@ import dev.staffetta.account.ReplicaMailboxFinder;
 import dev.staffetta.account.ShardedFolders;
 import dev.staffetta.account.StoredDeclaredPasswords;
 import dev.staffetta.account.WeakHashUpgrader;
+import dev.staffetta.account.oidc.OidcClient;
+import dev.staffetta.account.oidc.ProviderRegistry;
 import dev.staffetta.certificate.CertificateStore;
 import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.delivery.ClusterDeliveryService;
@@ -66,6 +68,7 @@ import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.relay.ShardedRelayQueues;
 import dev.staffetta.relay.route.DomainRelayRoutes;
+import dev.staffetta.relay.route.OutboundAddressFilter;
 import dev.staffetta.rules.AutomaticMessageSender;
 import dev.staffetta.rules.DuplicateTracker;
 import dev.staffetta.rules.FilterSettingsStore;
@@ -214,12 +217,15 @@ final class MailSystemWiring implements AutoCloseable {
     RecipientResolver recipients = new RecipientResolver(system, store, shards);
     AccountAddresses addresses = new AccountAddresses(recipients, notes);
     this.dkimKeyRestorer = new DkimKeyRestorer(shards);
-    this.domainSettings =
+    DomainSettingsStore storedSettings =
         new ShardedDomainSettings(
             shards,
             recipients,
             new RollingUpgradeGate(system),
             (domain, names) -> undelete().afterSettingsChange(domain, names));
+    ProviderRegistry providers =
+        new ProviderRegistry(store, storedSettings, new RollingUpgradeGate(system), clock);
+    this.domainSettings = providers.indexedSettings();
     this.sharing =
         new StoredSharing(
             system,
@@ -247,6 +253,13 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts(),
             addresses,
             this::addAccount,
+            providers,
+            new OidcClient(
+                blocking,
+                new OutboundAddressFilter(settings.relay().dns().allowedNetworks())::allows,
+                clock,
+                metering.registry()),
+            notes,
             limits.rates,
             clock,
             metering.registry());
@@ -465,6 +478,7 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     undelete.start();
+    providers.start(system);
     new QuotaWarningSender(notes, directory, mailboxes, spool).start();
     DkimKeyRotator rotator =
         new DkimKeyRotator(

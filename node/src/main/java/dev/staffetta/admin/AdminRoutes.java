@@ -12,6 +12,7 @@ import dev.staffetta.ports.DkimRotation;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.UsageReport;
 import dev.staffetta.undelete.Undelete;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class AdminRoutes {
     all.addAll(new ApplyRoutes(directory, services).endpoints());
     all.addAll(new AliasRoutes(directory).endpoints());
     all.addAll(new DomainSettingsRoutes(services).endpoints());
+    all.addAll(new OidcRoutes(services.supplier(SingleSignOn.class)).endpoints());
     all.addAll(new DkimRotationRoutes(services.supplier(DkimRotation.class)).endpoints());
     all.addAll(new UsageRoutes(directory, services.supplier(UsageReport.class)).endpoints());
     all.addAll(new TraceRoutes(services.supplier(MailTrace.class)).endpoints());

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
       DomainRecordsCommand.class,
       DomainCheckCommand.class,
       DomainAliasCommand.class,
+      DomainOidcCommand.class,
       SuspensionCommands.SuspendDomain.class,
       SuspensionCommands.ResumeDomain.class,
       DmarcReportsCommand.class

@@ -40,15 +40,7 @@ final class DomainSetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    Map<String, String> changes = new TreeMap<>();
-    for (String assignment : assignments) {
-      int equals = assignment.indexOf('=');
-      if (equals < 1) {
-        throw new ParameterException(
-            spec.commandLine(), "write each setting as SETTING=VALUE, such as max-accounts=50");
-      }
-      changes.put(assignment.substring(0, equals), assignment.substring(equals + 1));
-    }
+    Map<String, String> changes = parse(spec, assignments);
     password
         .readIfGiven()
         .ifPresent(secret -> changes.put(DomainSettings.RELAY_PASSWORD.name(), secret));
@@ -61,5 +53,19 @@ final class DomainSetCommand implements Callable<Integer> {
     }
     access.client().policy().changeSettings(domain, changes);
     return Staffetta.DONE;
+  }
+
+  /** The values of arguments like {@code max-accounts=50} by name, in a mutable map. */
+  static Map<String, String> parse(CommandSpec spec, List<String> assignments) {
+    Map<String, String> changes = new TreeMap<>();
+    for (String assignment : assignments) {
+      int equals = assignment.indexOf('=');
+      if (equals < 1) {
+        throw new ParameterException(
+            spec.commandLine(), "write each setting as SETTING=VALUE, such as max-accounts=50");
+      }
+      changes.put(assignment.substring(0, equals), assignment.substring(equals + 1));
+    }
+    return changes;
   }
 }

@@ -3,6 +3,7 @@ package dev.staffetta.metrics;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.sasl.BearerCredentials;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
@@ -35,9 +36,19 @@ public final class MeteredAccounts implements Accounts {
   @Override
   public CompletionStage<AuthenticatedSession> authenticate(
       String user, String password, InetAddress client, Runnable end) {
-    return accounts
-        .authenticate(user, password, client, end)
-        .whenComplete((account, failure) -> (failure == null ? done : reason(failure)).increment());
+    return counted(accounts.authenticate(user, password, client, end));
+  }
+
+  @Override
+  public CompletionStage<AuthenticatedSession> authenticateByToken(
+      BearerCredentials credentials, InetAddress client, Runnable end) {
+    return counted(accounts.authenticateByToken(credentials, client, end));
+  }
+
+  private CompletionStage<AuthenticatedSession> counted(
+      CompletionStage<AuthenticatedSession> login) {
+    return login.whenComplete(
+        (account, failure) -> (failure == null ? done : reason(failure)).increment());
   }
 
   private Counter reason(Throwable failure) {

@@ -36,6 +36,7 @@ import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SendingLimits;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.SieveScriptStore;
+import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.UsageReport;
 import dev.staffetta.setup.InvitationService;
@@ -131,6 +132,7 @@ final class NodeAdminOperations implements AdminOperations {
     services.bind(SendingLimits.class, mail.sendingLimits());
     services.bind(UsageReport.class, mail.usage());
     services.bind(DkimRotation.class, mail.dkimRotation());
+    services.bind(SingleSignOn.class, mail.singleSignOn());
     services.bind(MailTrace.class, mail.trace());
     appPasswords.bind(mail.appPasswords());
     secondFactors.bind(mail.twoFactorAuth());

@@ -1,6 +1,7 @@
 package dev.staffetta.node;
 
 import dev.staffetta.admin.AdminServer;
+import dev.staffetta.admin.access.ConsoleCookie;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.Settings;
 import dev.staffetta.imap.ImapPorts;
@@ -26,7 +27,9 @@ import dev.staffetta.web.VapidKeyProvider;
 import dev.staffetta.web.WebAuthenticator;
 import dev.staffetta.web.WebContext;
 import dev.staffetta.web.WebService;
+import dev.staffetta.wire.ConnectionFlow;
 import dev.staffetta.wire.ConnectionInfo;
+import dev.staffetta.wire.RunningSession;
 import dev.staffetta.wire.SessionProtocol;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.EnumMap;
@@ -36,6 +39,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /** Creates the session factory of each service, all over one mail system. */
@@ -63,6 +67,7 @@ final class SessionFactories {
     Accounts pop3Accounts = new MeteredAccounts(mail.accounts(MailProtocol.POP3), "pop3", meters);
     ProtocolFactory pop3 =
         factory(
+            mail,
             "-ERR [SYS/TEMP] no more connections now, try again later\r\n",
             connection ->
                 new Pop3Protocol(
@@ -86,12 +91,14 @@ final class SessionFactories {
             admin.quotaAdministration(materializer));
     ProtocolFactory imap =
         factory(
+            mail,
             "* BYE [UNAVAILABLE] no more connections now, try again later\r\n",
             connection -> new ImapProtocol(settings.imap(), imapPorts, materializer));
     // Whoever may read mail by IMAP may sort it.
     Accounts sieveAccounts = new MeteredAccounts(mail.accounts(MailProtocol.IMAP), "sieve", meters);
     ProtocolFactory sieve =
         factory(
+            mail,
             "BYE (TRYLATER) \"no more connections now, try again later\"\r\n",
             connection -> new ManageSieveProtocol(settings.imap(), sieveAccounts, mail.scripts()));
     WebContext web = web(settings, mail, desk, system, meters);
@@ -148,7 +155,9 @@ final class SessionFactories {
             mail.browserSessions(),
             mail.appPasswords(),
             mail.twoFactorAuth(),
-            mail.undelete().mail()),
+            mail.undelete().mail(),
+            mail.singleSignOn(),
+            ConsoleCookie::of),
         desk,
         VapidKeyProvider.of(system, mail.certificateStore()),
         mail.imports()::uidls);
@@ -176,17 +185,27 @@ final class SessionFactories {
             mail.sendAs());
     SmtpReplyCounter replies = new SmtpReplyCounter(name, meters);
     return factory(
+        mail,
         "421 4.7.0 " + hostName + " no more connections now, try again later\r\n",
         connection -> new SmtpProtocol(service, replies::count));
   }
 
   private static ProtocolFactory factory(
-      String tooMany, Function<ConnectionInfo, SessionProtocol<?, ?, ?, ?, ?>> open) {
+      MailSystem mail,
+      String tooMany,
+      Function<ConnectionInfo, SessionProtocol<?, ?, ?, ?, ?>> open) {
     ByteString refusal = ByteString.fromString(tooMany);
     return new ProtocolFactory() {
       @Override
       public SessionProtocol<?, ?, ?, ?, ?> open(ConnectionInfo connection) {
         return open.apply(connection);
+      }
+
+      @Override
+      public Flow<ByteString, ByteString, RunningSession> session(
+          ConnectionFlow terms, ConnectionInfo connection) {
+        return ProtocolFactory.super.session(
+            terms, connection.withOAuth(mail.singleSignOn().isOffered()));
       }
 
       @Override

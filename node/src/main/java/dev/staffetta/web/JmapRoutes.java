@@ -22,6 +22,7 @@ final class JmapRoutes extends WebRoute {
                 new JmapUnsubscribeRoute(context),
                 new JmapEventSourceRoute(context),
                 new JmapWebSocketRoute(context, running),
+                new SingleSignOnRoute(context),
                 new LoginRoute(context),
                 new DeletedMailRoute(context),
                 new WebmailRoute(context))

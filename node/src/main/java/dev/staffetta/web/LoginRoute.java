@@ -101,7 +101,7 @@ final class LoginRoute extends JmapRoute {
                         .thenCompose(json -> answer.apply(client(request), json))));
   }
 
-  private static InetAddress client(HttpRequest request) {
+  static InetAddress client(HttpRequest request) {
     return request
         .getAttribute(AttributeKeys.remoteAddress)
         .flatMap(RemoteAddress::getAddress)
@@ -288,7 +288,9 @@ final class LoginRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> addProgram(Requester who, JsonNode json) {
-    return checked(who, json)
+    return (text(json, "password").isEmpty()
+            ? context().access().singleSignOn().requireRecentLogin(who.account(), who.session())
+            : checked(who, json))
         .thenCompose(
             right ->
                 context()

@@ -7,6 +7,8 @@ import com.google.common.hash.Hashing;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.sasl.BearerCredentials;
+import dev.staffetta.sasl.BearerMechanism;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -19,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.Authorization;
@@ -30,6 +33,9 @@ import org.apache.pekko.http.javadsl.model.headers.BasicHttpCredentials;
  * the account revokes it.
  */
 public final class WebAuthenticator {
+  /** Names the user of a bearer token, where the token alone does not select a provider. */
+  private static final String USER_HEADER = "X-Auth-User";
+
   /** How long a password is not verified again. */
   private static final Duration VALIDITY = Duration.ofMinutes(10);
 
@@ -83,9 +89,35 @@ public final class WebAuthenticator {
       return login(
           false, end -> accounts.authenticate(user, password, client.get(), end), user, password);
     }
+    Optional<String> bearer = bearerToken(request);
+    if (bearer.isPresent()) {
+      Optional<String> user = request.getHeader(USER_HEADER).map(HttpHeader::value);
+      BearerCredentials credentials = new BearerCredentials(user, bearer.get());
+      // Its push subscriptions end as those made with the account's own password do.
+      return login(
+          false,
+          end ->
+              accounts
+                  .authenticateByToken(credentials, client.get(), end)
+                  .thenApply(
+                      session ->
+                          session.withCredential(Accounts.AuthenticatedSession.OWN_PASSWORD)),
+          "Bearer",
+          user.orElse(""),
+          bearer.get());
+    }
     return BrowserSessionCookie.tokenOf(request)
         .map(token -> login(true, end -> pages.resume(token, client.get(), end), token, ""))
         .orElseGet(WebAuthenticator::nobody);
+  }
+
+  /** RFC 6750 2.1. */
+  static Optional<String> bearerToken(HttpRequest request) {
+    return request
+        .getHeader("Authorization")
+        .map(HttpHeader::value)
+        .flatMap(BearerMechanism::tokenOf)
+        .filter(token -> !token.isEmpty());
   }
 
   private static CompletionStage<WebLogin> nobody() {

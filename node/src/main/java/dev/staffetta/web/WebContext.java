@@ -12,6 +12,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.undelete.DeletedMail;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -94,10 +96,16 @@ public record WebContext(
                     .thenApply(session -> response.withSessionState(session.state())));
   }
 
-  /** What users manage themselves outside JMAP. */
+  /**
+   * What users manage themselves outside JMAP.
+   *
+   * @param consoleCookie gives the admin console's {@code Set-Cookie} value for a session token
+   */
   public record Access(
       BrowserSessions pages,
       AppPasswords appPasswords,
       TwoFactorAuth secondFactors,
-      DeletedMail deletedMail) {}
+      DeletedMail deletedMail,
+      SingleSignOn singleSignOn,
+      UnaryOperator<String> consoleCookie) {}
 }

@@ -8,6 +8,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.HttpChallenge;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.WWWAuthenticate;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -57,11 +58,18 @@ public abstract class WebRoute extends AllDirectives {
         });
   }
 
-  private static HttpResponse refused(HttpRequest request, Refusal refusal) {
+  private HttpResponse refused(HttpRequest request, Refusal refusal) {
     if (refusal.code() != Refusal.Code.NOPERM) {
       return text(StatusCodes.SERVICE_UNAVAILABLE, refusal.getMessage());
     }
     HttpResponse response = text(StatusCodes.UNAUTHORIZED, refusal.getMessage());
+    if (context.access().singleSignOn().isOffered()) {
+      // RFC 6750 3.
+      String error =
+          WebAuthenticator.bearerToken(request).isPresent() ? ", error=\"invalid_token\"" : "";
+      response =
+          response.addHeader(RawHeader.create("WWW-Authenticate", "Bearer realm=\"mail\"" + error));
+    }
     // A browser would ask for a password by itself, where a page has its own way to.
     return request.getHeader("Sec-Fetch-Site").isPresent()
         ? response

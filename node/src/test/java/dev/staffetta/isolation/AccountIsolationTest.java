@@ -72,6 +72,7 @@ final class AccountIsolationTest {
           "AdminConsoleRoute",
           "JmapRoutes",
           "LoginRoute",
+          "SingleSignOnRoute",
           "WebmailRoute",
           "MtaStsPolicyRoute",
           "ThunderbirdAutoconfigRoute",

@@ -30,6 +30,7 @@ import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionBackchannel;
 import dev.staffetta.wire.SessionInput;
@@ -89,8 +90,8 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   }
 
   @Override
-  public CompletionStage<ConnectionLogin> logIn(String user, String password, InetAddress client) {
-    return ConnectionLogin.authenticate(ports.accounts(), user, password, client, session);
+  public CompletionStage<ConnectionLogin> logIn(ClientCredentials credentials, InetAddress client) {
+    return ConnectionLogin.authenticate(ports.accounts(), credentials, client, session);
   }
 
   @Override

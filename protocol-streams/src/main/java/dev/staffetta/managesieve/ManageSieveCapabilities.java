@@ -1,5 +1,6 @@
 package dev.staffetta.managesieve;
 
+import dev.staffetta.sasl.BearerMechanism;
 import dev.staffetta.sieve.CompiledSieveScript;
 import dev.staffetta.sieve.SieveLimits;
 import java.util.LinkedHashMap;
@@ -28,7 +29,12 @@ final class ManageSieveCapabilities {
     ManageSieveState state = turn.state();
     Map<String, String> capabilities = new LinkedHashMap<>();
     capabilities.put("IMPLEMENTATION", ManageSieveReplies.string("Staffetta"));
-    capabilities.put("SASL", ManageSieveReplies.string(state.maySendPassword() ? "PLAIN" : ""));
+    capabilities.put(
+        "SASL",
+        ManageSieveReplies.string(
+            state.maySendPassword()
+                ? BearerMechanism.after("PLAIN", state.connection().offersOAuth())
+                : ""));
     capabilities.put(
         "SIEVE", ManageSieveReplies.string(String.join(" ", CompiledSieveScript.EXTENSIONS)));
     capabilities.put("NOTIFY", ManageSieveReplies.string("mailto"));

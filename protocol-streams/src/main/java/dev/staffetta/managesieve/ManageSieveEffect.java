@@ -2,6 +2,7 @@ package dev.staffetta.managesieve;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.SieveScripts;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
@@ -15,21 +16,15 @@ import java.util.function.UnaryOperator;
  */
 sealed interface ManageSieveEffect<A> extends SessionEffect<ManageSieveEnvironment, A> {
   /**
-   * Is this the password?
+   * Are these credentials valid?
    *
    * @param client whose failures are counted
    */
-  record LogIn(String user, String password, InetAddress client)
+  record LogIn(ClientCredentials credentials, InetAddress client)
       implements ManageSieveEffect<ConnectionLogin> {
     @Override
     public CompletionStage<ConnectionLogin> run(ManageSieveEnvironment with) {
-      return ConnectionLogin.authenticate(with.accounts(), user, password, client, with.session());
-    }
-
-    /** Without the password: this may end in a log. */
-    @Override
-    public String toString() {
-      return "LogIn[user=" + user + "]";
+      return ConnectionLogin.authenticate(with.accounts(), credentials, client, with.session());
     }
   }
 

@@ -146,6 +146,80 @@ public record DomainSettings(Map<String, String> values) {
           OPERATOR,
           "Domains with the same group name can share mailboxes with each other. Default: only within the domain.");
 
+  public static final DomainSetting<String> OIDC_ISSUER =
+      define(
+          "oidc-issuer",
+          OidcSettings.ISSUER_URL,
+          OPERATOR,
+          "Issuer URL of the domain's OpenID Connect provider. Default: none.");
+  public static final DomainSetting<String> OIDC_CLIENT_ID =
+      define("oidc-client-id", SettingType.TEXT, OPERATOR, "Client id at the provider.");
+  public static final DomainSetting<String> OIDC_CLIENT_SECRET =
+      define(
+          "oidc-client-secret",
+          SettingType.SECRET,
+          OPERATOR,
+          "Client secret at the provider. It is never shown. Default: a public client.");
+  public static final DomainSetting<String> OIDC_AUDIENCE =
+      define(
+          "oidc-audience",
+          SettingType.TEXT,
+          OPERATOR,
+          "Audiences, one of which an access token must name. Default: the client id.");
+  public static final DomainSetting<String> OIDC_CLAIM =
+      define(
+          "oidc-claim",
+          SettingType.TEXT,
+          OPERATOR,
+          "Claim that names the account. Default: email.");
+  public static final DomainSetting<String> OIDC_EMAIL_VERIFIED =
+      define(
+          "oidc-email-verified",
+          SettingType.choice("required", "optional"),
+          OPERATOR,
+          "Whether the claim email_verified may be missing; false is always refused. Default: required.");
+  public static final DomainSetting<String> OIDC_SCOPES =
+      define(
+          "oidc-scopes",
+          SettingType.TEXT,
+          OPERATOR,
+          "Scopes of a browser login. Default: openid email profile offline_access.");
+  public static final DomainSetting<String> OIDC_PROMPT =
+      define(
+          "oidc-prompt",
+          SettingType.choice("consent", "omit"),
+          OPERATOR,
+          "Whether a browser login sends prompt=consent with offline_access. Default: consent.");
+  public static final DomainSetting<String> OIDC_CA =
+      define(
+          "oidc-ca",
+          SettingType.TEXT,
+          OPERATOR,
+          "PEM file, on every node, with the CA of the provider's certificate. Default: Java's trust store.");
+  public static final DomainSetting<String> OIDC_CREATE_ACCOUNTS =
+      define(
+          "oidc-create-accounts",
+          SettingType.choice("on", "off"),
+          OPERATOR,
+          "Whether a user of the provider gets an account at the first login. Default: off.");
+  public static final DomainSetting<String> OIDC_LOCAL_PASSWORDS =
+      define(
+          "oidc-local-passwords",
+          SettingType.choice("on", "off"),
+          OPERATOR,
+          "Whether accounts' own passwords work beside the provider. Default: on.");
+  public static final DomainSetting<Duration> OIDC_RECHECK =
+      define(
+          "oidc-recheck",
+          SettingType.DURATION,
+          OPERATOR,
+          "Time after which the provider is asked again whether a user is enabled. Default: 5m.");
+
+  /** Once set, it keeps its value until the domain is removed. */
+  public static final DomainSetting<String> OIDC_KEY =
+      define(
+          "oidc-key", SettingType.SECRET, INTERNAL, "Encrypts refresh tokens and pending logins.");
+
   public static final DomainSetting<Suspension> SUSPENSION =
       define(
           "suspension",
@@ -239,6 +313,7 @@ public record DomainSettings(Map<String, String> values) {
           }
         });
     get(TENANCY).ifPresent(id -> changed.put(TENANCY.name(), id));
+    get(OIDC_KEY).ifPresent(key -> changed.put(OIDC_KEY.name(), key));
     DomainSettings result = new DomainSettings(changed);
     result.requireConsistent();
     return result;
@@ -263,6 +338,12 @@ public record DomainSettings(Map<String, String> values) {
     require(
         get(DKIM_ROTATION).filter(time -> !time.isZero() && time.toDays() < 1).isEmpty(),
         "dkim-rotation must be at least 1d, or off");
+    require(
+        get(OIDC_ISSUER).isPresent() == get(OIDC_CLIENT_ID).isPresent(),
+        "oidc-issuer and oidc-client-id must be set, or unset, together");
+    require(
+        get(OIDC_RECHECK).filter(time -> time.isZero() || time.toSeconds() > 12 * 3600).isEmpty(),
+        "oidc-recheck must be from 1s to 12h");
   }
 
   private static void require(boolean holds, String otherwise) {

@@ -1,5 +1,6 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.sasl.BearerMechanism;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +17,7 @@ final class Pop3Capabilities {
     List<String> lines = new ArrayList<>(List.of("TOP", "UIDL", "RESP-CODES", "AUTH-RESP-CODE"));
     if (client.maySendPassword()) {
       lines.add("USER");
-      lines.add("SASL PLAIN");
+      lines.add(BearerMechanism.after("SASL PLAIN", client.connection().offersOAuth()));
     }
     if (client.canStartTls()) {
       lines.add("STLS");

@@ -5,6 +5,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
@@ -22,15 +23,15 @@ import org.apache.pekko.util.ByteString;
  */
 sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
   /**
-   * Is this the password? Then the maildrop is locked before the INBOX is read, so that no other
-   * session changes what is read.
+   * Are these credentials valid? Then the maildrop is locked before the INBOX is read, so that no
+   * other session changes what is read.
    *
    * @param client whose failures are counted
    */
-  record LogIn(String user, String password, InetAddress client) implements Pop3Effect<Maildrop> {
+  record LogIn(ClientCredentials credentials, InetAddress client) implements Pop3Effect<Maildrop> {
     @Override
     public CompletionStage<Maildrop> run(Pop3Environment with) {
-      return ConnectionLogin.authenticate(with.accounts(), user, password, client, with.session())
+      return ConnectionLogin.authenticate(with.accounts(), credentials, client, with.session())
           .thenCompose(login -> login.endOnFailure(lock(login, with)));
     }
 
@@ -49,12 +50,6 @@ sealed interface Pop3Effect<A> extends SessionEffect<Pop3Environment, A> {
                   with.importedUidls()
                       .apply(inbox)
                       .thenApply(uidls -> Maildrop.of(login, inbox, uidls)));
-    }
-
-    /** Without the password: this may end in a log. */
-    @Override
-    public String toString() {
-      return "LogIn[user=" + user + "]";
     }
   }
 

@@ -37,8 +37,8 @@ sealed interface Pop3Reply {
     }
   }
 
-  /** {@code + }: the SASL response may come (RFC 5034 4); PLAIN has no challenge. */
-  record Challenge() implements Pop3Reply {
+  /** {@code + challenge}: the SASL response may come (RFC 5034 4). */
+  record Challenge(String base64) implements Pop3Reply {
     @Override
     public <T> T accept(Visitor<T> visitor) {
       return visitor.challenge(this);

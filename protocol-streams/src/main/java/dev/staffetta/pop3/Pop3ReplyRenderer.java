@@ -35,7 +35,7 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
 
   @Override
   public SessionOutput challenge(Pop3Reply.Challenge challenge) {
-    return new SessionOutput.Bytes(line("+ "));
+    return new SessionOutput.Bytes(line("+ " + challenge.base64()));
   }
 
   @Override

@@ -20,6 +20,9 @@ public interface AccountNoteStore {
   /** The name of the note with the domains that the account administers. */
   String ADMINISTRATOR = "administrator";
 
+  /** The name of the note that links the account to a user at an OpenID provider. */
+  String OIDC = "oidc";
+
   /** The names of all notes there are: they go with their account. */
   List<String> NAMES =
       List.of(
@@ -31,6 +34,7 @@ public interface AccountNoteStore {
           "identities",
           "identity",
           "metadata",
+          OIDC,
           PUSH,
           "quota-warning",
           "rules",

@@ -3,8 +3,11 @@ package dev.staffetta.ports;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.sasl.BearerCredentials;
+import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -21,6 +24,11 @@ public interface Accounts {
     return SUSPENDED.equals(refusal.getMessage());
   }
 
+  /** Whether the credentials were wrong, so that others might be accepted. */
+  static boolean isWrongCredentials(Refusal refusal) {
+    return refusal.code() == Refusal.Code.NOPERM && !isSuspension(refusal);
+  }
+
   /**
    * Lets a session in that knows the password, and ends it when that is changed or the account
    * removed. Takes as long for an unknown user as for a wrong password.
@@ -33,6 +41,25 @@ public interface Accounts {
    */
   CompletionStage<AuthenticatedSession> authenticate(
       String user, String password, InetAddress client, Runnable end);
+
+  /** Lets a session in by whichever credentials its client has sent. */
+  default CompletionStage<AuthenticatedSession> authenticate(
+      ClientCredentials credentials, InetAddress client, Runnable end) {
+    return credentials instanceof ClientCredentials.Password login
+        ? authenticate(login.user(), login.password(), client, end)
+        : authenticateByToken((BearerCredentials) credentials, client, end);
+  }
+
+  /**
+   * Lets a session in by an access token of its domain's OpenID provider. An invalid token is
+   * refused and counted as a wrong password is; while the provider is unreachable the refusal is
+   * {@link Refusal.Code#UNAVAILABLE}. An implementation without providers refuses all tokens.
+   */
+  default CompletionStage<AuthenticatedSession> authenticateByToken(
+      BearerCredentials credentials, InetAddress client, Runnable end) {
+    return CompletableFuture.failedStage(
+        new Refusal(Refusal.Code.NOPERM, "access tokens are not accepted"));
+  }
 
   /**
    * The ids of the account's credentials that are valid now, see {@link
@@ -67,6 +94,9 @@ public interface Accounts {
       AccountId account, Runnable left, String credential, boolean maySend) {
     /** The id of the account's own password, whatever it is. */
     public static final String OWN_PASSWORD = "password";
+
+    /** The id of any access token. */
+    public static final String ACCESS_TOKEN = "token";
 
     /** By the account's own password. */
     public AuthenticatedSession(AccountId account, Runnable left) {

@@ -8,9 +8,26 @@ import java.net.InetSocketAddress;
  * @param id names the session in logs; unique on the node
  * @param tls whether TLS was on from the first byte
  * @param startTls whether TLS can be started later
+ * @param offersOAuth whether the SASL mechanisms for access tokens are offered
  */
 public record ConnectionInfo(
-    String id, InetSocketAddress local, InetSocketAddress remote, boolean tls, boolean startTls) {
+    String id,
+    InetSocketAddress local,
+    InetSocketAddress remote,
+    boolean tls,
+    boolean startTls,
+    boolean offersOAuth) {
+  /** Of a connection on which clients log in by password only. */
+  public ConnectionInfo(
+      String id, InetSocketAddress local, InetSocketAddress remote, boolean tls, boolean startTls) {
+    this(id, local, remote, tls, startTls, false);
+  }
+
+  /** The same, with or without the mechanisms for access tokens. */
+  public ConnectionInfo withOAuth(boolean isOffered) {
+    return new ConnectionInfo(id, local, remote, tls, startTls, isOffered);
+  }
+
   /** Whether the client is on this machine, so that a password in plain text never leaves it. */
   public boolean isLoopback() {
     return remote.getAddress() != null && remote.getAddress().isLoopbackAddress();

@@ -2,6 +2,7 @@ package dev.staffetta.wire;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,12 +27,11 @@ public record ConnectionLogin(
    */
   public static CompletionStage<ConnectionLogin> authenticate(
       Accounts accounts,
-      String user,
-      String password,
+      ClientCredentials credentials,
       InetAddress client,
       SessionBackchannel<?> session) {
     return accounts
-        .authenticate(user, password, client, session::end)
+        .authenticate(credentials, client, session::end)
         .thenApply(
             admission ->
                 new ConnectionLogin(

@@ -13,6 +13,7 @@ import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.Mailboxes.Expunge;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.ports.memory.PortFaultInjector;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.SessionBackchannel;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -115,7 +116,9 @@ class Pop3SessionTest {
     Pop3Environment surroundings =
         fixture.protocol().environment(new SessionBackchannel<>(event -> {}, () -> {}));
     Maildrop maildrop =
-        new Pop3Effect.LogIn("alice@example.com", "secret", InetAddress.getLoopbackAddress())
+        new Pop3Effect.LogIn(
+                new ClientCredentials.Password("alice@example.com", "secret"),
+                InetAddress.getLoopbackAddress())
             .run(surroundings)
             .toCompletableFuture()
             .join();

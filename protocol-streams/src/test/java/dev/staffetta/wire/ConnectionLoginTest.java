@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.memory.MemoryMailSystem;
+import dev.staffetta.sasl.ClientCredentials;
 import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -18,8 +19,7 @@ class ConnectionLoginTest {
   private ConnectionLogin logIn() {
     return ConnectionLogin.authenticate(
             mail.accounts(),
-            "alice@example.com",
-            "secret",
+            new ClientCredentials.Password("alice@example.com", "secret"),
             InetAddress.getLoopbackAddress(),
             session)
         .toCompletableFuture()

@@ -59,6 +59,8 @@ public final class Authenticator {
   private final String defaultDomain;
   private final Optional<LdapPasswordVerifier> elsewhere;
   private final Optional<AccountProvisioner> newcomers;
+  private final AccountProvisioner provisioner;
+  private final ProviderAccessGuard providerGuard;
   private final Duration loginLasts;
   private final ActorSystem<?> system;
 
@@ -80,7 +82,10 @@ public final class Authenticator {
       SessionRevoker revocations,
       AccountSettings settings,
       AccountProvisioner newcomers,
+      ProviderAccessGuard providerGuard,
       MeterRegistry meters) {
+    this.provisioner = newcomers;
+    this.providerGuard = providerGuard;
     this.stored = stored;
     this.locator = locator;
     this.passwords = passwords;
@@ -141,14 +146,16 @@ public final class Authenticator {
 
   /** Who says that this is his name. */
   LoginAttempt loginAttempt(String user, InetAddress client) {
+    return new LoginAttempt(user, addressOf(user), client);
+  }
+
+  /** The address that a user name means; empty if no account could have it. */
+  Optional<AccountId> addressOf(String user) {
     String address =
         user.indexOf('@') < 0 && !defaultDomain.isEmpty() ? user + "@" + defaultDomain : user;
-    return new LoginAttempt(
-        user,
-        address.length() <= MAX_ADDRESS_LENGTH
-            ? AccountAddressValidator.account(address)
-            : Optional.empty(),
-        client);
+    return address.length() <= MAX_ADDRESS_LENGTH
+        ? AccountAddressValidator.account(address)
+        : Optional.empty();
   }
 
   /** Lets a visitor try when he may. Logged if he is refused: so can be seen who guesses. */
@@ -198,11 +205,12 @@ public final class Authenticator {
                   new LoginAttempt(visitor.user(), Optional.of(account), visitor.client());
               return (account.equals(typed) ? guess : stored.find(account))
                   .thenCompose(known -> identify(located, known, password, began))
-                  .thenApply(
-                      login -> {
-                        requireNotSuspended(found.get());
-                        return login;
-                      });
+                  .thenCompose(
+                      login ->
+                          providerGuard
+                              .requireAccepted(
+                                  requireNotSuspended(found.get()), login.appPassword().isEmpty())
+                              .thenApply(accepted -> login));
             });
   }
 
@@ -226,8 +234,27 @@ public final class Authenticator {
   CompletionStage<AccountId> locate(AccountId account) {
     return locator
         .byKey(account)
-        .thenApply(
-            found -> requireNotSuspended(found.orElseThrow(Authenticator::loggedOutRefusal)));
+        .thenApply(found -> requireNotSuspended(found.orElseThrow(Authenticator::loggedOutRefusal)))
+        .thenCompose(
+            current ->
+                providerGuard.requireAccepted(current, false).thenApply(accepted -> current));
+  }
+
+  /**
+   * The account at an address that an OpenID provider has vouched for.
+   *
+   * @param creates whether a missing one is created
+   */
+  CompletionStage<Optional<AccountId>> locateVouched(AccountId address, boolean creates) {
+    return locator
+        .byAddress(address.mailAddress())
+        .thenCompose(
+            found ->
+                found.isEmpty() && creates
+                    ? createOnce(address, provisioner)
+                        .thenCompose(made -> locator.byAddress(address.mailAddress()))
+                    : CompletableFuture.completedStage(found))
+        .thenApply(found -> found.map(Authenticator::requireNotSuspended));
   }
 
   /** Not a failed attempt: neither the throttle nor the fail2ban filter counts this refusal. */
@@ -320,7 +347,14 @@ public final class Authenticator {
   /** Of two first logins at once one makes the account. */
   private CompletionStage<PasswordMatch> welcome(
       LoginAttempt visitor, String tried, Requester standing, AccountProvisioner makes) {
-    AccountId account = visitor.account().orElseThrow();
+    return createOnce(visitor.account().orElseThrow(), makes)
+        .thenCompose(typed -> locator.byAddress(typed.mailAddress()))
+        .thenApply(found -> requireNotSuspended(found.orElseThrow(() -> recordFailure(visitor))))
+        .thenCompose(created -> rememberFirstLogin(visitor, created, tried, standing));
+  }
+
+  private static CompletionStage<AccountId> createOnce(
+      AccountId account, AccountProvisioner makes) {
     return makes
         .create(account, RandomSecret.token())
         .handle(
@@ -331,10 +365,7 @@ public final class Authenticator {
                 throw Refusal.of(failure);
               }
               return account;
-            })
-        .thenCompose(typed -> locator.byAddress(typed.mailAddress()))
-        .thenApply(found -> requireNotSuspended(found.orElseThrow(() -> recordFailure(visitor))))
-        .thenCompose(created -> rememberFirstLogin(visitor, created, tried, standing));
+            });
   }
 
   private CompletionStage<PasswordMatch> rememberFirstLogin(
@@ -385,7 +416,14 @@ public final class Authenticator {
       return Optional.empty();
     }
     gate.recordSuccess(asTyped(account), client);
-    Runnable left = watched.get();
+    // A token is the provider's own word, whatever has become of a refresh token.
+    Runnable unwatch =
+        means.equals(CredentialTags.accessToken()) ? () -> {} : providerGuard.watch(account, end);
+    Runnable left =
+        () -> {
+          unwatch.run();
+          watched.get().run();
+        };
     if (lasts.isEmpty()) {
       return Optional.of(new AuthenticatedSession(account, left));
     }

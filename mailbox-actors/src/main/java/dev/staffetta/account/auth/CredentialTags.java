@@ -23,6 +23,11 @@ public final class CredentialTags {
     return Set.of(PASSWORD);
   }
 
+  /** An access token of an OpenID provider. */
+  static Set<String> accessToken() {
+    return Set.of("token");
+  }
+
   static Set<String> appPassword(String name) {
     return Set.of(APP, oneAppPassword(name));
   }

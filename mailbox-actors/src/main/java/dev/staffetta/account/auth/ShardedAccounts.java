@@ -15,6 +15,7 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords.AppPassword;
+import dev.staffetta.sasl.BearerCredentials;
 import dev.staffetta.sharding.EntitySharding;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -36,6 +37,7 @@ public final class ShardedAccounts implements Accounts {
   private final EntitySharding shards;
   private final EntitySharding.Timeouts timeout;
   private final Authenticator entrance;
+  private final TokenAuthenticator tokens;
   private final CredentialStore stored;
   private final Clock clock;
   private final Function<AccountId, CompletionStage<Void>> recipientCounter;
@@ -46,6 +48,7 @@ public final class ShardedAccounts implements Accounts {
       EntitySharding shards,
       EntitySharding.Timeouts timeout,
       Authenticator entrance,
+      TokenAuthenticator tokens,
       CredentialStore stored,
       Function<AccountId, CompletionStage<Void>> recipientCounter,
       Clock clock) {
@@ -55,6 +58,7 @@ public final class ShardedAccounts implements Accounts {
     this.shards = shards;
     this.timeout = timeout;
     this.entrance = entrance;
+    this.tokens = tokens;
     this.stored = stored;
     this.clock = clock;
   }
@@ -72,6 +76,24 @@ public final class ShardedAccounts implements Accounts {
             });
   }
 
+  @Override
+  public CompletionStage<AuthenticatedSession> authenticateByToken(
+      BearerCredentials credentials, InetAddress client, Runnable end) {
+    return tokens
+        .authenticate(protocol, credentials, client, end)
+        .thenApply(
+            session -> {
+              Authenticator.logLogin(session.account(), client);
+              stored
+                  .find(session.account())
+                  .thenAccept(
+                      found ->
+                          found.ifPresent(
+                              known -> note(session.account(), known.logins(), Optional.empty())));
+              return session;
+            });
+  }
+
   private CompletionStage<AuthenticatedSession> admitted(
       LoginAttempt visitor, String password, Runnable end) {
     return entrance
@@ -83,7 +105,10 @@ public final class ShardedAccounts implements Accounts {
                         who.account(), visitor.client(), means(who), who.lasts(), who.began(), end)
                     .<CompletionStage<AuthenticatedSession>>map(
                         admission -> {
-                          note(who);
+                          note(
+                              who.account(),
+                              who.credentials().logins(),
+                              who.appPassword().map(AppPassword::name));
                           return CompletableFuture.completedStage(
                               who.appPassword()
                                   .map(app -> admission.limitedTo(app.opens()))
@@ -117,11 +142,9 @@ public final class ShardedAccounts implements Accounts {
   }
 
   /** Remembers that the account was used; nobody waits for it. */
-  private void note(VerifiedLogin who) {
-    LoginState before = who.credentials().logins();
-    Optional<String> appPassword = who.appPassword().map(AppPassword::name);
+  private void note(AccountId account, LoginState before, Optional<String> appPassword) {
     if (!before.afterLogin(protocol, appPassword, clock.instant()).equals(before)) {
-      stored.changeLater(who.account(), replyTo -> new RecordLogin(protocol, appPassword, replyTo));
+      stored.changeLater(account, replyTo -> new RecordLogin(protocol, appPassword, replyTo));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.staffetta.account.auth;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.CredentialIds;
 import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.LoginCommand;
 import dev.staffetta.account.LoginCommand.BrowserLoginResult;
 import dev.staffetta.account.LoginCommand.CloseBrowserSession;
 import dev.staffetta.account.LoginCommand.OpenBrowserSession;
@@ -12,6 +13,7 @@ import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.nemesis.history.Outcome;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import dev.staffetta.ports.BrowserSessions;
 import java.net.InetAddress;
@@ -73,8 +75,7 @@ public final class ShardedBrowserSessions implements BrowserSessions {
 
   private CompletionStage<Outcome> open(
       LoginAttempt visitor, VerifiedLogin who, String password, String code, String secret) {
-    Duration lasts = who.lasts().filter(shorter -> shorter.compareTo(lasting) < 0).orElse(lasting);
-    Instant until = clock.instant().plus(lasts).truncatedTo(ChronoUnit.SECONDS);
+    Instant until = until(who.lasts());
     return stored
         .openBrowserSession(
             requireOwnPassword(who).account(),
@@ -91,6 +92,31 @@ public final class ShardedBrowserSessions implements BrowserSessions {
                     ? open(visitor, password, code, secret)
                     : CompletableFuture.completedStage(
                         outcome(answer, visitor, who.account(), secret, until)));
+  }
+
+  /**
+   * Opens a session for a user whom an OpenID provider has vouched for.
+   *
+   * @param limit empty: it lasts as long as any other
+   */
+  CompletionStage<Outcome.LoggedIn> openVouched(
+      AccountId account, String secret, Optional<Duration> limit, InetAddress client) {
+    Instant until = until(limit);
+    return stored
+        .change(
+            account,
+            replyTo ->
+                new LoginCommand.OpenProviderSession(RandomSecret.digest(secret), until, replyTo))
+        .thenApply(
+            opened -> {
+              Authenticator.logLogin(account, client);
+              return new Outcome.LoggedIn(account, new Token(account, secret).toString(), until);
+            });
+  }
+
+  private Instant until(Optional<Duration> limit) {
+    Duration lasts = limit.filter(shorter -> shorter.compareTo(lasting) < 0).orElse(lasting);
+    return clock.instant().plus(lasts).truncatedTo(ChronoUnit.SECONDS);
   }
 
   private static VerifiedLogin requireOwnPassword(VerifiedLogin who) {

@@ -41,7 +41,7 @@ public final class ConsoleCookie {
   }
 
   /** The value of {@code Set-Cookie} for a session. The browser drops it when it is closed. */
-  static String of(String token) {
+  public static String of(String token) {
     return NAME + "=" + token + ATTRIBUTES;
   }
 }

@@ -5,6 +5,7 @@ import dev.staffetta.admin.Caller;
 import dev.staffetta.admin.DomainSource;
 import dev.staffetta.admin.Endpoint;
 import dev.staffetta.admin.Role;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.BrowserSessions.Outcome;
 import java.time.Instant;
@@ -53,6 +54,10 @@ public final class SessionRoutes {
   private CompletionStage<LoginResult> logIn(AdminRequest request) {
     requireConsole(request);
     Login login = request.body(Login.class);
+    Optional<String> cookie = ConsoleCookie.tokenOf(request.http());
+    if (login.address().isEmpty() && cookie.isPresent()) {
+      return confirmSingleSignOn(request, cookie.get());
+    }
     return access
         .get()
         .sessions
@@ -64,27 +69,41 @@ public final class SessionRoutes {
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.LoggedIn session
-                    ? admit(request, session)
+                    ? admit(request, session.account(), session.token())
                     : CompletableFuture.completedStage(new LoginResult(true)));
   }
 
-  private CompletionStage<LoginResult> admit(AdminRequest request, Outcome.LoggedIn session) {
+  /** Single sign-on has set the cookie; this puts the login into the audit log, or refuses it. */
+  private CompletionStage<LoginResult> confirmSingleSignOn(AdminRequest request, String token) {
     return access
         .get()
-        .callerOf(session.account(), Long.MAX_VALUE)
+        .sessions
+        .resume(token, request.client(), () -> {})
+        .thenCompose(
+            session -> {
+              session.left().run();
+              return admit(request, session.account(), token);
+            });
+  }
+
+  private CompletionStage<LoginResult> admit(
+      AdminRequest request, AccountId account, String token) {
+    return access
+        .get()
+        .callerOf(account, Long.MAX_VALUE)
         .thenCompose(
             caller -> {
               if (caller.isEmpty()) {
                 Refusal refusal =
-                    new Refusal(Refusal.Code.NOPERM, session.account() + " administers no domain");
+                    new Refusal(Refusal.Code.NOPERM, account + " administers no domain");
                 return access
                     .get()
                     .sessions
-                    .logOut(session.token())
+                    .logOut(token)
                     .thenCompose(closed -> CompletableFuture.failedStage(refusal));
               }
               request.loggedInAs(caller.get());
-              request.setResponseHeader(SET_COOKIE, ConsoleCookie.of(session.token()));
+              request.setResponseHeader(SET_COOKIE, ConsoleCookie.of(token));
               return CompletableFuture.completedStage(new LoginResult(false));
             });
   }

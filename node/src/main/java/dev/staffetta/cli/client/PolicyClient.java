@@ -5,6 +5,7 @@ import static dev.staffetta.cli.client.AdminConnection.segment;
 
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.DomainSettingsRoutes;
+import dev.staffetta.admin.OidcRoutes;
 import dev.staffetta.admin.TraceRoutes;
 import dev.staffetta.admin.UsageRoutes;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -45,6 +46,16 @@ public final class PolicyClient {
   public void changeSettings(String domain, Map<String, String> changes)
       throws CommandFailedException {
     node.call("PATCH", "/v1/domains/" + segment(domain) + "/settings", Map.of("settings", changes));
+  }
+
+  public OidcRoutes.OidcCheck checkOidc(String domain) throws CommandFailedException {
+    return AdminJson.read(
+        node.call("GET", "/v1/domains/" + segment(domain) + "/oidc-check"),
+        OidcRoutes.OidcCheck.class);
+  }
+
+  public void unlinkOidc(String account) throws CommandFailedException {
+    node.call("DELETE", "/v1/accounts/" + segment(account) + "/oidc-link");
   }
 
   public DomainSettingsRoutes.SendingLimitsBody sendingLimits(String account)

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.sasl.BearerMechanism;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -84,11 +85,17 @@ final class ImapCapabilities {
     return String.join(" ", capabilities);
   }
 
-  /** The same, but only what the greeting has room for. */
+  /**
+   * The greeting's response code: only what there is room for. The OAuth mechanisms do not fit, and
+   * a client that got a list would not ask for them; so with them there is none.
+   */
   static String inGreeting(ImapState state) {
+    if (state.connection().offersOAuth()) {
+      return "";
+    }
     List<String> capabilities = new ArrayList<>(IN_GREETING);
     capabilities.addAll(ofLogin(state));
-    return String.join(" ", capabilities);
+    return "[CAPABILITY " + String.join(" ", capabilities) + "] ";
   }
 
   /** How to log in; nothing once that is done. */
@@ -100,6 +107,8 @@ final class ImapCapabilities {
       }
       if (state.allowsPassword()) {
         capabilities.add("AUTH=PLAIN");
+        BearerMechanism.names(state.connection().offersOAuth())
+            .forEach(name -> capabilities.add("AUTH=" + name));
         capabilities.add("SASL-IR");
       } else {
         capabilities.add("LOGINDISABLED");

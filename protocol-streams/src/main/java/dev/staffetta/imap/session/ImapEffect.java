@@ -19,6 +19,7 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import dev.staffetta.wire.SessionEffect;
 import java.net.InetAddress;
@@ -40,18 +41,12 @@ import org.apache.pekko.util.ByteString;
  * @param <T> the answer
  */
 public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> {
-  /** Is this the password? */
-  record LogIn(String user, String password, InetAddress client)
+  /** Are these credentials valid? */
+  record LogIn(ClientCredentials credentials, InetAddress client)
       implements ImapEffect<ConnectionLogin> {
     @Override
     public CompletionStage<ConnectionLogin> run(ImapEnvironment surroundings) {
-      return surroundings.logIn(user, password, client);
-    }
-
-    /** Without the password, which no log must show. */
-    @Override
-    public String toString() {
-      return "LogIn[" + user + "]";
+      return surroundings.logIn(credentials, client);
     }
   }
 

@@ -19,6 +19,7 @@ import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import java.net.InetAddress;
 import java.util.List;
@@ -30,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface ImapEnvironment {
   /** Is this the password? Then the login is the session's. */
-  CompletionStage<ConnectionLogin> logIn(String user, String password, InetAddress client);
+  CompletionStage<ConnectionLogin> logIn(ClientCredentials credentials, InetAddress client);
 
   Folders folders();
 

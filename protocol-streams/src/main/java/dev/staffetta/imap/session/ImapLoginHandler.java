@@ -5,31 +5,44 @@ import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.sasl.BearerCredentials;
+import dev.staffetta.sasl.BearerMechanism;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.sasl.PlainCredentials;
 import dev.staffetta.wire.ConnectionLogin;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
-/** Handles LOGIN and AUTHENTICATE PLAIN (RFC 3501 6.2.2, 6.2.3; RFC 4616; RFC 4959). */
+/** Handles LOGIN and AUTHENTICATE (RFC 3501 6.2.2, 6.2.3; RFC 4616; RFC 4959; RFC 7628). */
 final class ImapLoginHandler {
   private ImapLoginHandler() {}
 
   /** AUTHENTICATE: with an initial response, or asks for the response. */
   static void authenticate(ImapStepBuilder turn, ImapCommand.Authenticate command) {
-    if (!command.mechanism().equals("PLAIN")) {
-      turn.no(ImapResponseCode.CANNOT, "Only the PLAIN mechanism is supported");
+    boolean offersOAuth = turn.state().connection().offersOAuth();
+    Optional<BearerMechanism> bearer = BearerMechanism.named(command.mechanism(), offersOAuth);
+    BiConsumer<ImapStepBuilder, String> exchange =
+        bearer.isPresent()
+            ? (t, response) -> bearer(t, bearer.get(), response)
+            : ImapLoginHandler::plain;
+    if (bearer.isEmpty() && !command.mechanism().equals("PLAIN")) {
+      turn.no(
+          ImapResponseCode.CANNOT,
+          offersOAuth ? "Unsupported mechanism" : "Only the PLAIN mechanism is supported");
     } else if (!turn.state().allowsPassword()) {
       refusePlainText(turn);
     } else if (command.initialResponse().isPresent()) {
-      plain(turn, command.initialResponse().get());
+      exchange.accept(turn, command.initialResponse().get());
     } else {
       turn.send("+ ");
-      turn.setInputHandler(new SaslResponseHandler());
+      turn.setInputHandler(new SaslResponseHandler(exchange));
     }
   }
 
-  /** Waits for the client's response to the empty challenge. */
-  record SaslResponseHandler() implements ImapInputHandler {
+  /** Waits for the client's response to a challenge. */
+  record SaslResponseHandler(BiConsumer<ImapStepBuilder, String> exchange)
+      implements ImapInputHandler {
     @Override
     public void onFrame(ImapStepBuilder turn, ImapFrame frame) {
       if (frame instanceof ImapFrame.Line line) {
@@ -38,7 +51,7 @@ final class ImapLoginHandler {
         if (response.equals("*")) {
           turn.bad("AUTHENTICATE was cancelled");
         } else {
-          plain(turn, response);
+          exchange.accept(turn, response);
         }
       } else if (frame instanceof ImapFrame.LineWithLiteral ahead) {
         RejectedCommandSkipper.refuse(
@@ -67,6 +80,29 @@ final class ImapLoginHandler {
     }
   }
 
+  private static void bearer(ImapStepBuilder turn, BearerMechanism mechanism, String response) {
+    Optional<BearerCredentials> credentials = mechanism.parse(response);
+    if (credentials.isEmpty()) {
+      turn.bad("The " + mechanism + " response is malformed");
+      return;
+    }
+    turn.ask(
+        new ImapEffect.LogIn(credentials.get(), turn.state().connection().remote().getAddress()),
+        (t, login) -> loggedIn(t, login, "AUTHENTICATE"),
+        (t, refusal) -> {
+          if (Accounts.isWrongCredentials(refusal)) {
+            t.send("+ " + mechanism.errorChallenge());
+            t.setInputHandler(
+                new SaslResponseHandler(
+                    (last, any) ->
+                        failed(
+                            last, ImapResponseCode.AUTHENTICATIONFAILED, BearerMechanism.REFUSED)));
+          } else {
+            refused(t, refusal);
+          }
+        });
+  }
+
   /** Logs in by a password. */
   static void login(ImapStepBuilder turn, String user, String password, String command) {
     if (!turn.state().allowsPassword()) {
@@ -74,7 +110,9 @@ final class ImapLoginHandler {
       return;
     }
     turn.ask(
-        new ImapEffect.LogIn(user, password, turn.state().connection().remote().getAddress()),
+        new ImapEffect.LogIn(
+            new ClientCredentials.Password(user, password),
+            turn.state().connection().remote().getAddress()),
         (t, login) -> loggedIn(t, login, command),
         ImapLoginHandler::refused);
   }

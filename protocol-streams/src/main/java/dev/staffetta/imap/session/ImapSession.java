@@ -27,8 +27,7 @@ public final class ImapSession
   @Override
   public ImapStepBuilder greeting(ConnectionInfo connection, Instant now) {
     ImapStepBuilder turn = newStep(ImapState.of(connection, now), now);
-    turn.send(
-        "* OK [CAPABILITY " + ImapCapabilities.inGreeting(turn.state()) + "] Staffetta is ready");
+    turn.send("* OK " + ImapCapabilities.inGreeting(turn.state()) + "Staffetta is ready");
     return turn;
   }
 

@@ -2,6 +2,9 @@ package dev.staffetta.smtp.session;
 
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
+import dev.staffetta.sasl.BearerCredentials;
+import dev.staffetta.sasl.BearerMechanism;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.sasl.CredentialDecoder;
 import dev.staffetta.sasl.PlainCredentials;
 import dev.staffetta.smtp.framing.SmtpFrame;
@@ -10,6 +13,7 @@ import dev.staffetta.smtp.grammar.SmtpReply;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * Handles the client's response to a SASL challenge (RFC 4954 4).
@@ -23,7 +27,12 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
     /** RFC 4616. */
     PLAIN,
     /** Never a standard, spoken by all: a user name, then a password. */
-    LOGIN
+    LOGIN,
+    /** See {@link BearerMechanism}. */
+    OAUTHBEARER,
+    XOAUTH2,
+    /** Not offered: the end of either, after its error challenge (RFC 7628 3.2.3). */
+    REFUSED_TOKEN
   }
 
   private static final String ASK_USER = base64("Username:");
@@ -34,12 +43,22 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
 
   /** Starts the exchange. */
   static void begin(SmtpStepBuilder turn, SmtpCommand.Auth auth) {
+    boolean offersOAuth = turn.state().connection().offersOAuth();
+    if (BearerMechanism.named(auth.mechanism(), offersOAuth).isPresent()) {
+      begin(turn, Mechanism.valueOf(auth.mechanism()), "", auth.initialResponse());
+      return;
+    }
     switch (auth.mechanism()) {
       case "PLAIN" -> begin(turn, Mechanism.PLAIN, "", auth.initialResponse());
       case "LOGIN" -> begin(turn, Mechanism.LOGIN, ASK_USER, auth.initialResponse());
       default ->
           turn.protocolError(
-              SmtpReply.of(504, "5.5.4", "supported mechanisms are PLAIN and LOGIN"));
+              SmtpReply.of(
+                  504,
+                  "5.5.4",
+                  offersOAuth
+                      ? "unsupported mechanism"
+                      : "supported mechanisms are PLAIN and LOGIN"));
     }
   }
 
@@ -82,6 +101,10 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
     switch (mechanism) {
       case PLAIN -> plain(turn, base64);
       case LOGIN -> login(turn, base64);
+      case OAUTHBEARER -> bearer(turn, BearerMechanism.OAUTHBEARER, base64);
+      case XOAUTH2 -> bearer(turn, BearerMechanism.XOAUTH2, base64);
+      case REFUSED_TOKEN ->
+          turn.refuseAuthentication(SmtpReply.of(535, "5.7.8", BearerMechanism.REFUSED));
     }
   }
 
@@ -108,14 +131,40 @@ record SaslExchange(Mechanism mechanism, Optional<String> user) implements SmtpI
     }
   }
 
+  private static void bearer(SmtpStepBuilder turn, BearerMechanism bearer, String base64) {
+    Optional<BearerCredentials> credentials = bearer.parse(base64);
+    if (credentials.isEmpty()) {
+      turn.protocolError(MALFORMED);
+      return;
+    }
+    verify(
+        turn,
+        credentials.get(),
+        (t, refusal) -> {
+          if (Accounts.isWrongCredentials(refusal)) {
+            new SaslExchange(Mechanism.REFUSED_TOKEN, Optional.empty())
+                .challenge(t, bearer.errorChallenge());
+          } else {
+            refused(t, refusal);
+          }
+        });
+  }
+
   private static void verify(SmtpStepBuilder turn, String user, String password) {
+    verify(turn, new ClientCredentials.Password(user, password), SaslExchange::refused);
+  }
+
+  private static void verify(
+      SmtpStepBuilder turn,
+      ClientCredentials credentials,
+      BiConsumer<SmtpStepBuilder, Refusal> onRefusal) {
     turn.ask(
-        new SmtpEffect.LogIn(user, password, turn.state().connection().remote().getAddress()),
+        new SmtpEffect.LogIn(credentials, turn.state().connection().remote().getAddress()),
         (t, login) -> {
           t.state(t.state().with(login));
           t.emit(SmtpReply.of(235, "2.7.0", "authentication succeeded"));
         },
-        SaslExchange::refused);
+        onRefusal::accept);
   }
 
   /** RFC 4954 6. */

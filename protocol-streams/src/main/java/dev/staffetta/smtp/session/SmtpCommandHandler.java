@@ -2,6 +2,7 @@ package dev.staffetta.smtp.session;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.sasl.BearerMechanism;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.grammar.SmtpCommand;
 import dev.staffetta.smtp.grammar.SmtpCommand.Auth;
@@ -78,7 +79,7 @@ final class SmtpCommandHandler implements SmtpCommand.Visitor {
       keywords.add("STARTTLS");
     }
     if (mayAuthenticate()) {
-      keywords.add("AUTH PLAIN LOGIN");
+      keywords.add(BearerMechanism.after("AUTH PLAIN LOGIN", state.connection().offersOAuth()));
     }
     return keywords;
   }

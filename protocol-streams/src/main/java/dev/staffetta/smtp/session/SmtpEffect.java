@@ -4,6 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.InboundChecker;
+import dev.staffetta.sasl.ClientCredentials;
 import dev.staffetta.smtp.grammar.SmtpReply;
 import dev.staffetta.smtp.message.DefaultHeaderFields;
 import dev.staffetta.smtp.message.RecipientResults;
@@ -78,19 +79,13 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
         : done.completeOnTimeout(Done.done(), time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Is this the password? */
-  record LogIn(String user, String password, InetAddress client)
+  /** Are these credentials valid? */
+  record LogIn(ClientCredentials credentials, InetAddress client)
       implements SmtpEffect<ConnectionLogin> {
     @Override
     public CompletionStage<ConnectionLogin> run(SmtpEnvironment with) {
       return ConnectionLogin.authenticate(
-          with.service().accounts(), user, password, client, with.session());
-    }
-
-    /** Without the password. */
-    @Override
-    public String toString() {
-      return "LogIn[" + user + ", " + client + "]";
+          with.service().accounts(), credentials, client, with.session());
     }
   }
 

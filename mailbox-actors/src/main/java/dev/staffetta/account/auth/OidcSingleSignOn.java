@@ -1,0 +1,259 @@
+package dev.staffetta.account.auth;
+
+import dev.staffetta.account.CredentialIds;
+import dev.staffetta.account.auth.Authenticator.LoginAttempt;
+import dev.staffetta.account.oidc.AccountLinks;
+import dev.staffetta.account.oidc.DomainCipher;
+import dev.staffetta.account.oidc.InvalidTokenException;
+import dev.staffetta.account.oidc.OidcClient;
+import dev.staffetta.account.oidc.PendingLogin;
+import dev.staffetta.account.oidc.ProviderCheck;
+import dev.staffetta.account.oidc.ProviderRegistry;
+import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.OidcSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.BrowserSessions;
+import dev.staffetta.ports.SingleSignOn;
+import java.net.InetAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@link SingleSignOn} by OpenID Connect's authorization code flow. Thread-safe. */
+public final class OidcSingleSignOn implements SingleSignOn {
+  private static final Logger log = LoggerFactory.getLogger(OidcSingleSignOn.class);
+
+  /** Stands for the user name in the log until the provider has said who it is. */
+  private static final String NO_USER = "(single-sign-on)";
+
+  private final ProviderRegistry providers;
+  private final OidcClient client;
+  private final AccountLinks links;
+  private final Authenticator authenticator;
+  private final ShardedBrowserSessions sessions;
+  private final AppPasswords appPasswords;
+  private final Function<AccountId, CompletionStage<Void>> endSessions;
+  private final Clock clock;
+
+  public OidcSingleSignOn(
+      ProviderRegistry providers,
+      OidcClient client,
+      AccountLinks links,
+      Authenticator authenticator,
+      ShardedBrowserSessions sessions,
+      AppPasswords appPasswords,
+      Function<AccountId, CompletionStage<Void>> endSessions,
+      Clock clock) {
+    this.providers = providers;
+    this.client = client;
+    this.links = links;
+    this.authenticator = authenticator;
+    this.sessions = sessions;
+    this.appPasswords = appPasswords;
+    this.endSessions = endSessions;
+    this.clock = clock;
+  }
+
+  @Override
+  public boolean isOffered() {
+    return providers.isOffered();
+  }
+
+  /** The redirect URI is the domain's own, against mix-up between providers (RFC 9700 4.4.2.2). */
+  @Override
+  public CompletionStage<Redirect> begin(String user, String origin, boolean isForConsole) {
+    Optional<AccountId> typed = authenticator.addressOf(user.strip());
+    String domain = typed.map(AccountId::domain).orElse("");
+    PendingLogin login =
+        PendingLogin.begin(origin + CALLBACK_PATH + domain, isForConsole, clock.instant());
+    return providers
+        .of(domain)
+        .thenApply(OidcSingleSignOn::required)
+        .thenCompose(
+            provider ->
+                client
+                    .authorizationUrl(provider, login, typed.orElseThrow().address())
+                    .thenCombine(
+                        providers.cipher(domain),
+                        (url, cipher) -> new Redirect(url, login.encrypt(provider, cipher))));
+  }
+
+  @Override
+  public CompletionStage<Completed> complete(
+      String domain, String pendingLogin, Map<String, String> response, InetAddress from) {
+    LoginAttempt attempt = authenticator.loginAttempt(NO_USER, from);
+    return providers
+        .of(domain)
+        .thenApply(found -> found.orElseThrow(OidcSingleSignOn::expired))
+        .thenCompose(
+            provider ->
+                providers
+                    .cipher(domain)
+                    .thenCompose(
+                        cipher -> {
+                          PendingLogin login =
+                              PendingLogin.resume(
+                                      pendingLogin,
+                                      response.getOrDefault("state", ""),
+                                      provider,
+                                      cipher,
+                                      clock.instant())
+                                  .orElseThrow(OidcSingleSignOn::expired);
+                          String code = codeOf(provider, response);
+                          return authenticator
+                              .attempt(attempt, () -> redeem(provider, login, code, attempt))
+                              .thenCompose(user -> open(provider, cipher, user, from))
+                              .thenApply(session -> new Completed(session, login.isForConsole()));
+                        }));
+  }
+
+  @Override
+  public CompletionStage<Optional<Link>> linkOf(AccountId account) {
+    return providers
+        .of(account.domain())
+        .thenCompose(
+            provider ->
+                provider
+                    .map(found -> linkOf(found, account))
+                    .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())));
+  }
+
+  private CompletionStage<Optional<Link>> linkOf(OidcSettings provider, AccountId account) {
+    return links
+        .isLinked(account)
+        .thenCompose(
+            isLinked ->
+                isLinked
+                    ? client
+                        .logoutUrl(provider)
+                        .exceptionally(unavailable -> Optional.empty())
+                        .thenApply(url -> Optional.of(new Link(url)))
+                    : CompletableFuture.completedStage(Optional.empty()));
+  }
+
+  @Override
+  public CompletionStage<Void> requireRecentLogin(AccountId account, String credential) {
+    return links.requireRecentLogin(account, credential);
+  }
+
+  /** The link goes last: without it, what it has disabled would work again. */
+  @Override
+  public CompletionStage<Void> unlink(AccountId account) {
+    return links
+        .isLinked(account)
+        .thenCompose(
+            isLinked -> {
+              if (!isLinked) {
+                throw new Refusal(
+                    Refusal.Code.NONEXISTENT, account + " has not logged in with single sign-on");
+              }
+              return removeCredentials(account);
+            })
+        .thenCompose(removed -> links.unlink(account))
+        .thenAccept(unlinked -> {});
+  }
+
+  @Override
+  public CompletionStage<List<Finding>> check(String domain) {
+    return providers
+        .current(domain)
+        .thenCompose(found -> new ProviderCheck(client, required(found)).run());
+  }
+
+  /** RFC 6749 4.1.2, RFC 9207 2.4. */
+  private static String codeOf(OidcSettings provider, Map<String, String> response) {
+    if (!response.getOrDefault("iss", provider.issuer()).equals(provider.issuer())) {
+      throw new Refusal(Refusal.Code.NOPERM, "the response is from another identity provider");
+    }
+    String error = response.getOrDefault("error", response.containsKey("code") ? "" : "no_code");
+    if (error.equals("server_error") || error.equals("temporarily_unavailable")) {
+      throw new Refusal(
+          Refusal.Code.UNAVAILABLE, "the identity provider is unavailable, try again later");
+    }
+    if (!error.isEmpty()) {
+      throw new Refusal(
+          Refusal.Code.NOPERM,
+          "the identity provider did not log you in"
+              + (error.matches("[a-z_]{1,40}") ? " (" + error + ")" : ""));
+    }
+    return response.get("code");
+  }
+
+  /** Failures are throttled, but write no fail2ban line: no secret of a user was guessed. */
+  private CompletionStage<OidcClient.Login> redeem(
+      OidcSettings provider, PendingLogin login, String code, LoginAttempt attempt) {
+    return client
+        .redeem(provider, login, code)
+        .exceptionally(
+            failure -> {
+              InvalidTokenException invalid =
+                  InvalidTokenException.in(failure).orElseThrow(() -> Refusal.of(failure));
+              throw new Refusal(
+                  authenticator.recordFailure(attempt).code(),
+                  "the identity provider's token was refused: " + invalid.getMessage());
+            });
+  }
+
+  private CompletionStage<BrowserSessions.Outcome.LoggedIn> open(
+      OidcSettings provider, DomainCipher cipher, OidcClient.Login user, InetAddress from) {
+    Optional<Duration> limit =
+        Optional.of(AccountLinks.UNCHECKED_LIFETIME).filter(any -> user.refreshToken().isEmpty());
+    String secret = RandomSecret.token();
+    String credential = CredentialIds.ofBrowserSession(RandomSecret.digest(secret));
+    return authenticator
+        .locateVouched(user.account(), provider.createsAccounts())
+        .thenApply(
+            found ->
+                found.orElseThrow(
+                    () ->
+                        new Refusal(
+                            Refusal.Code.NOPERM,
+                            "there is no account "
+                                + user.account()
+                                + " here; ask your administrator")))
+        .thenCompose(
+            account ->
+                links
+                    .predecessor(provider, account, user)
+                    .thenCompose(predecessor -> replace(predecessor, account))
+                    .thenCompose(
+                        replaced -> links.link(provider, cipher, account, user, credential))
+                    .thenCompose(linked -> sessions.openVouched(account, secret, limit, from)));
+  }
+
+  private CompletionStage<Void> replace(AccountLinks.Predecessor predecessor, AccountId account) {
+    return switch (predecessor) {
+      case NOBODY_OR_SAME_USER -> CompletableFuture.completedStage(null);
+      case REFUSED_USER -> endSessions.apply(account);
+      case OTHER_USER -> {
+        log.info(
+            "{} is now another user at the provider; removing its app passwords and sessions",
+            account);
+        yield removeCredentials(account);
+      }
+    };
+  }
+
+  private CompletionStage<Void> removeCredentials(AccountId account) {
+    return appPasswords.removeAll(account).thenCompose(removed -> endSessions.apply(account));
+  }
+
+  private static OidcSettings required(Optional<OidcSettings> provider) {
+    return provider.orElseThrow(
+        () -> new Refusal(Refusal.Code.NONEXISTENT, "this domain has no OpenID provider"));
+  }
+
+  private static Refusal expired() {
+    return new Refusal(
+        Refusal.Code.NOPERM, "this login has expired, or was started in another browser or tab");
+  }
+}

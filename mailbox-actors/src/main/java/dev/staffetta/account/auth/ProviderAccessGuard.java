@@ -1,0 +1,143 @@
+package dev.staffetta.account.auth;
+
+import dev.staffetta.account.CredentialStore;
+import dev.staffetta.account.LoginCommand;
+import dev.staffetta.account.oidc.AccountLinks;
+import dev.staffetta.account.oidc.ProviderRegistry;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.OidcSettings;
+import dev.staffetta.model.Refusal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Keeps the passwords, app passwords and sessions of an account that logs in at a provider valid
+ * only while the provider confirms its user. Thread-safe.
+ */
+public final class ProviderAccessGuard {
+  private final ActorSystem<?> system;
+  private final ProviderRegistry providers;
+  private final AccountLinks links;
+
+  public ProviderAccessGuard(
+      ActorSystem<?> system, ProviderRegistry providers, AccountLinks links) {
+    this.system = system;
+    this.providers = providers;
+    this.links = links;
+  }
+
+  /** Ends an account's sessions on all nodes, and its browser sessions for good. */
+  public static CompletionStage<Void> endSessions(
+      CredentialStore stored, SessionRevoker revocations, AccountId account) {
+    revocations.revoke(account);
+    return stored.change(account, LoginCommand.CloseBrowserSessions::new).thenAccept(closed -> {});
+  }
+
+  /**
+   * Refuses a right password that the domain or its provider no longer accepts. This is not a
+   * failed attempt: neither the throttle nor the fail2ban filter counts it.
+   */
+  CompletionStage<Void> requireAccepted(AccountId account, boolean isOwnPassword) {
+    return providers
+        .of(account.domain())
+        .thenCompose(
+            provider -> {
+              if (isOwnPassword
+                  && provider.filter(found -> !found.allowsLocalPasswords()).isPresent()) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM, "this domain requires single sign-on or an app password");
+              }
+              return nextCheck(provider, account);
+            })
+        .thenAccept(next -> {});
+  }
+
+  /**
+   * Asks the provider again for as long as a session is open.
+   *
+   * @param end ends the session
+   * @return to be run when the session has ended
+   */
+  Runnable watch(AccountId account, Runnable end) {
+    Watch watch = new Watch(account, end);
+    watch.run();
+    return watch::cancel;
+  }
+
+  /** When to check again; empty if the domain has no provider. */
+  private CompletionStage<Optional<Duration>> nextCheck(
+      Optional<OidcSettings> provider, AccountId account) {
+    if (provider.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return links
+        .check(provider.get(), account)
+        .thenApply(
+            verdict -> {
+              if (verdict.status() == AccountLinks.Status.REFUSED) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM,
+                    "the identity provider no longer confirms this user; log in to webmail with single sign-on");
+              }
+              return Optional.of(verdict.validFor());
+            });
+  }
+
+  /** The timer of one session. */
+  private final class Watch implements Runnable {
+    private static final Duration MIN_DELAY = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+
+    private final AccountId account;
+    private final Runnable end;
+
+    /** Both guarded by this. */
+    private Optional<Cancellable> timer = Optional.empty();
+
+    private boolean isCancelled;
+
+    Watch(AccountId account, Runnable end) {
+      this.account = account;
+      this.end = end;
+    }
+
+    @Override
+    public void run() {
+      providers
+          .of(account.domain())
+          .thenCompose(provider -> nextCheck(provider, account))
+          .whenComplete(
+              (next, failure) -> {
+                if (failure == null) {
+                  next.ifPresent(this::schedule);
+                } else if (Refusal.of(failure).code() == Refusal.Code.NOPERM) {
+                  end.run();
+                } else {
+                  schedule(RETRY_DELAY);
+                }
+              });
+    }
+
+    synchronized void cancel() {
+      isCancelled = true;
+      timer.ifPresent(Cancellable::cancel);
+    }
+
+    private synchronized void schedule(Duration delay) {
+      if (!isCancelled) {
+        timer =
+            Optional.of(
+                system
+                    .scheduler()
+                    .scheduleOnce(
+                        delay.compareTo(MIN_DELAY) < 0 ? MIN_DELAY : delay,
+                        this,
+                        system.executionContext()));
+      }
+    }
+  }
+}

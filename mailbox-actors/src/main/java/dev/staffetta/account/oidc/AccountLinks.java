@@ -1,0 +1,381 @@
+package dev.staffetta.account.oidc;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.OidcSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AccountNoteStore;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps which accounts log in at a provider, and asks it by their refresh tokens whether their
+ * users are still enabled.
+ *
+ * <p>Providers rotate refresh tokens and take a second use for theft, so a node first takes a lease
+ * in the account's note. If it dies before it has stored the new token, the provider refuses the
+ * old one, and the user must log in again. Thread-safe.
+ */
+public final class AccountLinks {
+  /** How long a login counts if the provider issued no refresh token. */
+  public static final Duration UNCHECKED_LIFETIME = Duration.ofHours(8);
+
+  private static final Logger log = LoggerFactory.getLogger(AccountLinks.class);
+  private static final String NOTE = AccountNoteStore.OIDC;
+
+  /** How long after the last confirmation logins still work while the provider is unreachable. */
+  private static final Duration OUTAGE_GRACE = Duration.ofHours(36);
+
+  /** An unused refresh token is used this often, so that it does not expire from idleness. */
+  private static final Duration KEEP_ALIVE = Duration.ofHours(12);
+
+  private static final Duration LEASE = Duration.ofSeconds(90);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+  private static final Duration RECENT_LOGIN = Duration.ofMinutes(15);
+
+  /** What is known of an account's user. */
+  public enum Status {
+    /** The account has never logged in at a provider. */
+    UNLINKED,
+    ENABLED,
+    /** Disabled, or the grant has expired or is revoked: providers do not say which. */
+    REFUSED
+  }
+
+  /**
+   * The answer of {@link #check}.
+   *
+   * @param validFor when to ask again
+   */
+  public record Verdict(Status status, Duration validFor) {}
+
+  /** Who had the account before a login at the provider. */
+  public enum Predecessor {
+    NOBODY_OR_SAME_USER,
+    REFUSED_USER,
+    OTHER_USER
+  }
+
+  private final AccountNoteStore notes;
+  private final ProviderRegistry providers;
+  private final OidcClient client;
+  private final Function<AccountId, CompletionStage<Void>> onRefused;
+  private final Clock clock;
+
+  /** Concurrent logins on this node share one check. */
+  private final Map<AccountId, CompletableFuture<Optional<AccountLink>>> running =
+      new ConcurrentHashMap<>();
+
+  /**
+   * @param onRefused ends the sessions of an account
+   */
+  public AccountLinks(
+      AccountNoteStore notes,
+      ProviderRegistry providers,
+      OidcClient client,
+      Function<AccountId, CompletionStage<Void>> onRefused,
+      Clock clock) {
+    this.notes = notes;
+    this.providers = providers;
+    this.client = client;
+    this.onRefused = onRefused;
+    this.clock = clock;
+  }
+
+  /** Fails with UNAVAILABLE if the provider has been unreachable for too long. */
+  public CompletionStage<Verdict> check(OidcSettings provider, AccountId account) {
+    return read(account)
+        .thenCompose(
+            link ->
+                link.filter(known -> isDue(provider, known)).isPresent()
+                    ? refreshOnce(provider, account)
+                    : CompletableFuture.completedStage(link))
+        .thenApply(
+            link ->
+                link.map(known -> verdict(provider, known))
+                    .orElse(new Verdict(Status.UNLINKED, provider.recheckInterval())));
+  }
+
+  /** Whether the account has logged in at a provider. */
+  public CompletionStage<Boolean> isLinked(AccountId account) {
+    return read(account).thenApply(Optional::isPresent);
+  }
+
+  /** Compares a login with the account's link. */
+  public CompletionStage<Predecessor> predecessor(
+      OidcSettings provider, AccountId account, OidcClient.Login login) {
+    return read(account)
+        .thenApply(
+            found -> {
+              if (found
+                  .filter(
+                      link ->
+                          link.issuer().equals(provider.issuer())
+                              && !link.subject().equals(login.subject()))
+                  .isPresent()) {
+                return Predecessor.OTHER_USER;
+              }
+              return found.filter(link -> isRefused(provider, link)).isPresent()
+                  ? Predecessor.REFUSED_USER
+                  : Predecessor.NOBODY_OR_SAME_USER;
+            });
+  }
+
+  /**
+   * Stores a login. Some providers issue a refresh token only at the first one, which then stays.
+   *
+   * @param session the credential id of its browser session
+   */
+  public CompletionStage<Boolean> link(
+      OidcSettings provider,
+      DomainCipher cipher,
+      AccountId account,
+      OidcClient.Login login,
+      String session) {
+    Instant now = clock.instant();
+    return notes.change(
+        account,
+        NOTE,
+        note -> {
+          Optional<AccountLink> same =
+              AccountLink.read(note)
+                  .filter(
+                      old ->
+                          old.issuer().equals(provider.issuer())
+                              && old.subject().equals(login.subject()));
+          Optional<String> token =
+              login
+                  .refreshToken()
+                  .map(text -> cipher.encrypt(text, context(account)))
+                  .or(() -> same.flatMap(AccountLink::refreshToken));
+          Instant nextAttempt =
+              same.filter(old -> old.refreshToken().equals(token))
+                  .map(AccountLink::nextAttempt)
+                  .orElse(now);
+          AccountLink link =
+              new AccountLink(
+                  provider.issuer(), login.subject(), token, session, now, now, nextAttempt, false);
+          return new AccountNoteStore.Change<>(
+              link.toNote(), token.map(any -> nextKeepAlive(account)), token.isPresent());
+        });
+  }
+
+  /** Forgets the link and its refresh token. */
+  public CompletionStage<Boolean> unlink(AccountId account) {
+    return notes.change(
+        account, NOTE, note -> AccountNoteStore.Change.none(Optional.empty(), note.isPresent()));
+  }
+
+  /** See {@link SingleSignOn#requireRecentLogin}. */
+  public CompletionStage<Void> requireRecentLogin(AccountId account, String session) {
+    return read(account)
+        .thenAccept(
+            found -> {
+              AccountLink link =
+                  found.orElseThrow(
+                      () -> new Refusal(Refusal.Code.NOPERM, "this needs your password"));
+              if (!link.session().equals(session)
+                  || clock.instant().isAfter(link.loggedIn().plus(RECENT_LOGIN))) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM, "this needs a recent login with single sign-on");
+              }
+              if (link.refreshToken().isEmpty()) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM,
+                    "app passwords need offline access, which the identity provider did not grant; ask your administrator");
+              }
+            });
+  }
+
+  /**
+   * Keeps refresh tokens in use in the background.
+   *
+   * @param locator gives an account's current address, and so its domain
+   */
+  public void startKeepAlive(Function<AccountId, CompletionStage<Optional<AccountId>>> locator) {
+    notes.onDue(
+        NOTE,
+        stored ->
+            locator
+                .apply(stored)
+                .thenCompose(
+                    found ->
+                        found
+                            .map(this::keepAlive)
+                            .orElseGet(() -> CompletableFuture.completedStage(null))));
+  }
+
+  /** Does not wait for the provider, which would delay other accounts' due notes. */
+  private CompletionStage<Void> keepAlive(AccountId account) {
+    return notes
+        .<Boolean>change(
+            account,
+            NOTE,
+            note -> {
+              Optional<String> token = AccountLink.read(note).flatMap(AccountLink::refreshToken);
+              return new AccountNoteStore.Change<>(
+                  note, token.map(any -> nextKeepAlive(account)), token.isPresent());
+            })
+        .thenCompose(
+            hasToken ->
+                hasToken
+                    ? providers.of(account.domain())
+                    : CompletableFuture.completedStage(Optional.<OidcSettings>empty()))
+        .thenAccept(provider -> provider.ifPresent(found -> refreshOnce(found, account)));
+  }
+
+  /** Each account has fixed times, so that its logins do not add up to more timers. */
+  private Instant nextKeepAlive(AccountId account) {
+    long period = KEEP_ALIVE.toSeconds();
+    long soonest = clock.instant().plus(LEASE).getEpochSecond();
+    return Instant.ofEpochSecond(
+        soonest + Math.floorMod(account.key().hashCode() - soonest, period));
+  }
+
+  private Verdict verdict(OidcSettings provider, AccountLink link) {
+    Instant now = clock.instant();
+    if (isRefused(provider, link)) {
+      return new Verdict(Status.REFUSED, provider.recheckInterval());
+    }
+    if (now.isAfter(link.confirmed().plus(OUTAGE_GRACE))) {
+      throw new ProviderException("the user has not been confirmed since " + link.confirmed());
+    }
+    Duration left = Duration.between(now, link.confirmed().plus(provider.recheckInterval()));
+    return new Verdict(Status.ENABLED, left.isNegative() ? retryDelay(provider) : left);
+  }
+
+  private boolean isRefused(OidcSettings provider, AccountLink link) {
+    return link.isRefused()
+        || !link.issuer().equals(provider.issuer())
+        || (link.refreshToken().isEmpty()
+            && clock.instant().isAfter(link.confirmed().plus(UNCHECKED_LIFETIME)));
+  }
+
+  private boolean isDue(OidcSettings provider, AccountLink link) {
+    return link.refreshToken().isPresent()
+        && link.issuer().equals(provider.issuer())
+        && !clock.instant().isBefore(link.confirmed().plus(provider.recheckInterval()));
+  }
+
+  private CompletionStage<Optional<AccountLink>> refreshOnce(
+      OidcSettings provider, AccountId account) {
+    CompletableFuture<Optional<AccountLink>> mine = new CompletableFuture<>();
+    CompletableFuture<Optional<AccountLink>> earlier = running.putIfAbsent(account, mine);
+    if (earlier != null) {
+      return earlier;
+    }
+    CompletableFuture.completedStage(account)
+        .thenCompose(same -> takeLease(provider, account))
+        .thenCompose(
+            leased -> leased.isPresent() ? refresh(provider, account, leased.get()) : read(account))
+        .whenComplete(
+            (link, failure) -> {
+              running.remove(account, mine);
+              if (failure == null) {
+                mine.complete(link);
+              } else {
+                mine.completeExceptionally(failure);
+              }
+            });
+    return mine;
+  }
+
+  /** Empty if there is nothing to do, or another node is doing it. */
+  private CompletionStage<Optional<AccountLink>> takeLease(
+      OidcSettings provider, AccountId account) {
+    return notes.change(
+        account,
+        NOTE,
+        note -> {
+          Instant now = clock.instant();
+          Optional<AccountLink> leased =
+              AccountLink.read(note)
+                  .filter(link -> isDue(provider, link) && !now.isBefore(link.nextAttempt()))
+                  .map(link -> link.withNextAttempt(now.plus(LEASE)));
+          return AccountNoteStore.Change.none(leased.map(AccountLink::toNote).orElse(note), leased);
+        });
+  }
+
+  private CompletionStage<Optional<AccountLink>> refresh(
+      OidcSettings provider, AccountId account, AccountLink leased) {
+    return providers
+        .cipher(provider.domain())
+        .thenCompose(
+            cipher ->
+                client
+                    .refresh(
+                        provider,
+                        leased
+                            .refreshToken()
+                            .flatMap(token -> cipher.decrypt(token, context(account)))
+                            .orElseThrow(
+                                () -> new InvalidTokenException("it is of another domain")))
+                    .thenApply(next -> cipher.encrypt(next, context(account))))
+        .handle(
+            (next, failure) ->
+                failure == null ? confirmation(next) : afterFailure(provider, account, failure))
+        .thenCompose(change -> update(account, leased, change))
+        .thenCompose(
+            link ->
+                link.filter(AccountLink::isRefused).isPresent()
+                    ? onRefused.apply(account).thenApply(ended -> link)
+                    : CompletableFuture.completedStage(link));
+  }
+
+  private UnaryOperator<AccountLink> confirmation(String nextToken) {
+    return link -> link.confirmedAt(clock.instant(), nextToken);
+  }
+
+  private UnaryOperator<AccountLink> afterFailure(
+      OidcSettings provider, AccountId account, Throwable failure) {
+    if (InvalidTokenException.in(failure).isEmpty()) {
+      return link -> link.withNextAttempt(clock.instant().plus(retryDelay(provider)));
+    }
+    log.info(
+        "{}: passwords and sessions are disabled until the next single sign-on; refresh token: {}",
+        account,
+        ProviderException.describe(failure));
+    return AccountLink::refused;
+  }
+
+  /** Changes nothing if a login has replaced the refresh token meanwhile. */
+  private CompletionStage<Optional<AccountLink>> update(
+      AccountId account, AccountLink leased, UnaryOperator<AccountLink> change) {
+    return notes.change(
+        account,
+        NOTE,
+        note -> {
+          Optional<AccountLink> after =
+              AccountLink.read(note)
+                  .map(
+                      link ->
+                          link.refreshToken().equals(leased.refreshToken())
+                              ? change.apply(link)
+                              : link);
+          return AccountNoteStore.Change.none(after.flatMap(AccountLink::toNote), after);
+        });
+  }
+
+  private static Duration retryDelay(OidcSettings provider) {
+    return Collections.min(List.of(RETRY_DELAY, provider.recheckInterval()));
+  }
+
+  private CompletionStage<Optional<AccountLink>> read(AccountId account) {
+    return notes.read(account, NOTE).thenApply(AccountLink::read);
+  }
+
+  private static String context(AccountId account) {
+    return "refresh token " + account.key();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.staffetta.account.oidc;
+
+import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.model.OidcSettings;
+import dev.staffetta.ports.SingleSignOn;
+import dev.staffetta.ports.SingleSignOn.Finding;
+import dev.staffetta.ports.SingleSignOn.Severity;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jose4j.jwk.PublicJsonWebKey;
+
+/** Tests a domain's settings against its provider, without a user. */
+public record ProviderCheck(OidcClient client, OidcSettings provider) {
+  /** Does not fail: each problem is a finding. */
+  public CompletionStage<List<Finding>> run() {
+    return client
+        .currentMetadata(provider)
+        .thenCompose(
+            metadata -> {
+              metadata.require(ProviderMetadata.AUTHORIZATION);
+              List<Finding> described = describe(metadata);
+              return orError("signing keys", keys())
+                  .thenCombine(
+                      orError("client", credentials()),
+                      (keys, credentials) ->
+                          Stream.concat(described.stream(), Stream.of(keys, credentials)).toList());
+            })
+        .exceptionally(failure -> List.of(error("discovery", failure)));
+  }
+
+  private List<Finding> describe(ProviderMetadata metadata) {
+    return List.of(
+        new Finding(
+            Severity.OK, "discovery", ProviderMetadata.location(provider.issuer()).toString()),
+        finding(
+            metadata.maySupport("response_types_supported", "code")
+                && metadata.maySupport("code_challenge_methods_supported", "S256"),
+            Severity.ERROR,
+            "browser login",
+            "redirect URI: https://WEBMAIL-HOST" + SingleSignOn.CALLBACK_PATH + provider.domain(),
+            "the provider lacks the authorization code flow with PKCE (S256)"),
+        finding(
+            SignedToken.ALGORITHMS.stream()
+                .anyMatch(one -> metadata.maySupport("id_token_signing_alg_values_supported", one)),
+            Severity.ERROR,
+            "algorithms",
+            "the provider signs with a public-key algorithm",
+            "the provider supports none of " + String.join(", ", SignedToken.ALGORITHMS)),
+        finding(
+            metadata.maySupport("claims_supported", provider.claim()),
+            Severity.WARNING,
+            "claim",
+            provider.claim() + " names the account",
+            "the provider does not list the claim " + provider.claim() + "; see oidc-claim"),
+        finding(
+            metadata.scopes(provider).contains(ProviderMetadata.OFFLINE_ACCESS),
+            Severity.WARNING,
+            "app passwords",
+            "the scope offline_access is requested",
+            "without the scope offline_access, app passwords last only as long as the provider's session"),
+        finding(
+            metadata.find(ProviderMetadata.INTROSPECTION).isPresent(),
+            Severity.WARNING,
+            "opaque tokens",
+            "the provider has an introspection endpoint",
+            "the provider has no introspection endpoint, so mail clients need JWT access tokens"));
+  }
+
+  private CompletionStage<Finding> keys() {
+    return client
+        .currentKeys(provider)
+        .thenApply(keys -> keys.stream().filter(PublicJsonWebKey.class::isInstance).count())
+        .thenApply(
+            count ->
+                finding(
+                    count > 0,
+                    Severity.ERROR,
+                    "signing keys",
+                    count + " published",
+                    "the provider publishes no public key"));
+  }
+
+  /** A provider authenticates the client before it looks at the code (RFC 6749 4.1.3). */
+  private CompletionStage<Finding> credentials() {
+    Map<String, String> form =
+        Map.of(
+            "grant_type",
+            "authorization_code",
+            "code",
+            RandomSecret.token(),
+            "code_verifier",
+            RandomSecret.token(),
+            "redirect_uri",
+            "https://" + provider.domain() + SingleSignOn.CALLBACK_PATH + provider.domain());
+    return client.post(
+        provider,
+        ProviderMetadata.TOKEN,
+        form,
+        (url, response) -> {
+          boolean isRefused = response.status() == 401 || response.error().endsWith("_client");
+          return finding(
+              response.error().equals("invalid_grant"),
+              isRefused ? Severity.ERROR : Severity.WARNING,
+              "client",
+              "the provider accepts the client " + provider.clientId(),
+              isRefused
+                  ? "the provider refuses oidc-client-id or oidc-client-secret"
+                  : "cannot tell: " + response.unexpected(url).getMessage());
+        });
+  }
+
+  private static CompletionStage<Finding> orError(String subject, CompletionStage<Finding> test) {
+    return test.exceptionally(failure -> error(subject, failure));
+  }
+
+  private static Finding error(String subject, Throwable failure) {
+    return new Finding(Severity.ERROR, subject, ProviderException.describe(failure));
+  }
+
+  private static Finding finding(
+      boolean isOk, Severity otherwise, String subject, String ok, String problem) {
+    return new Finding(isOk ? Severity.OK : otherwise, subject, isOk ? ok : problem);
+  }
+}

@@ -1,0 +1,89 @@
+package dev.staffetta.account.oidc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.staffetta.model.OidcSettings;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A provider's discovery document (OpenID Connect Discovery 3). */
+record ProviderMetadata(URI issuer, JsonNode document) {
+  static final String AUTHORIZATION = "authorization_endpoint";
+  static final String TOKEN = "token_endpoint";
+  static final String KEYS = "jwks_uri";
+  static final String INTROSPECTION = "introspection_endpoint";
+  static final String USER_INFO = "userinfo_endpoint";
+  static final String LOGOUT = "end_session_endpoint";
+  static final String OFFLINE_ACCESS = "offline_access";
+
+  static URI location(String issuer) {
+    return URI.create(
+        issuer + (issuer.endsWith("/") ? "" : "/") + ".well-known/openid-configuration");
+  }
+
+  /** Fails unless the document is of this issuer (Discovery 4.3). */
+  static ProviderMetadata of(String issuer, JsonNode document) {
+    String named = document.path("issuer").asText();
+    if (!named.equals(issuer)) {
+      throw new ProviderException(
+          "the provider calls itself "
+              + OidcJson.quoted(named)
+              + "; oidc-issuer must be exactly that");
+    }
+    return new ProviderMetadata(URI.create(issuer), document);
+  }
+
+  /** Empty if the provider has none. Plain HTTP is allowed only at a loopback issuer's own port. */
+  Optional<URI> find(String endpoint) {
+    return OidcJson.text(document, endpoint).map(text -> secureUrl(endpoint, text));
+  }
+
+  URI require(String endpoint) {
+    return find(endpoint)
+        .orElseThrow(() -> new ProviderException("the provider has no " + endpoint));
+  }
+
+  /** Whether one of the document's lists has a value, or is missing. */
+  boolean maySupport(String list, String value) {
+    return !document.has(list) || OidcJson.texts(document, list).contains(value);
+  }
+
+  /** The scopes to ask for. */
+  List<String> scopes(OidcSettings settings) {
+    Stream<String> wanted =
+        settings.scopes().isEmpty()
+            ? Stream.of("email", "profile", OFFLINE_ACCESS)
+                .filter(scope -> maySupport("scopes_supported", scope))
+            : settings.scopes().stream();
+    return Stream.concat(Stream.of("openid"), wanted).distinct().toList();
+  }
+
+  static boolean isSameOrigin(URI one, URI other) {
+    return one.getScheme().equals(other.getScheme())
+        && one.getHost().equalsIgnoreCase(other.getHost())
+        && port(one) == port(other);
+  }
+
+  private static int port(URI url) {
+    return url.getPort() < 0 && url.getScheme().equals("https") ? 443 : url.getPort();
+  }
+
+  private URI secureUrl(String endpoint, String text) {
+    String problem =
+        "the provider's " + endpoint + " is not an https:// URL: " + OidcJson.quoted(text);
+    try {
+      URI url = new URI(text);
+      if (url.getScheme() == null
+          || url.getHost() == null
+          || url.getRawFragment() != null
+          || !(url.getScheme().equals("https") || isSameOrigin(url, issuer))) {
+        throw new ProviderException(problem);
+      }
+      return url;
+    } catch (URISyntaxException e) {
+      throw new ProviderException(problem);
+    }
+  }
+}
