@@ -3,13 +3,16 @@ package dev.staffetta.jmap.submission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Rights;
 import dev.staffetta.ports.Aliases.Alias;
 import dev.staffetta.smtp.message.SenderAuthorization;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
@@ -40,19 +44,43 @@ record SenderIdentities(Map<String, ObjectNode> all) {
 
   /** All there are now, the account's own first. */
   static CompletionStage<SenderIdentities> of(JmapCallContext context) {
-    return of(context.account(), context.ports());
+    return context.access().isOwn()
+        ? of(context.account(), context.ports())
+        : of(context.account(), CompletableFuture.completedStage(List.of()), context.ports());
   }
 
+  /**
+   * As the account's own user sees them. A team that they may send as but only read has an identity
+   * here, because they cannot save a draft in its account.
+   */
   static CompletionStage<SenderIdentities> of(AccountId account, JmapPorts ports) {
+    CompletionStage<List<MailAddress>> teams =
+        ports
+            .sharing()
+            .sharedWith(account)
+            .exceptionally(failure -> List.of())
+            .thenApply(
+                all ->
+                    all.stream()
+                        .filter(
+                            access ->
+                                access.maySendAs() && !access.accountRights().has(Rights.INSERT))
+                        .map(access -> access.owner().mailAddress())
+                        .toList());
+    return of(account, teams, ports);
+  }
+
+  private static CompletionStage<SenderIdentities> of(
+      AccountId account, CompletionStage<List<MailAddress>> teams, JmapPorts ports) {
     return ports
         .directory()
         .aliases(account.domain())
         .thenCombine(
-            ports.directory().aliasDomainAddresses(account),
-            (aliases, inAliasDomains) ->
+            ports.directory().aliasDomainAddresses(account).thenCombine(teams, Iterables::concat),
+            (aliases, others) ->
                 Stream.concat(
                         addresses(account, aliases).stream(),
-                        inAliasDomains.stream().map(MailAddress::toString))
+                        Streams.stream(others).map(MailAddress::toString))
                     .toList())
         .thenCombine(
             ports.notes().read(account, NOTE_NAME),

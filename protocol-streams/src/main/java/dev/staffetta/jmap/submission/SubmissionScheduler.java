@@ -77,15 +77,16 @@ public final class SubmissionScheduler {
         .thenCompose(
             summaries -> {
               long size = summaries.get(0).size();
-              return ports
-                  .submission()
-                  .submit(
-                      account,
-                      idOf(submission),
-                      address(submission.at("/envelope/mailFrom/email").asText()),
-                      recipients,
-                      size,
-                      ports.contents().read(account, mail, 0, size));
+              return TeamSubmission.submitter(ports, submission)
+                  .thenCompose(
+                      submitter ->
+                          submitter.submit(
+                              account,
+                              idOf(submission),
+                              address(submission.at("/envelope/mailFrom/email").asText()),
+                              recipients,
+                              size,
+                              ports.contents().read(account, mail, 0, size)));
             });
   }
 
@@ -152,7 +153,8 @@ public final class SubmissionScheduler {
         .handle(
             (sent, failure) -> {
               if (failure == null) {
-                return done(account, submission, "250 2.0.0 accepted");
+                return TeamSubmission.fileCopy(ports, account, submission, false)
+                    .thenCompose(filed -> done(account, submission, "250 2.0.0 accepted"));
               }
               Optional<String> why = finalFault(failure);
               if (why.isEmpty()) {

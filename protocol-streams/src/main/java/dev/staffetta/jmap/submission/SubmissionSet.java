@@ -16,6 +16,7 @@ import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetResponse;
 import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Rights;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.EmailIndex.Email;
 import dev.staffetta.smtp.submission.DirectSubmission.SubmissionRejectedException;
@@ -70,6 +71,10 @@ final class SubmissionSet implements JmapMethod {
                     all.thenCompose(
                         done ->
                             create(each.getValue(), identities, context)
+                                .thenCompose(
+                                    submission ->
+                                        fileCopy(
+                                            "#" + each.getKey(), submission, onSuccess, context))
                                 .handle(
                                     (submission, failure) -> {
                                       if (failure != null) {
@@ -109,9 +114,25 @@ final class SubmissionSet implements JmapMethod {
    */
   private record OnSuccess(ObjectNode update, List<String> destroy) {}
 
+  /** What a team has sent goes to its Sent folder, unless the client files it itself. */
+  private static CompletionStage<ObjectNode> fileCopy(
+      String reference, ObjectNode submission, OnSuccess onSuccess, JmapCallContext context) {
+    boolean willBeDestroyed = onSuccess.destroy().contains(reference);
+    boolean willBeFiled =
+        !willBeDestroyed
+            && context.access().accountRights().has(Rights.INSERT)
+            && onSuccess.update().path(reference).properties().stream()
+                .anyMatch(change -> change.getKey().startsWith("mailboxIds"));
+    return willBeFiled || SubmissionLog.isPending(submission)
+        ? CompletableFuture.completedStage(submission)
+        : TeamSubmission.fileCopy(
+                context.unrestrictedPorts(), context.account(), submission, willBeDestroyed)
+            .thenApply(filed -> submission);
+  }
+
   /** What the client cannot know. */
   private static ObjectNode told(ObjectNode submission) {
-    return submission.deepCopy().remove(SETTABLE);
+    return submission.deepCopy().remove(SETTABLE).without(TeamSubmission.SENT_BY);
   }
 
   private static CompletionStage<ObjectNode> create(
@@ -149,6 +170,7 @@ final class SubmissionSet implements JmapMethod {
                           json.set("envelope", submission.envelope());
                           json.putArray("dsnBlobIds");
                           json.putArray("mdnBlobIds");
+                          TeamSubmission.sign(json, context);
                           return submission.sendAt().isAfter(now)
                               ? hold(submission, json, summaries.get(0).size(), now, context)
                               : send(json, context);
@@ -198,10 +220,10 @@ final class SubmissionSet implements JmapMethod {
       Instant now,
       JmapCallContext context) {
     json.put("undoStatus", "pending").putNull("deliveryStatus");
-    return context
-        .ports()
-        .submission()
-        .check(context.account(), submission.sender(), submission.to(), size)
+    return TeamSubmission.submitter(context.ports(), json)
+        .thenCompose(
+            submitter ->
+                submitter.check(context.account(), submission.sender(), submission.to(), size))
         .thenCompose(
             right -> SubmissionScheduler.renewContent(context.ports(), context.account(), json))
         .thenCompose(
@@ -242,7 +264,9 @@ final class SubmissionSet implements JmapMethod {
     return change(
             context,
             log -> {
-              ObjectNode there = log.find(id).orElseThrow(SubmissionSet::notFound);
+              ObjectNode there =
+                  TeamSubmission.requireChangeable(
+                      log.find(id).orElseThrow(SubmissionSet::notFound), context);
               // Who says nothing else wants it taken back, which happens once.
               ObjectNode changes =
                   patch.equals(CANCEL) ? patch : PatchObject.withoutUnchanged(there, patch);
@@ -283,7 +307,9 @@ final class SubmissionSet implements JmapMethod {
     return change(
             context,
             log -> {
-              ObjectNode there = log.find(id).orElseThrow(SubmissionSet::notFound);
+              ObjectNode there =
+                  TeamSubmission.requireChangeable(
+                      log.find(id).orElseThrow(SubmissionSet::notFound), context);
               if (SubmissionLog.isPending(there) || there.has("isSending")) {
                 throw new SubmissionRequest.InvalidSubmissionException(
                     new SetError("forbidden", "the submission is pending; cancel it first"));

@@ -11,6 +11,7 @@ import dev.staffetta.model.MailClient;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.SendAs;
@@ -114,6 +115,11 @@ public final class DirectSubmission {
    */
   public DirectSubmission by(AccountId user) {
     return new DirectSubmission(service, materializer, clock, Optional.of(user));
+  }
+
+  /** See {@link SendAs#fileCopy}. */
+  public CompletionStage<Void> fileCopy(AccountId team, SpooledMessage message) {
+    return service.sendAs().fileCopy(team, message);
   }
 
   /** This server's name in what it writes. */

@@ -1,0 +1,135 @@
+package dev.staffetta.jmap.submission;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.staffetta.jmap.JmapCallContext;
+import dev.staffetta.jmap.JmapPorts;
+import dev.staffetta.jmap.SetErrorException;
+import dev.staffetta.jmap.mail.JmapMailIds;
+import dev.staffetta.jmap.sharing.SharedAccountPolicy;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SpecialUse;
+import dev.staffetta.ports.EmailIndex.Folder;
+import dev.staffetta.ports.EmailIndex.FolderList;
+import dev.staffetta.smtp.submission.DirectSubmission;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What differs for a submission that a user makes in a team's account. */
+final class TeamSubmission {
+  private static final Logger LOG = LoggerFactory.getLogger(TeamSubmission.class);
+
+  /** The member of a stored submission with the user's key; clients never see it. */
+  static final String SENT_BY = "sentBy";
+
+  private TeamSubmission() {}
+
+  /** Records who makes a new submission, unless that is the account's owner. */
+  static void sign(ObjectNode submission, JmapCallContext context) {
+    if (!context.access().isOwn()) {
+      submission.put(SENT_BY, context.user().key());
+    }
+  }
+
+  /** Submission by whoever made this one, whose grant is checked at that moment. */
+  static CompletionStage<DirectSubmission> submitter(JmapPorts ports, ObjectNode submission) {
+    return submission.has(SENT_BY)
+        ? ports
+            .directory()
+            .withCurrentAddress(AccountId.ofKey(submission.get(SENT_BY).asText()))
+            .thenApply(ports.submission()::by)
+        : CompletableFuture.completedStage(ports.submission());
+  }
+
+  /** A read-only member may cancel and destroy only their own submissions. */
+  static ObjectNode requireChangeable(ObjectNode submission, JmapCallContext context) {
+    if (SharedAccountPolicy.isReadOnly(context.access())
+        && !submission.path(SENT_BY).asText().equals(context.user().key())) {
+      throw new SetErrorException("forbidden", "this submission is another user's");
+    }
+    return submission;
+  }
+
+  /**
+   * Puts a sent email into the team's Sent folder, unless it is there. Never fails, since the email
+   * has been sent.
+   *
+   * @param ports not limited to the user's rights: a read-only member's mail is filed too
+   * @param willBeDestroyed whether the copy must be an email of its own to survive
+   */
+  static CompletionStage<Void> fileCopy(
+      JmapPorts ports, AccountId team, ObjectNode submission, boolean willBeDestroyed) {
+    if (!submission.has(SENT_BY)) {
+      return CompletableFuture.completedStage(null);
+    }
+    ContentId email = JmapMailIds.parseEmailId(submission.path("emailId").asText()).orElseThrow();
+    return ports
+        .contents()
+        .summaries(team, List.of(email))
+        .thenApply(summaries -> new StoredMessageAdapter(ports, team, email, summaries.get(0)))
+        .thenCompose(
+            message ->
+                ports
+                    .mails()
+                    .folders(team)
+                    .thenApply(TeamSubmission::sentFolder)
+                    .thenCompose(
+                        sent ->
+                            willBeDestroyed || sent.isEmpty()
+                                ? ports.submission().fileCopy(team, message)
+                                : addTo(new MailboxId(team, sent.get()), message, ports)))
+        .exceptionally(
+            failure -> {
+              LOG.warn(
+                  "Cannot file a sent message in the Sent folder of {}: {}",
+                  team,
+                  failure.toString());
+              return null;
+            });
+  }
+
+  private static Optional<Long> sentFolder(FolderList all) {
+    return all.folders().stream()
+        .filter(folder -> folder.id() > 0 && folder.use().equals(Optional.of(SpecialUse.SENT)))
+        .map(Folder::id)
+        .min(Comparator.naturalOrder());
+  }
+
+  /** It stays the same email, so a client that moves it there later makes no second one. */
+  private static CompletionStage<Void> addTo(
+      MailboxId sent, StoredMessageAdapter message, JmapPorts ports) {
+    return ports
+        .mails()
+        .emails(sent.account(), List.of(message.content()))
+        .thenApply(
+            found ->
+                found.mails().stream()
+                    .flatMap(email -> email.places().stream())
+                    .noneMatch(place -> place.mailbox() == sent.number()))
+        .thenCombine(
+            ports.directory().hasRoom(sent.account(), message.size()),
+            (isMissing, hasRoom) -> {
+              if (isMissing && !hasRoom) {
+                throw new Refusal(Refusal.Code.OVERQUOTA, "the account is over its quota");
+              }
+              return isMissing;
+            })
+        .thenCompose(
+            isMissing ->
+                isMissing
+                    ? ports
+                        .mailboxes()
+                        .append(sent, message, Set.of("\\Seen"), Instant.now())
+                        .thenAccept(appended -> {})
+                    : CompletableFuture.completedStage(null));
+  }
+}
