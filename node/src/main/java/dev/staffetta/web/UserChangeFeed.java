@@ -80,10 +80,14 @@ final class UserChangeFeed {
     feed.grantsReader.request();
     feed.noticesReader.request();
     Runnable stopOwn = feeds.listen(user, feed::onOwnStates);
+    // The user's subscriptions to shared mailboxes are in a note.
+    Runnable stopNotes =
+        ports.notes().subscribe(user, () -> feed.sharedAccounts().forEach(SharedAccount::refresh));
     FIRST_REPORT_TIMEOUT.execute(feed::stopWaiting);
     return () -> {
       stopGrants.run();
       stopOwn.run();
+      stopNotes.run();
       feed.close();
     };
   }
@@ -94,6 +98,10 @@ final class UserChangeFeed {
     }
     own = Optional.of(states);
     report();
+  }
+
+  private synchronized List<SharedAccount> sharedAccounts() {
+    return List.copyOf(shared.values());
   }
 
   private synchronized void stopWaiting() {
@@ -219,8 +227,14 @@ final class UserChangeFeed {
               access.owner(),
               states -> {
                 whole = states;
-                reader.request();
+                refresh();
               }));
+    }
+
+    void refresh() {
+      if (!whole.equals(DataTypeStates.UNKNOWN)) {
+        reader.request();
+      }
     }
 
     private CompletionStage<Void> read() {

@@ -9,6 +9,7 @@
  * dev.staffetta.jmap.MethodArguments}, which rejects values of the wrong type, and fails with a
  * {@link dev.staffetta.jmap.JmapMethodException}. What all data types share in {@code /get}, {@code
  * /changes}, {@code /set}, {@code /query} and {@code /queryChanges} is in {@link
- * dev.staffetta.jmap.GetArguments} and the similar classes.
+ * dev.staffetta.jmap.GetArguments} and the similar classes. A method runs in the user's own account
+ * only, unless {@link dev.staffetta.jmap.sharing.SharedAccountPolicy} lists it.
  */
 package dev.staffetta.jmap;

@@ -3,13 +3,13 @@ package dev.staffetta.jmap.quota;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.ChangesArguments;
+import dev.staffetta.jmap.FunctionMethod;
 import dev.staffetta.jmap.GetArguments;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapCapability;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodException;
-import dev.staffetta.jmap.JmapMethodResult;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.MethodArguments;
 import dev.staffetta.jmap.QueryArguments;
@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -58,27 +57,12 @@ public final class QuotaMethods {
 
   public static final List<JmapMethod> ALL =
       List.of(
-          new QuotaMethod("Quota/get", QuotaMethods::get),
-          new QuotaMethod("Quota/changes", QuotaMethods::changes),
-          new QuotaMethod("Quota/query", QuotaMethods::query),
-          new QuotaMethod("Quota/queryChanges", QuotaMethods::queryChanges));
+          new FunctionMethod("Quota/get", CAPABILITY, QuotaMethods::get),
+          new FunctionMethod("Quota/changes", CAPABILITY, QuotaMethods::changes),
+          new FunctionMethod("Quota/query", CAPABILITY, QuotaMethods::query),
+          new FunctionMethod("Quota/queryChanges", CAPABILITY, QuotaMethods::queryChanges));
 
   private QuotaMethods() {}
-
-  private record QuotaMethod(
-      String name, BiFunction<MethodArguments, JmapCallContext, CompletionStage<ObjectNode>> answer)
-      implements JmapMethod {
-    @Override
-    public JmapCapability capability() {
-      return CAPABILITY;
-    }
-
-    @Override
-    public CompletionStage<JmapMethodResult> invoke(
-        MethodArguments arguments, JmapCallContext context) {
-      return answer.apply(arguments, context).thenApply(JmapMethodResult::of);
-    }
-  }
 
   /** There is none for who knows no type that it is on (RFC 9425 4.1, types). */
   private static CompletionStage<Optional<Quota>> limited(JmapCallContext context) {
