@@ -213,6 +213,9 @@ final class MessageSamples {
     if (raw == ChunkedReply.Header.class) {
       return new TextChunkedReply.TextHeader();
     }
+    if (raw.isSealed()) {
+      return value(owner, raw);
+    }
     throw new AssertionError(owner + " has a " + type + ", of which there is no sample");
   }
 

@@ -101,6 +101,11 @@ public final class TestNode implements AutoCloseable {
     return node.store().leads(partition);
   }
 
+  /** How many reads have needed a quorum so far. */
+  public long quorumReads() {
+    return node.store().quorumReads();
+  }
+
   /** The node itself. */
   public Node node() {
     return node;

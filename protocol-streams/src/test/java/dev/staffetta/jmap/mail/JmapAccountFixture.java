@@ -190,6 +190,15 @@ final class JmapAccountFixture implements AutoCloseable {
 
   /** The same for a client that knows these capabilities. */
   JsonNode request(String using, String calls) {
+    return request(account, using, calls);
+  }
+
+  AccountId account() {
+    return account;
+  }
+
+  /** The same for any user; {@code 'ACCOUNT'} stays the id of this account. */
+  JsonNode request(AccountId user, String using, String calls) {
     JsonNode request =
         json(
             ("{'using': ["
@@ -199,7 +208,7 @@ final class JmapAccountFixture implements AutoCloseable {
                     + "}")
                 .replace('\'', '"'));
     return new JmapProcessor(context.ports(), context.settings(), context.uploads())
-        .process(JmapRequest.read(request), account, "state")
+        .process(JmapRequest.read(request), user, "state")
         .toCompletableFuture()
         .join()
         .json()

@@ -1,0 +1,90 @@
+package dev.staffetta.jmap.mail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
+import dev.staffetta.jmap.JmapCapabilities;
+import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.TeamGrant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+
+/** Alice, who shares, and Bob, with whom she does. Calls are written with ' for ". */
+final class SharingFixture implements AutoCloseable {
+  private static final String USING =
+      JmapCapabilities.ALL.stream()
+          .map(each -> "'" + each.uri() + "'")
+          .collect(Collectors.joining(","));
+
+  final JmapAccountFixture mail = new JmapAccountFixture();
+  final AccountId alice = mail.account();
+  final AccountId bob = mail.memory().addAccount("bob@example.com", "secret");
+
+  /** Creates a folder of Alice's, grants it to Bob, and gives its id. */
+  String folder(String name, String letters) {
+    mail.memory().folders().create(alice, name, Optional.empty()).toCompletableFuture().join();
+    grant(name, letters);
+    return JmapMailIds.ofFolder(mail.folder(name).number());
+  }
+
+  void grant(String name, String letters) {
+    mail.memory().sharing().grant(mail.folder(name), bob, letters);
+  }
+
+  void grantAll(TeamGrant grant) {
+    mail.memory().sharing().share(alice, bob, grant).toCompletableFuture().join();
+  }
+
+  /** The letters that Bob has on a folder. */
+  String letters(String name) {
+    return mail.memory()
+        .sharing()
+        .access(bob, alice)
+        .toCompletableFuture()
+        .join()
+        .rightsOn(mail.folder(name))
+        .toString();
+  }
+
+  JsonNode byAlice(String method, String arguments, Object... values) {
+    return call(alice, alice, method, arguments, values).at("/0/1");
+  }
+
+  /** In Alice's account. */
+  JsonNode byBob(String method, String arguments, Object... values) {
+    return call(bob, alice, method, arguments, values).at("/0/1");
+  }
+
+  JsonNode inBobsOwn(String method, String arguments, Object... values) {
+    return call(bob, bob, method, arguments, values).at("/0/1");
+  }
+
+  /** All responses to one call, in whose arguments each ? stands for the next value. */
+  JsonNode call(
+      AccountId user, AccountId account, String method, String arguments, Object... values) {
+    String filled = arguments;
+    for (Object value : values) {
+      filled =
+          filled.replaceFirst(
+              "\\?",
+              Matcher.quoteReplacement(
+                  value instanceof JsonNode json ? json.asText() : value.toString()));
+    }
+    return mail.request(
+        user,
+        USING,
+        "[['%s',{'accountId':'%s'%s},'0']]"
+            .formatted(method, JmapIds.of(account), filled.isEmpty() ? "" : "," + filled));
+  }
+
+  static List<String> texts(JsonNode array) {
+    return Streams.stream(array).map(JsonNode::asText).toList();
+  }
+
+  @Override
+  public void close() {
+    mail.close();
+  }
+}
