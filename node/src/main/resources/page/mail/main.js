@@ -107,7 +107,7 @@ async function shutOut() {
       reloadForAnotherUser();
       return;
     }
-    change({isIn: false, folders: [], shared: [], list: null, thread: null, letter: null, notice: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: t('logInAgain')});
+    change({isIn: false, folders: [], list: null, thread: null, letter: null, notice: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: t('logInAgain')});
   }
 }
 

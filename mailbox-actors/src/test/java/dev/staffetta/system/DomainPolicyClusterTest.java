@@ -9,10 +9,12 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DeliveryEvent.Outcome;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Envelope;
+import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.Spool;
 import java.nio.file.Path;
@@ -99,6 +101,37 @@ class DomainPolicyClusterTest {
     assertThat(
             admitted(i -> mail(i).accounts(MailProtocol.SMTP).countRecipient(accounts.get(i % 4))))
         .isEqualTo(7);
+  }
+
+  @Test
+  void aListPolicyAppliesAtOnceOnEveryNode() {
+    domain("list.example", Map.of());
+    AccountId member = account("mia@list.example");
+    MailAddress list = new MailAddress("all", "list.example");
+    await(
+        mail(0)
+            .directory()
+            .setListPolicy(
+                list,
+                List.of(member.mailAddress()),
+                new ListPolicy(ListPolicy.Posting.MEMBERS, List.of(), true, "All", false)));
+    for (int node = 0; node < 3; node++) {
+      assertThat(
+              await(
+                  mail(node)
+                      .deliveries()
+                      .find(list, Optional.of(member.mailAddress()), Optional.of(member))))
+          .isEqualTo(RecipientStatus.LOCAL);
+      assertThat(
+              await(
+                  mail(node)
+                      .deliveries()
+                      .find(
+                          list,
+                          Optional.of(new MailAddress("dora", "far.example")),
+                          Optional.empty())))
+          .isEqualTo(RecipientStatus.RESTRICTED);
+    }
   }
 
   @Test

@@ -49,6 +49,7 @@ class LayersTest {
     "dev.staffetta.mails..",
     "dev.staffetta.incoming..",
     "dev.staffetta.delivery..",
+    "dev.staffetta.lists..",
     "dev.staffetta.rules..",
     "dev.staffetta.relay..",
     "dev.staffetta.sharding..",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
+import dev.staffetta.cli.CommandRun;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
 import java.util.stream.Collectors;
@@ -85,6 +86,22 @@ class AdminConsolePageTest {
     browser.write("dialog input", "carla@example.com");
     browser.click("dialog .first");
     browser.seeNo("summary", "carla@example.com");
+  }
+
+  @Test
+  void anAliasBecomesADistributionList() {
+    CommandRun.of(NODE.node(), "alias", "add", "all@example.com", TestNode.ALICE).succeeded();
+    goTo("Domains");
+    goTo("Accounts");
+    browser.click("button", "List settings");
+    browser.see("dialog select");
+    browser.all("dialog option[value=members]").get(0).click();
+    browser.see("dialog code", "staffetta alias set all@example.com --post members --sender ''");
+    browser.click("dialog .first");
+    browser.see(".pill", "list: members");
+    CommandRun.of(NODE.node(), "alias", "set", "all@example.com", "--sender", "", "--no-list-id")
+        .succeeded();
+    CommandRun.of(NODE.node(), "alias", "remove", "all@example.com").succeeded();
   }
 
   @Test
