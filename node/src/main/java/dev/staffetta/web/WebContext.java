@@ -18,7 +18,9 @@ import dev.staffetta.setup.PublicServices;
 import dev.staffetta.undelete.DeletedMail;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -71,14 +73,20 @@ public record WebContext(
 
   /** What a client learns first. While grants cannot be read, it has the own account only. */
   CompletionStage<JmapSessionResource> session(AccountId account) {
+    return sharedWith(account).thenApply(shared -> session(account, shared));
+  }
+
+  private JmapSessionResource session(AccountId account, List<dev.staffetta.model.Access> shared) {
+    return JmapSessionResource.of(
+        account, shared, settings.jmap(), pushKey.get().map(VapidKey::publicKey));
+  }
+
+  private CompletableFuture<List<dev.staffetta.model.Access>> sharedWith(AccountId account) {
     return ports
         .sharing()
         .sharedWith(account)
         .exceptionally(failure -> List.of())
-        .thenApply(
-            shared ->
-                JmapSessionResource.of(
-                    account, shared, settings.jmap(), pushKey.get().map(VapidKey::publicKey)));
+        .toCompletableFuture();
   }
 
   /**
@@ -92,8 +100,14 @@ public record WebContext(
         .process(request, login.account(), login.credential(), "")
         .thenCompose(
             response ->
-                session(login.account())
-                    .thenApply(session -> response.withSessionState(session.state())));
+
+                // An unavailable owner must not hold up the response. A wrong state only makes the
+                // client fetch the session.
+                sharedWith(login.account())
+                    .completeOnTimeout(List.of(), 1, TimeUnit.SECONDS)
+                    .thenApply(
+                        shared ->
+                            response.withSessionState(session(login.account(), shared).state())));
   }
 
   /**
