@@ -4,7 +4,6 @@ import static dev.staffetta.isolation.VictimAccount.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.io.Resources;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -26,13 +25,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -46,9 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class AccountIsolationTest {
   private static final String BOB = "bob@example.com";
-
-  /** Ids with this in them are unique in the cluster; the others are counted per account. */
-  private static final Pattern UNIQUE = Pattern.compile("^[A-Z][0-9a-f]{16,}");
 
   private static final Set<String> PROBED_ROUTES =
       Set.of(
@@ -112,7 +105,7 @@ final class AccountIsolationTest {
 
   @Test
   void everyMethodHasAProbe() throws IOException {
-    assertThat(probes().stream().map(AccountIsolationTest::method).distinct())
+    assertThat(JmapProbes.all().stream().map(JmapProbes::method).distinct())
         .as("the methods in isolation/jmap-probes.txt")
         .containsExactlyInAnyOrderElementsOf(
             JmapMethodRegistry.ALL.stream().map(JmapMethod::name).toList());
@@ -132,7 +125,10 @@ final class AccountIsolationTest {
 
   @Test
   void noMethodKnowsTheIdsOfAnotherAccount() throws Exception {
-    assertThat(victim.ids().stream().filter(id -> decoy(id).isPresent()).map(id -> id.charAt(0)))
+    assertThat(
+            victim.ids().stream()
+                .filter(id -> JmapProbes.decoy(id).isPresent())
+                .map(id -> id.charAt(0)))
         .as("blobs, emails, threads, identities, submissions, scripts and push subscriptions")
         .contains('B', 'M', 'T', 'I', 'S', 'V', 'P');
     String mail =
@@ -146,7 +142,7 @@ final class AccountIsolationTest {
             .path("id")
             .asText();
     String identity = bob.call("Identity/get {'accountId':'$ACCOUNT'}").at("/list/0/id").asText();
-    for (String template : probes()) {
+    for (String template : JmapProbes.all()) {
       String probe =
           template.replace("$INBOX", "F1").replace("$MAIL", mail).replace("$IDENTITY", identity);
       List<String> ids = List.copyOf(victim.ids());
@@ -158,30 +154,14 @@ final class AccountIsolationTest {
       assertThat(answers)
           .as("%s is well-formed", probe)
           .anyMatch(answer -> !answer.path("type").asText().equals("invalidArguments"));
-      assertSameAsForDecoys(probe, ids, answers);
+      JmapProbes.assertSameAsForDecoys(bob, probe, ids, answers);
     }
-  }
-
-  private static void assertSameAsForDecoys(String probe, List<String> ids, List<JsonNode> answers)
-      throws Exception {
-    List<String> calls = new ArrayList<>();
-    List<String> expected = new ArrayList<>();
-    for (int i = 0; i < ids.size(); i++) {
-      Optional<String> decoy = decoy(ids.get(i));
-      if (decoy.isPresent()) {
-        calls.add(probe.replace("$ID", decoy.get()));
-        expected.add(withoutStates(answers.get(i)).replace(ids.get(i), decoy.get()));
-      }
-    }
-    assertThat(bob.callAll(calls).stream().map(AccountIsolationTest::withoutStates))
-        .as(probe)
-        .containsExactlyElementsOf(expected);
   }
 
   @Test
   void noMethodAcceptsAnotherAccountId() throws Exception {
     List<String> calls =
-        probes().stream()
+        JmapProbes.all().stream()
             .filter(probe -> probe.contains("$ACCOUNT"))
             .map(probe -> probe.replace("$ACCOUNT", alice.accountId()).replace("$ID", "F1"))
             .toList();
@@ -298,37 +278,12 @@ final class AccountIsolationTest {
       assertThat(imap.command("SELECT " + SECRET).tagged()).contains("NO");
       imap.ok("SELECT INBOX");
       for (String id : victim.ids()) {
-        if (decoy(id).isPresent()) {
+        if (JmapProbes.decoy(id).isPresent()) {
           assertThat(imap.ok("SEARCH OR EMAILID " + id + " THREADID " + id).untagged())
               .map(String::strip)
               .contains("* SEARCH");
         }
       }
     }
-  }
-
-  private static List<String> probes() throws IOException {
-    return Resources.readLines(
-            Resources.getResource("isolation/jmap-probes.txt"), StandardCharsets.UTF_8)
-        .stream()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-        .toList();
-  }
-
-  private static String method(String probe) {
-    return probe.substring(0, probe.indexOf(' '));
-  }
-
-  /** An id of the same form that nobody has; empty for an id that Bob may have himself. */
-  private static Optional<String> decoy(String id) {
-    Matcher unique = UNIQUE.matcher(id);
-    return unique.find()
-        ? Optional.of(id.substring(0, unique.end() - 8) + "0badc0de" + id.substring(unique.end()))
-        : Optional.empty();
-  }
-
-  /** Bob's own states move as he writes. */
-  private static String withoutStates(JsonNode answer) {
-    return answer.toString().replaceAll("\"\\w*[sS]tate\":\"[^\"]*\"", "");
   }
 }

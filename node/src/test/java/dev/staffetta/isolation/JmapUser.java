@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
 import dev.staffetta.jmap.JmapCapabilities;
 import dev.staffetta.web.WebClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,20 @@ record JmapUser(WebClient web, String accountId) {
   static JmapUser of(WebClient web) throws Exception {
     JsonNode session = WebClient.json(web.send(web.request("/jmap/session")));
     return new JmapUser(web, session.path("accounts").fieldNames().next());
+  }
+
+  /** The same user, whose calls go to another's account. */
+  JmapUser in(JmapUser owner) {
+    return new JmapUser(web, owner.accountId);
+  }
+
+  JsonNode session() throws Exception {
+    return WebClient.json(web.send(web.request("/jmap/session")));
+  }
+
+  /** The status of a POST with a small body. */
+  int post(String path) throws Exception {
+    return web.send(web.request(path).POST(HttpRequest.BodyPublishers.ofString("x"))).statusCode();
   }
 
   /** The arguments of the response. */
