@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,9 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The index blocks of all accounts on a disk: a directory per partition, a subdirectory per
- * account, and a file per block. Files appear atomically, and an unreadable one is deleted and
- * rebuilt. A file is open or mapped only during a read. Thread-safe; every call may block.
+ * The index blocks of all accounts on a disk: a directory per family of partitions, a subdirectory
+ * per account, and a file per block. A family is one of the initial partitions with all that were
+ * split off from it, so a split moves no file. Files appear atomically, and an unreadable one is
+ * deleted and rebuilt. A file is open or mapped only during a read. Thread-safe; every call may
+ * block.
  */
 final class IndexBlockStore {
   private static final Logger log = LoggerFactory.getLogger(IndexBlockStore.class);
@@ -44,7 +45,7 @@ final class IndexBlockStore {
   private static final int LOCKS = 64;
 
   private final Path directory;
-  private final ToIntFunction<String> partitionOf;
+  private final ToIntFunction<String> familyOf;
   private final IndexErrorLogger complaints = new IndexErrorLogger(log);
   private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
   private final Cache<AccountId, List<StoredBlock>> known =
@@ -55,7 +56,7 @@ final class IndexBlockStore {
           .weigher((AccountId account, List<StoredBlock> blocks) -> 1 + blocks.size())
           .build();
 
-  /** Partitions of which files were lost that were there. */
+  /** Families of which files were lost that were there. */
   private final Set<Integer> robbed = ConcurrentHashMap.newKeySet();
 
   /** A block and its file. */
@@ -66,15 +67,15 @@ final class IndexBlockStore {
   }
 
   /**
-   * @param partitionOf the partition of an account's address
+   * @param familyOf the initial partition of an account's key
    */
-  IndexBlockStore(Path directory, ToIntFunction<String> partitionOf) {
+  IndexBlockStore(Path directory, ToIntFunction<String> familyOf) {
     this.directory = directory;
-    this.partitionOf = partitionOf;
+    this.familyOf = familyOf;
   }
 
-  private Path folder(int partition) {
-    return directory.resolve(Integer.toString(partition));
+  private Path folder(int family) {
+    return directory.resolve(Integer.toString(family));
   }
 
   /** An address may have characters that no file may. */
@@ -83,7 +84,7 @@ final class IndexBlockStore {
   }
 
   private Path folder(AccountId account) {
-    return folder(partitionOf.applyAsInt(account.key())).resolve(name(account));
+    return folder(familyOf.applyAsInt(account.key())).resolve(name(account));
   }
 
   private Object lock(AccountId account) {
@@ -121,7 +122,7 @@ final class IndexBlockStore {
         } catch (DamagedBlockException e) {
           // All are, once, after another Java or another release was installed.
           complaints.report(file + " will be rebuilt", e);
-          robbed.add(partitionOf.applyAsInt(account.key()));
+          robbed.add(familyOf.applyAsInt(account.key()));
           delete(file);
         }
       }
@@ -177,13 +178,13 @@ final class IndexBlockStore {
     if (Files.exists(block.file())) {
       complaints.report(block.file() + " will be rebuilt", why);
     }
-    robbed.add(partitionOf.applyAsInt(account.key()));
+    robbed.add(familyOf.applyAsInt(account.key()));
     remove(account, List.of(block));
   }
 
-  /** Whether files of a partition were lost since this was asked last. */
-  boolean pollFilesLost(int partition) {
-    return robbed.remove(partition);
+  /** Whether files of a family were lost since this was asked last. */
+  boolean pollFilesLost(int family) {
+    return robbed.remove(family);
   }
 
   private void change(
@@ -209,12 +210,12 @@ final class IndexBlockStore {
     }
   }
 
-  /** Takes the files of all other accounts of a partition away. */
-  void keepOnly(int partition, Set<AccountId> accounts) {
+  /** Takes the files of all other accounts of a family away. */
+  void keepOnly(int family, Set<AccountId> accounts) {
     Set<String> names = new HashSet<>();
     accounts.forEach(account -> names.add(name(account)));
     boolean isAny = false;
-    for (Path folder : list(folder(partition))) {
+    for (Path folder : list(folder(family))) {
       if (!names.contains(folder.getFileName().toString())) {
         deleteAll(folder);
         isAny = true;
@@ -223,11 +224,6 @@ final class IndexBlockStore {
     if (isAny) {
       known.invalidateAll();
     }
-  }
-
-  /** Takes all files of a partition away. */
-  void clear(int partition) {
-    keepOnly(partition, Collections.emptySet());
   }
 
   private void deleteAll(Path folder) {

@@ -2,14 +2,19 @@ package dev.staffetta.mails.search;
 
 import dev.staffetta.mailbox.ReplicaMailboxReader;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.volume.ReplicaView;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +23,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +82,9 @@ final class IndexingScheduler implements AutoCloseable {
     }
   }
 
+  /** A replica is before or after a split that the round did not expect. The next round fits. */
+  private static final class SplitMeanwhileException extends RuntimeException {}
+
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
@@ -111,32 +122,63 @@ final class IndexingScheduler implements AutoCloseable {
   }
 
   private void round() {
-    for (int partition = 0; partition < store.partitions(); partition++) {
-      try {
-        round(partition);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      } catch (RuntimeException e) {
-        surveys.remove(partition);
-        if (thread.isShutdown()) {
-          return;
-        }
-        setbacks.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
-        files.errorLogger().report("Indexing of partition " + partition + " is postponed", e);
+    PartitionLayout layout = store.layout();
+    try {
+      for (int family = 0; family < layout.initial(); family++) {
+        visitFamily(layout, family);
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private void round(int partition) throws InterruptedException {
+  /** Files are deleted only when every partition that shares their directory is accounted for. */
+  private void visitFamily(PartitionLayout layout, int family) throws InterruptedException {
+    int[] members =
+        IntStream.iterate(family, p -> p < layout.count(), p -> p + layout.initial()).toArray();
+    boolean areFilesLost = files.pollFilesLost(family);
+    Map<Integer, Set<AccountId>> wanted = new HashMap<>();
+    for (int partition : members) {
+      try {
+        if (areFilesLost) {
+          // What was in them is among all mails only, and a bad disk will lose it again.
+          postpone(partition);
+        }
+        visit(partition, layout.epochOf(partition), accounts -> wanted.put(partition, accounts));
+      } catch (SplitMeanwhileException e) {
+        forget(partition);
+      } catch (RuntimeException e) {
+        if (thread.isShutdown()) {
+          return;
+        }
+        postpone(partition);
+        files.errorLogger().report("Indexing of partition " + partition + " is postponed", e);
+      }
+    }
+    try {
+      if (wanted.size() == members.length) {
+        files.keepOnly(
+            family, wanted.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+      }
+    } catch (UncheckedIOException e) {
+      files.errorLogger().report("Unused index files cannot be deleted", e);
+    }
+  }
+
+  /**
+   * Indexes what is new in a replica.
+   *
+   * @param wanted is told whose files are to stay, if that is known
+   */
+  private void visit(int partition, int epoch, Consumer<Set<AccountId>> wanted)
+      throws InterruptedException {
     boolean isHere = store.hasReplica(partition);
     absences.merge(partition, isHere ? 0 : 1, (before, now) -> isHere ? 0 : before + now);
     boolean isFull = store.diskState() != DiskState.ROOMY;
     if (isFull || !isHere) {
-      surveys.remove(partition);
-      seen.remove(partition);
+      forget(partition);
       if (isFull || absences.get(partition) > MAX_ABSENT_ROUNDS) {
-        files.clear(partition);
+        wanted.accept(Set.of());
       }
       return;
     }
@@ -146,13 +188,8 @@ final class IndexingScheduler implements AutoCloseable {
             .filter(before -> before.appliedIndex() == applied)
             .map(LastScan::accounts)
             .orElseGet(() -> accounts(store.reader(partition)));
-    files.keepOnly(partition, accounts);
-    if (files.pollFilesLost(partition)) {
-      // What was in them is among all mails only, and a bad disk will lose it again.
-      surveys.remove(partition);
-      seen.remove(partition);
-      setbacks.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
-    }
+    requireEpoch(partition, epoch);
+    wanted.accept(accounts);
     LastScan now = new LastScan(applied, accounts);
     if (now.equals(seen.get(partition)) || !hasRoom() || isLeftOut(partition)) {
       return;
@@ -162,10 +199,43 @@ final class IndexingScheduler implements AutoCloseable {
             partition,
             unmet ->
                 new PartitionIndexUpdater(
-                    store.reader(partition), mailboxes::contents, files, maker, this::hasRoom))
+                    store.reader(partition),
+                    account -> contents(account, partition),
+                    files,
+                    maker,
+                    this::hasRoom))
         .update(accounts, Instant.now());
     setbacks.remove(partition);
     seen.put(partition, now);
+  }
+
+  /** An account that moves while it is read would seem to have lost all its mail. */
+  private List<ContentId> contents(AccountId account, int partition) {
+    PartitionLayout layout = store.layout();
+    if (layout.partitionOf(account.key()) != partition) {
+      throw new SplitMeanwhileException();
+    }
+    List<ContentId> contents = mailboxes.contents(account);
+    requireEpoch(partition, layout.epochOf(partition));
+    return contents;
+  }
+
+  private void requireEpoch(int partition, int epoch) {
+    try (ReplicaView view = store.view(partition)) {
+      if (view.epoch() != epoch) {
+        throw new SplitMeanwhileException();
+      }
+    }
+  }
+
+  private void forget(int partition) {
+    surveys.remove(partition);
+    seen.remove(partition);
+  }
+
+  private void postpone(int partition) {
+    forget(partition);
+    setbacks.merge(partition, Backoff.NONE.again(), (before, first) -> before.again());
   }
 
   private boolean isLeftOut(int partition) {

@@ -66,7 +66,8 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
    */
   public static ReplicaTextIndex start(
       Store store, ReplicaMailboxReader mailboxes, ContentStore contents, Path directory) {
-    IndexBlockStore files = new IndexBlockStore(directory, store::partitionOf);
+    IndexBlockStore files =
+        new IndexBlockStore(directory, key -> store.partitionOf(key) % store.initialPartitions());
     IndexingScheduler rounds =
         new IndexingScheduler(store, mailboxes, files, new MessageIndexer(contents));
     rounds.start();

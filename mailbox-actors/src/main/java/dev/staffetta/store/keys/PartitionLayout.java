@@ -52,6 +52,16 @@ public record PartitionLayout(int initial, int count) {
     return withCount(child).nextToSplit();
   }
 
+  /** The count right after the last split that made or divided a partition; 0 if there was none. */
+  public int epochOf(int partition) {
+    int modulus = modulus();
+    int newest = partition + modulus < count ? partition + modulus : partition;
+    if (newest < modulus / 2 && modulus > initial) {
+      newest += modulus / 2;
+    }
+    return newest < initial ? 0 : newest + 1;
+  }
+
   /** The next larger count at which all partitions have equal shares. */
   public int nextDoubling() {
     return 2 * modulus();

@@ -21,6 +21,7 @@ import dev.staffetta.ports.TextIndex.IndexMatches;
 import dev.staffetta.ports.TextIndex.MatchResult;
 import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.TextField;
+import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.system.RunningMailSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -111,9 +113,9 @@ class ReplicaTextIndexTest {
         .mails();
   }
 
-  private long files() {
+  private List<Path> files() {
     try (Stream<Path> all = Files.walk(directory.resolve("search"))) {
-      return all.filter(Files::isRegularFile).count();
+      return all.filter(Files::isRegularFile).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -147,18 +149,64 @@ class ReplicaTextIndexTest {
                       .find(alice, List.of(new SearchTerm(Set.of(TextField.SUBJECT), "s" + MAILS))))
               .get(0);
       assertThat(found.of(numbered(0, running, inbox).content())).isEqualTo(MatchResult.YES);
-      assertThat(files()).isPositive();
+      assertThat(files()).isNotEmpty();
       await(running.mail().directory().removeAccount(alice));
+      awaitFiles(running, List.of());
+    }
+  }
+
+  @Test
+  void anAccountThatASplitMovesKeepsItsIndexFiles() {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      PartitionLayout after = running.store().layout().withCount(running.store().partitions() + 1);
+      MailboxId moved = indexedInbox(running, after, after.count() - 1);
+      List<Path> ofMoved = files();
+      MailboxId staying = indexedInbox(running, after, 0);
+
+      await(running.mail().nodes().split(OptionalInt.of(after.count())));
       Awaitility.await()
           .atMost(RunningMailSystem.timeout())
-          // One may go while they are counted.
-          .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(
               () -> {
                 texts(running).wakeUp();
-                return files() == 0;
+                assertThat(find(running, moved.account(), "odd")).hasSize(MAILS / 2);
+                return running.store().layout().equals(after)
+                    && running.store().leads(after.count() - 1);
               });
+
+      await(running.mail().directory().removeAccount(staying.account()));
+      awaitFiles(running, ofMoved);
+      assertThat(known(running, moved, "odd")).isEqualTo(MAILS / 2);
+      await(running.mail().directory().removeAccount(moved.account()));
+      awaitFiles(running, List.of());
     }
+  }
+
+  /** The indexed inbox of a new account that a layout puts into this partition. */
+  private static MailboxId indexedInbox(
+      RunningMailSystem running, PartitionLayout layout, int partition) {
+    String address =
+        IntStream.iterate(0, n -> n + 1)
+            .mapToObj(n -> "user" + n + "@example.com")
+            .filter(name -> layout.partitionOf(name) == partition)
+            .findFirst()
+            .orElseThrow();
+    MailboxId inbox = MailboxId.inboxOf(running.account(address));
+    fill(running, inbox);
+    known(running, inbox, "odd");
+    return inbox;
+  }
+
+  private void awaitFiles(RunningMailSystem running, List<Path> expected) {
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        // One may go while they are listed.
+        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+        .until(
+            () -> {
+              texts(running).wakeUp();
+              return files().equals(expected);
+            });
   }
 
   @Test
