@@ -1,9 +1,7 @@
 package dev.staffetta.backup;
 
-import com.google.common.collect.Lists;
 import dev.staffetta.backup.format.BackupId;
-import dev.staffetta.backup.format.DamagedBackupException;
-import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.format.Repository;
 import dev.staffetta.backup.format.RepositoryLock;
 import dev.staffetta.backup.proto.ClusterDescription;
@@ -13,14 +11,13 @@ import dev.staffetta.backup.source.BackupSource;
 import dev.staffetta.backup.source.Blocking;
 import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.store.keys.PartitionLayout;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupCreator {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
+
+  private static final int MAX_ATTEMPTS = 5;
 
   private final BackupSource source;
   private final Repository repository;
@@ -62,11 +61,10 @@ public final class BackupCreator {
     Manifest.Builder manifest =
         Manifest.newBuilder()
             .setStartedMillis(started.toEpochMilli())
-            .setScheduledMillis(scheduled.orElse(Instant.EPOCH).toEpochMilli())
-            .setCluster(cluster);
+            .setScheduledMillis(scheduled.orElse(Instant.EPOCH).toEpochMilli());
     try (RepositoryLock lock = RepositoryLock.shared(repository.storage())) {
       Problems problems = new Problems();
-      for (PartitionBackup.Result saved : savePartitions(cluster.getPartitions(), isFull)) {
+      for (PartitionBackup.Result saved : savePartitions(Layouts.of(cluster), isFull)) {
         manifest
             .addPartitions(saved.root())
             .setMessages(manifest.getMessages() + saved.messages())
@@ -75,6 +73,7 @@ public final class BackupCreator {
         problems.addAll(saved.problems());
       }
       manifest
+          .setCluster(cluster.toBuilder().setPartitions(manifest.getPartitionsCount()))
           .setSkipped(problems.count())
           .addAllProblems(problems.descriptions())
           .setFinishedMillis(started.plusNanos(System.nanoTime() - begun).toEpochMilli());
@@ -88,67 +87,38 @@ public final class BackupCreator {
     return BackupSummary.of(id, manifest.build());
   }
 
-  private List<PartitionBackup.Result> savePartitions(int partitions, boolean isFull) {
-    Map<Integer, PartitionSnapshot> snapshots = new ConcurrentHashMap<>();
-    try {
+  /** After a split it begins again, and keeps what the checkpoints list. */
+  private List<PartitionBackup.Result> savePartitions(PartitionLayout known, boolean isFull) {
+    for (int attempt = 1; ; attempt++) {
       progress.begin("reading metadata", 0);
-      LongAdder total = new LongAdder();
-      PartitionWorkers.run(
-          partitions,
-          partition -> {
-            snapshots.put(partition, PartitionSnapshot.take(source, partition, scratchDirectory));
-            total.add(snapshots.get(partition).contentBytes());
-          });
-      progress.begin("copying mail", total.sum());
-      Optional<Manifest> last = isFull ? Optional.empty() : lastManifest(partitions);
-      BackupRun run =
-          new BackupRun(
-              source,
-              repository,
-              new ConcurrentHashMap<>(repository.packSizes()),
-              scratchDirectory,
-              progress);
-      return PartitionWorkers.map(
-          partitions,
-          partition ->
-              new PartitionBackup(run, partition)
-                  .save(
-                      snapshots.get(partition),
-                      isFull ? PartitionIndex.getDefaultInstance() : previous(last, partition)));
-    } finally {
-      snapshots.values().forEach(PartitionSnapshot::close);
+      try (ClusterSnapshot snapshot = ClusterSnapshot.take(source, known, scratchDirectory)) {
+        return save(snapshot, isFull);
+      } catch (LayoutChangedException e) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw new BackupException(e.getMessage() + "; run the command again to resume", e);
+        }
+      }
     }
   }
 
-  private Optional<Manifest> lastManifest(int partitions) {
-    return Lists.reverse(repository.backups()).stream()
-        .flatMap(id -> unlessDamaged(() -> Optional.of(repository.manifest(id))).stream())
-        .filter(manifest -> manifest.getPartitionsCount() == partitions)
-        .findFirst();
-  }
-
-  private PartitionIndex previous(Optional<Manifest> last, int partition) {
-    try (PackReader reader = new PackReader(repository)) {
-      return unlessDamaged(() -> repository.checkpoint(partition))
-          .or(
-              () ->
-                  unlessDamaged(
-                      () ->
-                          last.map(
-                              m ->
-                                  reader.readPage(
-                                      m.getPartitions(partition), PartitionIndex.parser()))))
-          .orElse(PartitionIndex.getDefaultInstance());
-    }
-  }
-
-  /** Damage in an earlier backup only means that more is copied. */
-  private static <T> Optional<T> unlessDamaged(Supplier<Optional<T>> reading) {
-    try {
-      return reading.get();
-    } catch (DamagedBackupException e) {
-      return Optional.empty();
-    }
+  private List<PartitionBackup.Result> save(ClusterSnapshot snapshot, boolean isFull) {
+    progress.begin("copying mail", snapshot.contentBytes());
+    PartitionLayout layout = snapshot.layout();
+    IntFunction<List<PartitionIndex>> earlier =
+        isFull ? partition -> List.of() : EarlierIndexes.read(repository, layout)::of;
+    BackupRun run =
+        new BackupRun(
+            source,
+            layout.count(),
+            repository,
+            new ConcurrentHashMap<>(repository.packSizes()),
+            scratchDirectory,
+            progress);
+    return PartitionWorkers.map(
+        layout.count(),
+        partition ->
+            new PartitionBackup(run, partition)
+                .save(snapshot.of(partition), earlier.apply(partition)));
   }
 
   private void recordSuccess(Instant started) {

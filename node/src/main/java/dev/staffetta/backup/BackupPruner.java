@@ -1,6 +1,7 @@
 package dev.staffetta.backup;
 
 import com.google.protobuf.ByteString;
+import dev.staffetta.backup.PartitionHistory.SavedPartition;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.DamagedBackupException;
 import dev.staffetta.backup.format.PackReader;
@@ -111,10 +112,10 @@ public final class BackupPruner {
     Map<Long, Long> used = new ConcurrentHashMap<>();
     Consumer<BlobLocation> count = blob -> used.merge(blob.getPack(), blob.getLength(), Long::sum);
     PartitionWorkers.run(
-        PartitionHistory.partitions(backups),
-        partition -> {
+        PartitionHistory.families(backups),
+        family -> {
           try (PackReader reader = new PackReader(repository)) {
-            PartitionHistory history = history(backups, partition, reader);
+            PartitionHistory history = history(backups, family, reader);
             history.pages().keySet().forEach(page -> count.accept(page.getLocation()));
             history.forEachContent((row, users) -> count.accept(Protos.content(row).getLocation()));
           }
@@ -133,14 +134,15 @@ public final class BackupPruner {
 
   /** Makes the backups independent of some packs, and updates {@code backups}. */
   private void rewrite(Map<BackupId, Manifest> backups, Set<Long> packs, RepositoryLock lock) {
-    List<Map<BackupId, PageRef>> roots =
-        PartitionWorkers.map(
-            PartitionHistory.partitions(backups), partition -> rewrite(backups, partition, packs));
+    Map<SavedPartition, PageRef> roots = new HashMap<>();
+    PartitionWorkers.map(
+            PartitionHistory.families(backups), family -> rewrite(backups, family, packs))
+        .forEach(roots::putAll);
     backups.replaceAll(
         (id, before) -> {
           Manifest.Builder after = before.toBuilder();
           for (int partition = 0; partition < before.getPartitionsCount(); partition++) {
-            after.setPartitions(partition, roots.get(partition).get(id));
+            after.setPartitions(partition, roots.get(new SavedPartition(id, partition)));
           }
           lock.requireHeld();
           repository.writeManifest(id, after.build());
@@ -148,17 +150,17 @@ public final class BackupPruner {
         });
   }
 
-  private Map<BackupId, PageRef> rewrite(
-      Map<BackupId, Manifest> backups, int partition, Set<Long> packs) {
+  private Map<SavedPartition, PageRef> rewrite(
+      Map<BackupId, Manifest> backups, int family, Set<Long> packs) {
     try (PackReader reader = new PackReader(repository);
         PackWriter writer = new PackWriter(repository)) {
       UnaryOperator<BlobLocation> move =
           blob -> packs.contains(blob.getPack()) ? move(blob, reader, writer) : blob;
-      PartitionHistory history = history(backups, partition, reader);
+      PartitionHistory history = history(backups, family, reader);
       history.pages().keySet().stream()
           .filter(page -> !packs.contains(page.getLocation().getPack()))
           .forEach(writer::reuse);
-      Map<BackupId, TableWriter> tables = new HashMap<>();
+      Map<SavedPartition, TableWriter> tables = new HashMap<>();
       history.indexes().keySet().forEach(id -> tables.put(id, new TableWriter(writer)));
       history.forEachContent(
           (row, users) -> {
@@ -175,7 +177,7 @@ public final class BackupPruner {
               page.toBuilder()
                   .setLocation(movedPages.computeIfAbsent(page.getLocation(), move))
                   .build();
-      Map<BackupId, PageRef> roots = new HashMap<>();
+      Map<SavedPartition, PageRef> roots = new HashMap<>();
       history
           .indexes()
           .forEach(
@@ -198,10 +200,10 @@ public final class BackupPruner {
   }
 
   private static PartitionHistory history(
-      Map<BackupId, Manifest> backups, int partition, PackReader reader) {
+      Map<BackupId, Manifest> backups, int family, PackReader reader) {
     return new PartitionHistory(
         backups,
-        partition,
+        family,
         reader,
         (users, damage) -> {
           throw damage;

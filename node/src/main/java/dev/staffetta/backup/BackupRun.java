@@ -9,10 +9,12 @@ import java.util.Map;
 /**
  * What the workers of one backup share.
  *
+ * @param partitions how many the cluster had when its records were read
  * @param packSizes of the packs that earlier backups may be built on; thread-safe
  */
 record BackupRun(
     BackupSource source,
+    int partitions,
     Repository repository,
     Map<Long, Long> packSizes,
     Path scratchDirectory,

@@ -1,6 +1,7 @@
 package dev.staffetta.backup;
 
 import com.google.protobuf.ByteString;
+import dev.staffetta.backup.PartitionHistory.SavedPartition;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.DamagedBackupException;
 import dev.staffetta.backup.format.PackReader;
@@ -51,8 +52,7 @@ public final class BackupVerifier {
     ids.forEach(id -> check(List.of(id), () -> backups.put(id, repository.manifest(id))));
     progress.begin(
         "verifying", repository.packSizes().values().stream().mapToLong(size -> size).sum());
-    PartitionWorkers.run(
-        PartitionHistory.partitions(backups), partition -> verify(backups, partition));
+    PartitionWorkers.run(PartitionHistory.families(backups), family -> verify(backups, family));
     return new Result(
         ids.size(),
         messages.sum(),
@@ -65,23 +65,30 @@ public final class BackupVerifier {
         problems.descriptions());
   }
 
-  private void verify(Map<BackupId, Manifest> backups, int partition) {
+  private void verify(Map<BackupId, Manifest> backups, int family) {
     try (PackReader reader = new PackReader(repository)) {
-      PartitionHistory history = new PartitionHistory(backups, partition, reader, this::report);
+      PartitionHistory history =
+          new PartitionHistory(
+              backups, family, reader, (users, damage) -> report(backupsOf(users), damage));
       history.forEachContent(
           (row, users) -> {
             SavedContent content = Protos.content(row);
             if (content.hasLocation()) {
               messages.increment();
-              check(users, () -> read(reader, content.getLocation(), row.getKey()));
+              check(backupsOf(users), () -> read(reader, content.getLocation(), row.getKey()));
             }
           });
       history
           .pages()
           .forEach(
               (page, users) ->
-                  check(users, () -> read(reader, page.getLocation(), page.getSha256())));
+                  check(
+                      backupsOf(users), () -> read(reader, page.getLocation(), page.getSha256())));
     }
+  }
+
+  private static List<BackupId> backupsOf(Collection<SavedPartition> partitions) {
+    return partitions.stream().map(SavedPartition::backup).toList();
   }
 
   private void read(PackReader reader, BlobLocation blob, ByteString label) {

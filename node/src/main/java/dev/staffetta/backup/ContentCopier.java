@@ -1,5 +1,6 @@
 package dev.staffetta.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.staffetta.backup.format.DamagedBackupException;
 import dev.staffetta.backup.format.Frames;
@@ -30,7 +31,7 @@ import java.util.Optional;
 
 /**
  * Copies the messages of one partition that the destination lacks, and writes the table of all of
- * them. Ids arrive in ascending order and are matched against the previous table as it streams by,
+ * them. Ids arrive in ascending order and are matched against the earlier tables as they stream by,
  * so memory does not grow with their number. For one thread.
  */
 final class ContentCopier {
@@ -44,7 +45,7 @@ final class ContentCopier {
   private final int partition;
   private final PackWriter packs;
   private final PartitionIndex previous;
-  private final TableCursor known;
+  private final List<TableCursor> known;
   private final TableWriter table;
 
   /** Rows that wait for the request; those without a location are being fetched. */
@@ -61,12 +62,17 @@ final class ContentCopier {
   private long messageBytes;
 
   ContentCopier(
-      BackupRun run, int partition, PartitionIndex previous, PackReader reader, PackWriter packs) {
+      BackupRun run,
+      int partition,
+      List<PartitionIndex> earlier,
+      PackReader reader,
+      PackWriter packs) {
     this.run = run;
     this.partition = partition;
     this.packs = packs;
-    this.previous = previous;
-    this.known = new TableCursor(reader, previous.getContentsList());
+    this.previous = Iterables.getFirst(earlier, PartitionIndex.getDefaultInstance());
+    this.known =
+        earlier.stream().map(index -> new TableCursor(reader, index.getContentsList())).toList();
     this.table = new TableWriter(packs);
   }
 
@@ -119,8 +125,12 @@ final class ContentCopier {
   }
 
   private Optional<TableRow> saved(ByteString id, SavedContent wanted) {
+    return known.stream().flatMap(cursor -> saved(cursor, id, wanted).stream()).findFirst();
+  }
+
+  private Optional<TableRow> saved(TableCursor cursor, ByteString id, SavedContent wanted) {
     try {
-      return known
+      return cursor
           .find(id)
           .filter(
               row -> {
@@ -138,7 +148,11 @@ final class ContentCopier {
     if (!request.isEmpty()) {
       long begun = System.nanoTime();
       ContentsRequest asked =
-          ContentsRequest.newBuilder().setPartition(partition).addAllSlices(request).build();
+          ContentsRequest.newBuilder()
+              .setPartition(partition)
+              .setPartitions(run.partitions())
+              .addAllSlices(request)
+              .build();
       ContentsReply reply = Blocking.retry(() -> run.source().contents(asked));
       for (int i = 0; i < request.size(); i++) {
         write(request.get(i), reply.getSlices(i));

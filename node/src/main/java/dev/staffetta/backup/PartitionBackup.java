@@ -1,5 +1,6 @@
 package dev.staffetta.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.staffetta.backup.format.PackReader;
 import dev.staffetta.backup.format.PackWriter;
@@ -56,21 +57,27 @@ final class PartitionBackup {
    * Saves a snapshot and closes it. If it has become outdated, a newer one is saved instead, which
    * costs only the difference.
    *
-   * @param previous what the destination has of this partition
+   * @param earlier what the destination has of this partition, the most specific first
+   * @throws LayoutChangedException if the newer snapshot is from after a split
    */
-  Result save(PartitionSnapshot snapshot, PartitionIndex previous) {
-    Result result = pass(snapshot, previous);
+  Result save(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
+    Result result = pass(snapshot, earlier);
     for (int passes = 1; result.isOutdated() && passes < MAX_PASSES; passes++) {
       run.packSizes().putAll(run.repository().packSizes());
-      result =
-          pass(
-              PartitionSnapshot.take(run.source(), partition, run.scratchDirectory()),
-              result.index());
+      PartitionSnapshot newer =
+          PartitionSnapshot.take(run.source(), partition, run.partitions(), run.scratchDirectory());
+      if (newer.epoch() != snapshot.epoch()) {
+        newer.close();
+        run.repository().writeCheckpoint(partition, result.index());
+        throw new LayoutChangedException(partition);
+      }
+      result = pass(newer, List.of(result.index()));
     }
     return result;
   }
 
-  private Result pass(PartitionSnapshot snapshot, PartitionIndex previous) {
+  private Result pass(PartitionSnapshot snapshot, List<PartitionIndex> earlier) {
+    PartitionIndex previous = Iterables.getFirst(earlier, PartitionIndex.getDefaultInstance());
     try (snapshot;
         PackReader reader = new PackReader(run.repository());
         PackWriter packs = new PackWriter(run.repository())) {
@@ -79,7 +86,7 @@ final class PartitionBackup {
           .flatMap(List::stream)
           .filter(page -> run.isPresent(page.getLocation()) && reader.isIntact(page))
           .forEach(packs::reuse);
-      ContentCopier contents = new ContentCopier(run, partition, previous, reader, packs);
+      ContentCopier contents = new ContentCopier(run, partition, earlier, reader, packs);
       snapshot.forEachContent(contents::add);
       PartitionIndex.Builder index = PartitionIndex.newBuilder().addAllContents(contents.finish());
 

@@ -1,8 +1,10 @@
 package dev.staffetta.backup;
 
+import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import dev.staffetta.backup.format.BackupId;
 import dev.staffetta.backup.format.DamagedBackupException;
+import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.format.PackReader;
 import dev.staffetta.backup.format.TableCursor;
 import dev.staffetta.backup.proto.Manifest;
@@ -14,55 +16,58 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * One partition in several backups, which share most of their blobs. Walking them together visits
- * each blob once, with one page of each backup in memory. For one thread.
+ * A family of partitions in several backups: one partition and those that were split off from it,
+ * which share most of their blobs. Walking them together visits each blob once, with one page of
+ * each saved partition in memory. For one thread.
  */
 final class PartitionHistory {
   private final PackReader reader;
-  private final BiConsumer<Collection<BackupId>, DamagedBackupException> onDamage;
-  private final Map<BackupId, PageRef> roots = new TreeMap<>();
-  private final Map<BackupId, PartitionIndex> indexes = new TreeMap<>();
+  private final BiConsumer<Collection<SavedPartition>, DamagedBackupException> onDamage;
+  private final Map<SavedPartition, PageRef> roots = new LinkedHashMap<>();
+  private final Map<SavedPartition, PartitionIndex> indexes = new LinkedHashMap<>();
+
+  /** One partition of one backup. */
+  record SavedPartition(BackupId backup, int number) {}
+
+  private record Position(SavedPartition partition, TableCursor cursor) {}
 
   /** Reads the indexes. What is damaged is reported, and skipped if {@code onDamage} returns. */
   PartitionHistory(
       Map<BackupId, Manifest> backups,
-      int partition,
+      int family,
       PackReader reader,
-      BiConsumer<Collection<BackupId>, DamagedBackupException> onDamage) {
+      BiConsumer<Collection<SavedPartition>, DamagedBackupException> onDamage) {
     this.reader = reader;
     this.onDamage = onDamage;
+    int families = families(backups);
     backups.forEach(
         (id, manifest) -> {
-          try {
-            if (partition < manifest.getPartitionsCount()) {
-              indexes.put(
-                  id, reader.readPage(manifest.getPartitions(partition), PartitionIndex.parser()));
-              roots.put(id, manifest.getPartitions(partition));
-            }
-          } catch (DamagedBackupException e) {
-            onDamage.accept(List.of(id), e);
+          for (int number = family; number < manifest.getPartitionsCount(); number += families) {
+            add(new SavedPartition(id, number), manifest.getPartitions(number));
           }
         });
   }
 
-  /** The most partitions that any of the backups has. */
-  static int partitions(Map<BackupId, Manifest> backups) {
-    return backups.values().stream().mapToInt(Manifest::getPartitionsCount).max().orElse(0);
+  /** A partition's number equals its parent's modulo this, in all of the backups. */
+  static int families(Map<BackupId, Manifest> backups) {
+    return backups.values().stream()
+        .mapToInt(backup -> Layouts.of(backup).initial())
+        .reduce(0, IntMath::gcd);
   }
 
-  Map<BackupId, PartitionIndex> indexes() {
+  Map<SavedPartition, PartitionIndex> indexes() {
     return indexes;
   }
 
-  /** Every page and index, with the backups that use it. */
-  Map<PageRef, List<BackupId>> pages() {
-    Map<PageRef, List<BackupId>> pages = new LinkedHashMap<>();
+  /** Every page and index, with the partitions that use it. */
+  Map<PageRef, List<SavedPartition>> pages() {
+    Map<PageRef, List<SavedPartition>> pages = new LinkedHashMap<>();
     indexes.forEach(
         (id, index) ->
             Stream.of(
@@ -75,39 +80,47 @@ final class PartitionHistory {
     return pages;
   }
 
-  /**
-   * Visits each distinct row of the tables of contents in id order, with the backups that have it.
-   */
-  void forEachContent(BiConsumer<TableRow, List<BackupId>> visitor) {
-    Map<BackupId, TableCursor> cursors = new TreeMap<>();
+  /** Visits each distinct row of the tables of contents in id order, with those that have it. */
+  void forEachContent(BiConsumer<TableRow, List<SavedPartition>> visitor) {
+    NavigableMap<ByteString, List<Position>> byNextKey = new TreeMap<>(TableCursor.ORDER);
     indexes.forEach(
-        (id, index) -> cursors.put(id, new TableCursor(reader, index.getContentsList())));
-    while (true) {
-      Optional<ByteString> lowest =
-          cursors.entrySet().stream()
-              .flatMap(cursor -> peek(cursor.getKey(), cursor.getValue()).stream())
-              .map(TableRow::getKey)
-              .min(TableCursor.ORDER);
-      if (lowest.isEmpty()) {
-        return;
+        (id, index) ->
+            enqueue(new Position(id, new TableCursor(reader, index.getContentsList())), byNextKey));
+    while (!byNextKey.isEmpty()) {
+      Map.Entry<ByteString, List<Position>> lowest = byNextKey.pollFirstEntry();
+      Map<TableRow, List<SavedPartition>> versions = new LinkedHashMap<>();
+      for (Position position : lowest.getValue()) {
+        TableRow row = position.cursor().next(lowest.getKey()).orElseThrow();
+        versions.computeIfAbsent(row, same -> new ArrayList<>()).add(position.partition());
+        enqueue(position, byNextKey);
       }
-      Map<TableRow, List<BackupId>> versions = new LinkedHashMap<>();
-      cursors.forEach(
-          (id, cursor) ->
-              cursor
-                  .next(lowest.get())
-                  .ifPresent(
-                      row -> versions.computeIfAbsent(row, same -> new ArrayList<>()).add(id)));
       versions.forEach(visitor);
     }
   }
 
-  private Optional<TableRow> peek(BackupId id, TableCursor cursor) {
+  private void add(SavedPartition partition, PageRef root) {
+    try {
+      indexes.put(partition, reader.readPage(root, PartitionIndex.parser()));
+      roots.put(partition, root);
+    } catch (DamagedBackupException e) {
+      onDamage.accept(List.of(partition), e);
+    }
+  }
+
+  private void enqueue(Position position, Map<ByteString, List<Position>> byNextKey) {
     while (true) {
       try {
-        return cursor.peek();
+        position
+            .cursor()
+            .peek()
+            .ifPresent(
+                row ->
+                    byNextKey
+                        .computeIfAbsent(row.getKey(), key -> new ArrayList<>())
+                        .add(position));
+        return;
       } catch (DamagedBackupException e) {
-        onDamage.accept(List.of(id), e);
+        onDamage.accept(List.of(position.partition()), e);
       }
     }
   }

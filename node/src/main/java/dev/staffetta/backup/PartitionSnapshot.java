@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  */
 final class PartitionSnapshot implements AutoCloseable {
   private final ScratchFile file;
+  private final int epoch;
 
   /** Of each batch that has records: where they are in the file, and the last key. */
   private final List<BlobLocation> recordPages = new ArrayList<>();
@@ -35,18 +36,20 @@ final class PartitionSnapshot implements AutoCloseable {
   private long contentBytes;
   private long indexedBytes;
 
-  private PartitionSnapshot(ScratchFile file) {
+  private PartitionSnapshot(ScratchFile file, int epoch) {
     this.file = file;
+    this.epoch = epoch;
     forEachBatch(this::index);
   }
 
-  /** Begins again if a node dies meanwhile. */
-  static PartitionSnapshot take(BackupSource source, int partition, Path scratchDirectory) {
-    return Blocking.retry(() -> attempt(source, partition, scratchDirectory));
+  /** Takes one of a cluster that has at least so many partitions. Begins again if a node dies. */
+  static PartitionSnapshot take(
+      BackupSource source, int partition, int partitions, Path scratchDirectory) {
+    return Blocking.retry(() -> attempt(source, partition, partitions, scratchDirectory));
   }
 
   private static PartitionSnapshot attempt(
-      BackupSource source, int partition, Path scratchDirectory) {
+      BackupSource source, int partition, int partitions, Path scratchDirectory) {
     ScratchFile file = new ScratchFile(scratchDirectory);
     try {
       RecordsReply reply = RecordsReply.getDefaultInstance();
@@ -55,16 +58,22 @@ final class PartitionSnapshot implements AutoCloseable {
             source.records(
                 RecordsRequest.newBuilder()
                     .setPartition(partition)
+                    .setPartitions(partitions)
                     .setNode(reply.getNode())
                     .setExport(reply.getExport())
                     .build());
         reply.getData().asReadOnlyByteBufferList().forEach(file::write);
       }
-      return new PartitionSnapshot(file);
+      return new PartitionSnapshot(file, reply.getEpoch());
     } catch (RuntimeException e) {
       file.close();
       throw e;
     }
+  }
+
+  /** The number of partitions right after this one's last split; 0: it never split. */
+  int epoch() {
+    return epoch;
   }
 
   /** The size of all its messages. */

@@ -2,6 +2,7 @@ package dev.staffetta.backup.restore;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.format.PackReader;
 import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.format.RecordTable;
@@ -24,7 +25,8 @@ import java.util.TreeSet;
 
 /**
  * Writes one partition of a backup into a new store. If the store has another number of partitions,
- * each record goes where {@link RecordKind} says, and each message to all who refer to it.
+ * or the saved cluster had split, each record goes where {@link RecordKind} says, and each message
+ * to all who refer to it.
  */
 final class PartitionRestorer {
   private static final int ROW_OVERHEAD_BYTES = 16;
@@ -40,7 +42,7 @@ final class PartitionRestorer {
   PartitionRestorer(ClusterRestorer.Job job, int partition, PackReader packs) {
     this.job = job;
     this.partition = partition;
-    this.keepsPartitions = job.manifest().getPartitionsCount() == job.store().partitions();
+    this.keepsPartitions = Layouts.of(job.manifest()).equals(job.store().layout());
     this.packs = packs;
     this.index = packs.readPage(job.manifest().getPartitions(partition), PartitionIndex.parser());
     this.loader = new StoreLoader(job.store());

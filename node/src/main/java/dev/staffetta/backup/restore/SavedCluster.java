@@ -1,5 +1,6 @@
 package dev.staffetta.backup.restore;
 
+import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.format.MailboxTable;
 import dev.staffetta.backup.format.PackReader;
 import dev.staffetta.backup.format.RecordTable;
@@ -9,7 +10,6 @@ import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.domain.SavedDomain;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.store.keys.PartitionHash;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +53,7 @@ final class SavedCluster {
 
   /** The partition of a domain, or of an account's key. */
   Tables of(String name) {
-    int partition = PartitionHash.of(name, manifest.getPartitionsCount());
+    int partition = Layouts.of(manifest).partitionOf(name);
     if (cache.size() >= CACHED_PARTITIONS && !cache.containsKey(partition)) {
       cache.clear();
     }

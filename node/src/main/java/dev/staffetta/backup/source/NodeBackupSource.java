@@ -1,14 +1,18 @@
 package dev.staffetta.backup.source;
 
+import dev.staffetta.backup.format.Layouts;
 import dev.staffetta.backup.proto.ClusterDescription;
 import dev.staffetta.backup.proto.ContentSlice;
 import dev.staffetta.backup.proto.ContentsReply;
 import dev.staffetta.backup.proto.ContentsRequest;
 import dev.staffetta.backup.proto.RecordsReply;
 import dev.staffetta.backup.proto.RecordsRequest;
+import dev.staffetta.backup.proto.SliceData;
 import dev.staffetta.config.Settings;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.StoreTraffic;
+import dev.staffetta.store.keys.PartitionLayout;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +55,7 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
     return ClusterDescription.newBuilder()
         .setName(store.cluster())
         .setPartitions(store.partitions())
+        .setInitialPartitions(store.initialPartitions())
         .setTimeMillis(System.currentTimeMillis())
         .setNode(settings.node().name())
         .addAllFiles(SettingsFiles.read(settings))
@@ -59,7 +64,7 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
 
   @Override
   public RecordsReply records(RecordsRequest request) {
-    requirePartition(request.getPartition());
+    requirePartition(request.getPartition(), request.getPartitions());
     boolean isLocal =
         request.getExport().isEmpty()
             ? store.hasReplica(request.getPartition())
@@ -69,7 +74,7 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
 
   @Override
   public ContentsReply contents(ContentsRequest request) {
-    requirePartition(request.getPartition());
+    requirePartition(request.getPartition(), request.getPartitions());
     List<ContentSlice> slices = request.getSlicesList();
     if (slices.size() > MAX_REQUEST_SLICES
         || slices.stream().mapToLong(ContentSlice::getLength).sum() > MAX_REQUEST_BYTES
@@ -77,9 +82,9 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
       throw new IllegalArgumentException(
           "a request may have 512 slices of 4 MiB in all, each with a 16-byte content id");
     }
-    ContentSliceReader reader = new ContentSliceReader(store, request.getPartition());
+
     return ContentsReply.newBuilder()
-        .addAllSlices(slices.stream().map(reader::read).toList())
+        .addAllSlices(slices.stream().map(slice -> read(request, slice)).toList())
         .setIsBusy(isBusy)
         .build();
   }
@@ -109,7 +114,26 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
         && slice.getOffset() + slice.getLength() >= 0;
   }
 
-  private void requirePartition(int partition) {
+  /** A message that has left its partition may have gone to one that was split off from it. */
+  private SliceData read(ContentsRequest request, ContentSlice slice) {
+    SliceData data = new ContentSliceReader(store, request.getPartition()).read(slice);
+    PartitionLayout layout = store.layout();
+    int exported = Math.max(request.getPartitions(), layout.initial());
+    for (int child = exported;
+        child < layout.count() && data.getState() == SliceData.State.DELETED;
+        child++) {
+      if (Layouts.ancestor(layout, child, exported) == request.getPartition()) {
+        data = new ContentSliceReader(store, child).read(slice);
+      }
+    }
+    return data;
+  }
+
+  private void requirePartition(int partition, int knownToReader) {
+    if (knownToReader > store.partitions()) {
+      throw new Refusal(
+          Refusal.Code.UNAVAILABLE, "this node has not learnt of the latest split yet");
+    }
     if (partition < 0 || partition >= store.partitions()) {
       throw new IllegalArgumentException("there is no partition " + partition);
     }

@@ -41,6 +41,7 @@ final class PartitionExport implements AutoCloseable {
 
   private final int partition;
   private final ReplicaView view;
+  private final int epoch;
   private final Deque<KeyRange> remaining = new ArrayDeque<>();
   private ByteString pending = ByteString.EMPTY;
   private boolean isClosed;
@@ -49,6 +50,7 @@ final class PartitionExport implements AutoCloseable {
   PartitionExport(int partition, ReplicaView view) {
     this.partition = partition;
     this.view = view;
+    this.epoch = view.epoch();
     int first = StoreKeys.verificationRequest()[0] + 1;
     for (int kind = first; kind < 0xFF; kind++) {
       if (!MESSAGE_BYTES.contains((byte) kind)) {
@@ -70,6 +72,7 @@ final class PartitionExport implements AutoCloseable {
     lastUsedNanos = System.nanoTime();
     return RecordsReply.newBuilder()
         .setData(data)
+        .setEpoch(epoch)
         .setIsLast(pending.isEmpty() && remaining.isEmpty());
   }
 
@@ -102,7 +105,9 @@ final class PartitionExport implements AutoCloseable {
           byte[] key = pair.key();
           byte[] value = pair.value();
           if (key[0] == CONTENT) {
-            addContent(key, value, contents, batch);
+            if (epoch == 0 || isInUse(StoreKeys.contentOf(key))) {
+              addContent(key, value, contents, batch);
+            }
           } else {
             records.addRows(
                 Protos.row(
@@ -128,6 +133,18 @@ final class PartitionExport implements AutoCloseable {
         .setRecords(records.build().toByteString())
         .setContents(contents.build().toByteString())
         .build();
+  }
+
+  /** After a split, each half keeps the other's contents until they are swept. */
+  private boolean isInUse(ContentId id) {
+    return hasKeys(KeyRange.beginningWith(StoreKeys.references(id)))
+        || hasKeys(StoreKeys.holders(id));
+  }
+
+  private boolean hasKeys(KeyRange range) {
+    try (KeyValueScan scan = view.scan(range)) {
+      return scan.hasNext();
+    }
   }
 
   private static void addContent(

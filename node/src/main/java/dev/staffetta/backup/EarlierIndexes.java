@@ -1,0 +1,85 @@
+package dev.staffetta.backup;
+
+import com.google.common.collect.Lists;
+import dev.staffetta.backup.format.DamagedBackupException;
+import dev.staffetta.backup.format.Layouts;
+import dev.staffetta.backup.format.PackReader;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.backup.proto.PartitionIndex;
+import dev.staffetta.store.keys.PartitionLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What a destination already has of each partition: checkpoints of an unfinished run, and the last
+ * backup. The mail of a partition that is newer than those is listed under its ancestors.
+ *
+ * @param checkpoints by partition; read in advance, because a parent's worker replaces its own
+ * @param saved the indexes of the last backup; none if there is no such backup
+ */
+record EarlierIndexes(
+    PartitionLayout layout,
+    List<Optional<PartitionIndex>> checkpoints,
+    List<Optional<PartitionIndex>> saved) {
+
+  static EarlierIndexes read(Repository repository, PartitionLayout layout) {
+    return new EarlierIndexes(
+        layout,
+        PartitionWorkers.map(layout.count(), p -> unlessDamaged(() -> repository.checkpoint(p))),
+        lastManifest(repository, layout)
+            .map(
+                last ->
+                    PartitionWorkers.map(
+                        last.getPartitionsCount(), p -> index(repository, last, p)))
+            .orElse(List.of()));
+  }
+
+  /** The indexes that may list a partition's messages, the most specific first. */
+  List<PartitionIndex> of(int partition) {
+    List<PartitionIndex> indexes = new ArrayList<>();
+    int holder = partition;
+    checkpoints.get(holder).ifPresent(indexes::add);
+    while (holder >= Math.max(saved.size(), layout.initial())) {
+      holder = layout.parentOf(holder);
+      checkpoints.get(holder).ifPresent(indexes::add);
+    }
+    if (holder < saved.size()) {
+      saved.get(holder).ifPresent(indexes::add);
+    }
+    return indexes;
+  }
+
+  private static Optional<Manifest> lastManifest(Repository repository, PartitionLayout layout) {
+    return Lists.reverse(repository.backups()).stream()
+        .flatMap(id -> unlessDamaged(() -> Optional.of(repository.manifest(id))).stream())
+        .filter(manifest -> isRelated(Layouts.of(manifest), layout))
+        .findFirst();
+  }
+
+  private static boolean isRelated(PartitionLayout earlier, PartitionLayout now) {
+    return earlier.count() == now.count()
+        || (earlier.initial() == now.initial() && earlier.count() < now.count());
+  }
+
+  private static Optional<PartitionIndex> index(
+      Repository repository, Manifest backup, int partition) {
+    try (PackReader reader = new PackReader(repository)) {
+      return unlessDamaged(
+          () ->
+              Optional.of(
+                  reader.readPage(backup.getPartitions(partition), PartitionIndex.parser())));
+    }
+  }
+
+  /** Damage in an earlier backup only means that more is copied. */
+  private static <T> Optional<T> unlessDamaged(Supplier<Optional<T>> reading) {
+    try {
+      return reading.get();
+    } catch (DamagedBackupException e) {
+      return Optional.empty();
+    }
+  }
+}

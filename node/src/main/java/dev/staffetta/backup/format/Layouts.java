@@ -1,0 +1,29 @@
+package dev.staffetta.backup.format;
+
+import dev.staffetta.backup.proto.ClusterDescription;
+import dev.staffetta.backup.proto.Manifest;
+import dev.staffetta.store.keys.PartitionLayout;
+
+/** Relates the partitions of backups that were made before and after splits. */
+public final class Layouts {
+  private Layouts() {}
+
+  public static PartitionLayout of(Manifest backup) {
+    return of(backup.getCluster());
+  }
+
+  public static PartitionLayout of(ClusterDescription cluster) {
+    int initial = cluster.getInitialPartitions();
+    return new PartitionLayout(
+        initial == 0 ? cluster.getPartitions() : initial, cluster.getPartitions());
+  }
+
+  /** The partition that held a partition's data when there were {@code earlierCount} of them. */
+  public static int ancestor(PartitionLayout layout, int partition, int earlierCount) {
+    int holder = partition;
+    while (holder >= Math.max(earlierCount, layout.initial())) {
+      holder = layout.parentOf(holder);
+    }
+    return holder;
+  }
+}
