@@ -46,7 +46,7 @@ export function nodesView(/** @type {any} */ {status}) {
       ${backupView()}
     </section>
     <section class="cards">${status.nodes.map(nodeView)}</section>
-    ${status.moves.length ? html`<section class="card"><h2>Operations in progress</h2>${status.moves.map(moveView)}</section>` : ''}
+    ${status.moves.length || status.split ? html`<section class="card"><h2>Operations in progress</h2>${status.moves.map(moveView)}${splitView(status)}</section>` : ''}
     <section class="card"><h2>Partitions</h2>
       <div class="scrolls"><table><thead><tr><th>No.</th><th>Leader</th><th>Replicas</th><th>Lag</th><th>Size</th><th>State</th></tr></thead>
         <tbody>${status.partitions.map(partitionView)}</tbody></table></div></section>
@@ -67,6 +67,7 @@ function nodeView(/** @type {any} */ node) {
   const used = node.totalBytes ? 1 - node.freeBytes / node.totalBytes : 0;
   return html`<article class="card node">
     <div class="line"><h2 class="grow cut">${node.name}</h2><span class="pill ${node.state === 'up' ? 'good' : 'bad'}">${node.state}</span></div>
+    ${placementView(node.placement)}
     ${isMissing(node)
       ? html`<dl>
           <dt>assigned</dt><dd>${count(node.replicas, 'replica')}</dd>
@@ -84,6 +85,29 @@ function nodeView(/** @type {any} */ node) {
       ${node.wanted === 'removed' ? '' : commandButton(remove(node.name))}
     </div>
   </article>`;
+}
+
+/**
+ * A node's zone and role; nothing if it has neither.
+ * @param {{zone: string, tiebreaker: boolean} | null} placement
+ */
+const placementView = (placement) =>
+  placement?.zone || placement?.tiebreaker
+    ? html`<p>${placement.zone ? html`<span class="pill">zone ${placement.zone}</span>` : ''}
+        ${placement.tiebreaker ? html`<span class="pill" title="Holds replicas, but leads nothing and serves no clients">tiebreaker</span>` : ''}</p>`
+    : '';
+
+/**
+ * How far the splitting of partitions is.
+ * @param {{partitions: object[], split: {target: number, next: number | null, cleaningUp: number[]} | null}} status
+ */
+function splitView({partitions, split}) {
+  if (!split) {
+    return '';
+  }
+  return html`${split.next === null ? '' : html`<p class="line"><span class="grow">Splitting: partition ${split.next} is next, once all its replicas are ready</span>
+      <progress max=${split.target} .value=${partitions.length}></progress> ${partitions.length} of ${split.target} partitions</p>`}
+    ${split.cleaningUp.length ? html`<p>Cleaning up after a split: ${split.cleaningUp.length === 1 ? 'partition' : 'partitions'} ${split.cleaningUp.join(', ')}</p>` : ''}`;
 }
 
 const moveView = (/** @type {any} */ move) => html`<p class="line"><span class="grow">Partition ${move.partition}: ${move.what}</span>

@@ -129,10 +129,12 @@ class AdminConsolePageTest {
           const [self] = status.nodes;
           const dead = {...self, name: 'node2', state: 'down', wanted: 'unknown', version: '', pid: 0,
             uptimeSeconds: 0, leads: 0, replicas: 16, bytes: 0, freeBytes: 0, totalBytes: 0,
-            lastHeard: '2026-01-02T03:04:05Z'};
+            lastHeard: '2026-01-02T03:04:05Z', placement: {zone: 'rack-2', tiebreaker: true}};
+          const moves = [{partition: 1, what: 'copying to node3', bytes: 1, ofBytes: 2, secondsLeft: 5}];
+          const split = {target: 6, next: 0, cleaningUp: [2]};
           const partitions = status.partitions.map(each => ({...each,
             replicas: [...each.replicas, {...each.replicas[0], node: 'node2', state: 'no answer'}]}));
-          return new Response(JSON.stringify({...status, nodes: [self, dead], partitions}),
+          return new Response(JSON.stringify({...status, nodes: [self, dead], partitions, moves, split}),
             {headers: {'Content-Type': 'application/json'}});
         };
         """);
@@ -142,7 +144,9 @@ class AdminConsolePageTest {
       browser.see(".top .pill", "needs attention");
       String dead = browser.see(".node", "node2").getText();
       assertThat(dead).contains("16 replicas", "2026-01-02").doesNotContain("uptime", "pid");
-      assertThat(dead).doesNotContain("Resume", "Drain");
+      assertThat(dead).doesNotContain("Resume", "Drain").contains("zone rack-2", "tiebreaker");
+      assertThat(browser.see("section", "Operations in progress").getText())
+          .contains("copying to node3", "left", "3 of 6 partitions", "after a split: partition 2");
       browser.run("window.fetch = () => Promise.reject(new TypeError())");
       browser.see("[role=alert]", "this node is not responding");
       browser.see("[role=alert]", "Showing data as of");
