@@ -1,6 +1,8 @@
 package dev.staffetta.system;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
+import dev.staffetta.model.TeamGrant;
 import dev.staffetta.placement.DesiredNodeState;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
@@ -11,6 +13,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.EmailIndex;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.contract.AccountsContract;
 import dev.staffetta.ports.contract.ContentStoreContract;
@@ -21,13 +24,17 @@ import dev.staffetta.ports.contract.FoldersContract;
 import dev.staffetta.ports.contract.LoginsContract;
 import dev.staffetta.ports.contract.MailboxesContract;
 import dev.staffetta.ports.contract.QuotasContract;
+import dev.staffetta.ports.contract.SharingContract;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.api.PartitionStatus;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.stream.Materializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +49,8 @@ class MailClusterPortsTest
         LoginsContract,
         MailboxesContract,
         EmailIndexContract,
-        QuotasContract {
+        QuotasContract,
+        SharingContract {
   private MailCluster cluster;
   private MailCluster.Running asked;
 
@@ -119,5 +127,31 @@ class MailClusterPortsTest
   @Override
   public Materializer materializer() {
     return Materializer.matFromSystem(asked.system());
+  }
+
+  @Override
+  public Sharing sharing() {
+    return asked.mail().sharing();
+  }
+
+  @Test
+  void grantAndRevocationReachASubscriberOnAnotherNode() {
+    AccountId team = newAccount();
+    AccountId bob = new AccountId("bob@" + team.domain());
+    await(directory().addAccountWithFastHash(bob, "secret"));
+    AtomicBoolean hasAccess = new AtomicBoolean();
+    Runnable unsubscribe =
+        sharing()
+            .subscribe(
+                bob,
+                () -> sharing().access(bob, team).thenAccept(now -> hasAccess.set(!now.isEmpty())));
+    Sharing elsewhere = cluster.node(1).mail().sharing();
+
+    await(elsewhere.share(team, bob, new TeamGrant(true, false)));
+    Awaitility.await().atMost(MailCluster.timeout()).untilTrue(hasAccess);
+    await(elsewhere.unshare(team, bob));
+
+    Awaitility.await().atMost(Duration.ofSeconds(10)).untilFalse(hasAccess);
+    unsubscribe.run();
   }
 }

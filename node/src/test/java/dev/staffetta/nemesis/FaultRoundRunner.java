@@ -10,6 +10,7 @@ import dev.staffetta.nemesis.history.Violation;
 import dev.staffetta.nemesis.load.ClientLoad;
 import dev.staffetta.nemesis.load.IdentityLoad;
 import dev.staffetta.nemesis.load.RoundContext;
+import dev.staffetta.nemesis.load.SharingProof;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,6 +89,12 @@ final class FaultRoundRunner implements AutoCloseable {
           "apply",
           "-");
       stage.reserve(RENAMED);
+      cluster.administer(
+          ScenarioContext.HEALS_WITHIN,
+          out,
+          SharingProof.accounts(stage.scene().password()),
+          "apply",
+          "-");
     } catch (IOException | InterruptedException | RuntimeException e) {
       stage.close();
       throw e;
@@ -117,8 +124,11 @@ final class FaultRoundRunner implements AutoCloseable {
     IdentityLoad identity =
         new IdentityLoad(
             RENAMED, cluster.addresses(), cluster.process(1).adminToken(), scene, dice.nextLong());
+    SharingProof sharing = new SharingProof(scene, cluster.addresses(), round);
+    sharing.prepare();
     try (ClientLoad load = new ClientLoad(scene, cluster.addresses(), 2, dice)) {
       load.changeIdentity(identity, cluster.addresses(), dice);
+      load.moveBetweenAccounts(sharing, cluster.addresses(), round);
       for (List<FaultKind> choice : faults) {
         FaultPlan plan =
             FaultPlan.random(
@@ -137,6 +147,7 @@ final class FaultRoundRunner implements AutoCloseable {
       Thread.sleep(MILLIS_OF_PEACE);
       load.end();
     }
+    sharing.check();
     audit.run(List.of());
     List<Violation> violations = new ArrayList<>(stage.settle());
     if (backups.isPresent()) {
@@ -145,11 +156,12 @@ final class FaultRoundRunner implements AutoCloseable {
     out.accept(
         String.format(
             Locale.ROOT,
-            "round %d: %d acknowledged, %d renames, %d suspensions, all nodes ready %.1f s after the last fault, %s",
+            "round %d: %d acknowledged, %d renames, %d suspensions, %d moves between accounts, all nodes ready %.1f s after the last fault, %s",
             round,
             stage.recorder().acknowledged() - before,
             identity.renames(),
             identity.suspensions(),
+            sharing.moves(),
             wellAfterSeconds,
             violations.isEmpty() ? "all promises hold" : violations.size() + " VIOLATIONS"));
     return violations;

@@ -110,6 +110,14 @@ public final class ClientLoad implements AutoCloseable {
     }
   }
 
+  /** Starts a client on each node that moves messages between two accounts. */
+  public void moveBetweenAccounts(SharingProof proof, List<NodeAddress> nodes, long seed) {
+    Random dice = new Random(seed);
+    for (NodeAddress node : nodes) {
+      changing.add(threads.submit(new CrossAccountMoveLoad(node, scene, proof, dice.nextLong())));
+    }
+  }
+
   /** The longest that one of those that roam had to try again, so far. */
   public Duration longestRetry() {
     return roaming.stream()
