@@ -1,6 +1,7 @@
 package dev.staffetta.imap;
 
 import dev.staffetta.config.ImapSettings;
+import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.acl.SelectionGuard;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.imap.notify.FolderWatchers;
@@ -115,7 +116,7 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   }
 
   @Override
-  public void watchRights(AccountId user, MailboxId mailbox, long subscription) {
+  public void watchRights(AccountId user, FolderAccess mailbox, long subscription) {
     guard.watch(
         user,
         mailbox,

@@ -69,8 +69,8 @@ final class ImapReplyRenderer {
         .responses(fetched.request(), missing::add, number -> isUndecodable.set(true))
         .map(
             bytes -> {
-              if (guard.isRevoked()) {
-                throw new Refusal(Refusal.Code.NOPERM, "access to the mailbox was revoked");
+              if (guard.isReadingBlocked()) {
+                throw new Refusal(Refusal.Code.NOPERM, "the mailbox may not be read any more");
               }
               isBegun.set(true);
               return bytes;

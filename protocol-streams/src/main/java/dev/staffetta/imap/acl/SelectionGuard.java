@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * Follows a user's rights on the shared mailbox that a connection has selected, so that a session
- * that is idle or in the middle of a long response loses access too. Thread-safe.
+ * that is idle or in the middle of a long response loses access too.
  */
 public final class SelectionGuard {
   /** After a failure to read the rights. */
@@ -19,98 +19,106 @@ public final class SelectionGuard {
 
   private final Sharing sharing;
 
-  /** Counts the readings of rights; only the latest counts. Guarded by this object's lock. */
-  private long generation;
-
-  /** Guarded by this object's lock. */
-  private Watch watch = Watch.NONE;
-
-  private volatile boolean isRevoked;
+  /** Replaced on the session's thread only. */
+  private volatile Optional<Watch> watch = Optional.empty();
 
   public SelectionGuard(Sharing sharing) {
     this.sharing = sharing;
   }
 
-  /** One selection; equal to itself only. */
-  private static final class Watch {
-    static final Watch NONE = new Watch();
-
-    private volatile Runnable unsubscribe = () -> {};
-
-    /** Guarded by the lock of the {@link SelectionGuard}. */
-    private Optional<Rights> reported = Optional.empty();
-  }
-
   /**
    * Follows a mailbox in place of the one before. Called on the session's thread.
    *
-   * @param listener given the rights now and after each change, from any thread
+   * @param folder with the rights that the session knows
+   * @param listener given the rights after each change, from any thread
    */
-  public void watch(AccountId user, MailboxId mailbox, Consumer<Rights> listener) {
-    Watch started = new Watch();
-    replace(started);
-    Runnable check = () -> check(started, user, mailbox, listener);
-    started.unsubscribe = sharing.subscribe(user, check);
+  public void watch(AccountId user, FolderAccess folder, Consumer<Rights> listener) {
+    stop();
+    Watch started = new Watch(user, folder, listener);
+    watch = Optional.of(started);
+    started.unsubscribe = sharing.subscribe(user, started::check);
     // The grant may have changed since the session looked it up.
-    check.run();
+    started.check();
   }
 
   /** No shared mailbox is selected any more. Called on the session's thread. */
   public void stop() {
-    replace(Watch.NONE);
+    watch.ifPresent(Watch::stop);
+    watch = Optional.empty();
   }
 
-  /** Whether the user has lost the right to read the selected mailbox. */
-  public boolean isRevoked() {
-    return isRevoked;
+  /** Whether the r right on the selected mailbox is lost, or cannot be verified. Thread-safe. */
+  public boolean isReadingBlocked() {
+    return watch.filter(current -> current.isBlocked).isPresent();
   }
 
-  private void replace(Watch next) {
-    Watch before;
-    synchronized (this) {
-      before = watch;
-      watch = next;
-      generation++;
-      isRevoked = false;
+  /** One selection. Its counters and rights are guarded by its lock. */
+  private final class Watch {
+    private final AccountId user;
+    private final MailboxId mailbox;
+    private final Consumer<Rights> listener;
+
+    private Rights reported;
+
+    /** Readings are numbered, so that a slow one cannot undo a later one. */
+    private long lastStarted;
+
+    private long lastFinished;
+
+    private volatile Runnable unsubscribe = () -> {};
+    private volatile boolean isStopped;
+    private volatile boolean isBlocked;
+
+    Watch(AccountId user, FolderAccess folder, Consumer<Rights> listener) {
+      this.user = user;
+      this.mailbox = folder.id();
+      this.reported = folder.rights();
+      this.listener = listener;
     }
-    before.unsubscribe.run();
-  }
 
-  private void check(Watch asker, AccountId user, MailboxId mailbox, Consumer<Rights> listener) {
-    long reading;
-    synchronized (this) {
-      if (asker != watch) {
+    void stop() {
+      isStopped = true;
+      unsubscribe.run();
+    }
+
+    void check() {
+      if (isStopped) {
         return;
       }
-      reading = ++generation;
+      long reading = nextReading();
+      sharing
+          .access(user, mailbox.account())
+          .thenApply(access -> Optional.of(access.rightsOn(mailbox)))
+          .exceptionally(failure -> Optional.empty())
+          .thenAccept(rights -> finish(reading, rights));
     }
-    sharing
-        .access(user, mailbox.account())
-        .whenComplete(
-            (access, failure) -> {
-              if (failure == null) {
-                report(reading, access.rightsOn(mailbox), listener);
-              } else {
-                CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> retry(reading, () -> check(asker, user, mailbox, listener)));
-              }
-            });
-  }
 
-  private void retry(long failed, Runnable check) {
-    synchronized (this) {
-      if (failed != generation) {
+    private synchronized long nextReading() {
+      return ++lastStarted;
+    }
+
+    private synchronized void finish(long reading, Optional<Rights> rights) {
+      if (reading < lastFinished) {
         return;
       }
+      lastFinished = reading;
+      isBlocked = !rights.orElse(Rights.NONE).has(Rights.READ);
+      if (rights.isEmpty()) {
+        CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS)
+            .execute(() -> retry(reading));
+      } else if (!rights.get().equals(reported)) {
+        reported = rights.get();
+        listener.accept(reported);
+      }
     }
-    check.run();
-  }
 
-  private synchronized void report(long reading, Rights rights, Consumer<Rights> listener) {
-    if (reading == generation && !watch.reported.equals(Optional.of(rights))) {
-      watch.reported = Optional.of(rights);
-      isRevoked |= !rights.has(Rights.READ);
-      listener.accept(rights);
+    private void retry(long failed) {
+      synchronized (this) {
+        if (failed != lastStarted) {
+          return;
+        }
+      }
+      check();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey;
@@ -180,7 +181,7 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
   }
 
   /** Follows the rights on a shared mailbox, as {@link SelectedMailboxEvent.RightsChanged}. */
-  record WatchRights(AccountId user, MailboxId mailbox, long subscription)
+  record WatchRights(AccountId user, FolderAccess mailbox, long subscription)
       implements ImapEffect<Done> {
     @Override
     public CompletionStage<Done> run(ImapEnvironment surroundings) {

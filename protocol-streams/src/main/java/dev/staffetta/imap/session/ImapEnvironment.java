@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import dev.staffetta.imap.acl.FolderAccess;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.imap.notify.FolderWatchers;
 import dev.staffetta.imap.search.SearchRequest;
@@ -42,7 +43,7 @@ public interface ImapEnvironment {
   CrossAccountCopy crossAccountCopy();
 
   /** Makes the user's rights on a selected mailbox of another account the session's inputs. */
-  void watchRights(AccountId user, MailboxId mailbox, long subscription);
+  void watchRights(AccountId user, FolderAccess mailbox, long subscription);
 
   void stopWatchingRights();
 

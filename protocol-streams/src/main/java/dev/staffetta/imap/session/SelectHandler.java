@@ -80,7 +80,8 @@ final class SelectHandler {
     MessageTable messages = view.messages();
     turn.select(selection);
     if (turn.isSharedSelected()) {
-      turn.start(new ImapEffect.WatchRights(turn.account(), view.id(), selection.subscription()));
+      FolderAccess folder = new FolderAccess(view.id(), selection.rights());
+      turn.start(new ImapEffect.WatchRights(turn.account(), folder, selection.subscription()));
     }
     turn.send("* FLAGS " + ImapFormatter.flagList(view.keywords()));
     turn.send("* " + messages.size() + " EXISTS");
