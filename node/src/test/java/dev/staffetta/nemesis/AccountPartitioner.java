@@ -1,9 +1,9 @@
 package dev.staffetta.nemesis;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Which partition an account is in, told independently of the store: FNV-1a of its address, mixed
@@ -29,22 +29,31 @@ final class AccountPartitioner {
     return someInEach(partitions, 1).stream().map(some -> some.get(0)).toList();
   }
 
-  /** So many addresses in each partition, by number. */
-  static List<List<String>> someInEach(int partitions, int each) {
-    List<List<String>> addresses = new ArrayList<>();
-    for (int partition = 0; partition < partitions; partition++) {
-      int number = partition;
-      addresses.add(
-          IntStream.iterate(1, i -> i + 1)
-              .mapToObj(AccountPartitioner::name)
-              .filter(name -> of(name, partitions) == number)
-              .limit(each)
-              .toList());
-    }
-    return addresses;
+  /** The same, with another name than the ordinary clients' accounts have. */
+  static List<String> oneInEach(String name, int partitions) {
+    return IntStream.range(0, partitions)
+        .mapToObj(partition -> in(name, partition, partitions).findFirst().orElseThrow())
+        .toList();
   }
 
-  private static String name(int i) {
-    return "user" + i + "@example.com";
+  /**
+   * An address that moves to a partition when that is split off, and stays there through further
+   * splits, up to 32 times the initial number of partitions.
+   */
+  static String stayingIn(int partition, int initialPartitions) {
+    return in("split", partition, 32 * initialPartitions).findFirst().orElseThrow();
+  }
+
+  /** So many addresses in each partition, by number. */
+  static List<List<String>> someInEach(int partitions, int each) {
+    return IntStream.range(0, partitions)
+        .mapToObj(partition -> in("user", partition, partitions).limit(each).toList())
+        .toList();
+  }
+
+  private static Stream<String> in(String name, int partition, int partitions) {
+    return IntStream.iterate(1, i -> i + 1)
+        .mapToObj(i -> name + i + "@example.com")
+        .filter(address -> of(address, partitions) == partition);
   }
 }

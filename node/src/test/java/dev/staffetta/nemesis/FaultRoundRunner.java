@@ -1,6 +1,7 @@
 package dev.staffetta.nemesis;
 
 import dev.staffetta.nemesis.ScenarioContext.Accounts;
+import dev.staffetta.nemesis.fault.Breakpoints;
 import dev.staffetta.nemesis.fault.FaultKind;
 import dev.staffetta.nemesis.fault.FaultPlan;
 import dev.staffetta.nemesis.fault.Nemesis;
@@ -13,12 +14,15 @@ import dev.staffetta.nemesis.load.RoundContext;
 import dev.staffetta.nemesis.load.SharingProof;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -30,13 +34,16 @@ final class FaultRoundRunner implements AutoCloseable {
   /**
    * Small and short enough that every round has compactions, and a long absence needs a transfer.
    */
-  private static final List<String> SETTINGS =
+  static final List<String> SETTINGS =
       List.of(
           "staffetta.store.raft.retain-bytes = 9M",
           "staffetta.store.volumes.size-bytes = 4M",
           "staffetta.mailboxes.undelete.retention = 10s",
           "staffetta.store.contents.grace = 45s",
           "staffetta.store.contents.sweep-interval = 2s");
+
+  /** Each partition costs threads and heartbeats on all nodes, which share one machine. */
+  private static final int MAX_PARTITIONS = 24;
 
   private static final String RENAMED = "renamed@example.com";
 
@@ -45,6 +52,8 @@ final class FaultRoundRunner implements AutoCloseable {
   private final List<FaultKind> kinds;
   private final Random dice;
   private final Consumer<String> out;
+  private final Queue<SplitFault> plannedSplits = new ArrayDeque<>();
+  private Optional<SplitInjector> splits = Optional.empty();
   private Optional<BackupProof> backups = Optional.empty();
 
   /**
@@ -67,13 +76,20 @@ final class FaultRoundRunner implements AutoCloseable {
     this.dice = new Random(seed);
     this.out = out;
     this.kinds = new ArrayList<>(kinds);
+    boolean maySplit = kinds.contains(FaultKind.SPLIT);
+    String agent = maySplit ? Breakpoints.javaOption(directory) : "";
     ProcessCluster cluster =
         new ProcessCluster(
             directory,
-            ProcessCluster.JAVA_OPTIONS + " " + javaOptions,
-            Stream.of(FaultKind.DISK, FaultKind.SLOW, FaultKind.POWER, FaultKind.AWAY)
+            String.join(" ", ProcessCluster.JAVA_OPTIONS, javaOptions, agent),
+            Stream.of(
+                    FaultKind.DISK,
+                    FaultKind.SLOW,
+                    FaultKind.POWER,
+                    FaultKind.AWAY,
+                    FaultKind.SPLIT)
                 .anyMatch(kinds::contains),
-            SETTINGS);
+            Stream.concat(SETTINGS.stream(), SplitInjector.SETTINGS.stream()).toList());
     if (!cluster.hasSmallDisks() && this.kinds.remove(FaultKind.DISK)) {
       out.accept("this process may not mount a file system, so no disk is filled");
     }
@@ -81,7 +97,11 @@ final class FaultRoundRunner implements AutoCloseable {
       this.kinds.removeAll(List.of(FaultKind.CUT, FaultKind.AWAY, FaultKind.FLIP, FaultKind.LOSE));
     }
     this.stage = ScenarioContext.set(cluster, nodes, Accounts.numbered(accounts), out);
+    this.audit = new StoreAudit(cluster, stage.recorder());
     try {
+      if (maySplit) {
+        splits = Optional.of(new SplitInjector(stage, audit, dice, out));
+      }
       cluster.administer(
           ScenarioContext.HEALS_WITHIN,
           out,
@@ -99,12 +119,16 @@ final class FaultRoundRunner implements AutoCloseable {
       stage.close();
       throw e;
     }
-    this.audit = new StoreAudit(cluster, stage.recorder());
   }
 
   /** Has each fault from now on strike during a backup. */
   void takeBackups() throws IOException {
     backups = Optional.of(new BackupProof(stage, out));
+  }
+
+  /** The next splits get these faults, instead of random ones. */
+  void planSplits(SplitFault... faults) {
+    plannedSplits.addAll(List.of(faults));
   }
 
   /** One round; the promises that were broken. */
@@ -116,6 +140,10 @@ final class FaultRoundRunner implements AutoCloseable {
   List<Violation> run(int round, List<List<FaultKind>> faults)
       throws IOException, InterruptedException {
     stage.recorder().forgetReads();
+    if (splits.isPresent()) {
+      long wanted = faults.stream().filter(choice -> choice.contains(FaultKind.SPLIT)).count();
+      splits.get().prepare((int) Math.min(wanted, MAX_PARTITIONS - splits.get().partitions()));
+    }
     long before = stage.recorder().acknowledged();
     ProcessCluster cluster = stage.cluster();
     Nemesis nemesis = new Nemesis(cluster, stage.recorder(), stage.disturbances(), audit);
@@ -130,12 +158,14 @@ final class FaultRoundRunner implements AutoCloseable {
       load.changeIdentity(identity, cluster.addresses(), dice);
       load.moveBetweenAccounts(sharing, cluster.addresses(), round);
       for (List<FaultKind> choice : faults) {
+        FaultKind kind = choose(choice);
+        if (kind == FaultKind.SPLIT) {
+          split(round);
+          continue;
+        }
         FaultPlan plan =
             FaultPlan.random(
-                dice,
-                cluster.numbers(),
-                new HashSet<>(cluster.leaders().values()),
-                choice.stream().filter(kinds::contains).toList());
+                dice, cluster.numbers(), new HashSet<>(cluster.leaders().values()), kind);
         out.accept("round " + round + ": " + describe(plan));
         backups.ifPresent(proof -> proof.takeDuring(plan.before(), dice));
         nemesis.carryOut(plan);
@@ -165,6 +195,26 @@ final class FaultRoundRunner implements AutoCloseable {
             wellAfterSeconds,
             violations.isEmpty() ? "all promises hold" : violations.size() + " VIOLATIONS"));
     return violations;
+  }
+
+  /** When there are enough partitions, a split is replaced by another kind, if need be a kill. */
+  private FaultKind choose(List<FaultKind> choice) {
+    List<FaultKind> possible = new ArrayList<>(choice);
+    possible.retainAll(kinds);
+    if (splits.filter(injector -> injector.partitions() < MAX_PARTITIONS).isEmpty()) {
+      possible.remove(FaultKind.SPLIT);
+    }
+    return possible.isEmpty() ? FaultKind.KILL : possible.get(dice.nextInt(possible.size()));
+  }
+
+  private void split(int round) throws IOException, InterruptedException {
+    SplitFault fault =
+        plannedSplits.isEmpty()
+            ? SplitFault.random(stage.cluster().numbers().size(), dice)
+            : plannedSplits.remove();
+    out.accept("round " + round + ": a split with " + fault);
+    backups.ifPresent(proof -> proof.takeDuring(Duration.ofSeconds(3), dice));
+    splits.orElseThrow().split(fault);
   }
 
   private static String describe(FaultPlan plan) {

@@ -11,14 +11,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** The nemesis' command line; {@code node/bin/nemesis --help} shows it. */
 @Command(
@@ -48,7 +53,7 @@ public final class NemesisCommand implements Callable<Integer> {
       names = "--faults",
       split = ",",
       description = "some of ${COMPLETION-CANDIDATES}; default all",
-      defaultValue = "KILL,STOP,CUT,DISK,SLOW,RESTART,AWAY,FLIP,LOSE,POWER")
+      defaultValue = "KILL,STOP,CUT,DISK,SLOW,RESTART,AWAY,FLIP,LOSE,POWER,SPLIT")
   private List<FaultKind> faults = List.of();
 
   @Option(
@@ -88,7 +93,40 @@ public final class NemesisCommand implements Callable<Integer> {
   @Option(
       names = "--split-brain",
       description = "cut off nodes that lead, and ask them for changes meanwhile")
-  private boolean splits;
+  private boolean splitsBrain;
+
+  @Option(
+      names = "--splits",
+      description = {
+        "split partitions, with each of --faults at each step; with --relay, under its full load;",
+        "what --mutant no_epoch_check runs by itself"
+      })
+  private boolean splitsPartitions;
+
+  @Option(
+      names = "--steps",
+      split = ",",
+      description = {
+        "of --splits: some of none, slow, propose, apply, checkpoint, parent_write,",
+        "first_election, clean_up, missed, rebuilt; default all"
+      })
+  private List<String> steps = List.of();
+
+  @Option(
+      names = "--scale-out",
+      description = {
+        "upgrade and fill a cluster of the previous release, grow it to 18 partitions and five",
+        "nodes in three zones, and lose a zone"
+      })
+  private boolean scalesOut;
+
+  @Option(
+      names = "--gigabytes",
+      description = "of mail, for --scale-out (default ${DEFAULT-VALUE})",
+      defaultValue = "5")
+  private double gigabytes;
+
+  @Spec private CommandSpec command;
 
   @Option(
       names = "--stale-writer",
@@ -183,7 +221,14 @@ public final class NemesisCommand implements Callable<Integer> {
       return Optional.of(new TiebreakerScenario(data, accounts, seed, NemesisCommand::say));
     } else if (grows) {
       return Optional.of(new ClusterResizeScenario(data, accounts, seed, NemesisCommand::say));
-    } else if (splits) {
+    } else if (scalesOut) {
+      return Optional.of(
+          new ScaleOutScenario(data, nodes, accounts, gigabytes, seed, NemesisCommand::say));
+    } else if (splitsPartitions || (mutant == Mutant.NO_EPOCH_CHECK && !isAnythingElse())) {
+      RelayPlan load = relays ? relayPlan() : RelayPlan.light(nodes, seed);
+      return Optional.of(
+          new SplitScenario(data, splitFaults(), load, javaOptions(data), NemesisCommand::say));
+    } else if (splitsBrain) {
       return Optional.of(
           new SplitBrainScenario(
               data, nodes, rounds, seed, javaOptions(data), NemesisCommand::say));
@@ -198,6 +243,20 @@ public final class NemesisCommand implements Callable<Integer> {
           RollingRestartScenario.upgrade(data, nodes, accounts, seed, NemesisCommand::say));
     }
     return Optional.empty();
+  }
+
+  private List<SplitFault> splitFaults() {
+    if (!splitsPartitions) {
+      return Collections.nCopies(rounds, new SplitFault.Slow());
+    }
+    List<SplitFault> all = SplitFault.all(faults, new Random(seed));
+    for (String step : steps) {
+      if (all.stream().noneMatch(fault -> fault.word().equals(step))) {
+        throw new ParameterException(
+            command.commandLine(), "--steps: " + step + " is unknown, or needs other --faults");
+      }
+    }
+    return all.stream().filter(fault -> steps.isEmpty() || steps.contains(fault.word())).toList();
   }
 
   private boolean isAnythingElse() {
@@ -221,18 +280,20 @@ public final class NemesisCommand implements Callable<Integer> {
     }
   }
 
+  private RelayPlan relayPlan() {
+    return new RelayPlan(
+        nodes,
+        messages,
+        destinations,
+        kills,
+        Duration.ofSeconds(killEverySeconds),
+        Duration.ofSeconds(awaySeconds),
+        forgetEvery,
+        seed);
+  }
+
   private boolean relay(Path data) throws IOException, InterruptedException {
-    RelayPlan plan =
-        new RelayPlan(
-            nodes,
-            messages,
-            destinations,
-            kills,
-            Duration.ofSeconds(killEverySeconds),
-            Duration.ofSeconds(awaySeconds),
-            forgetEvery,
-            seed);
-    try (RelayRun run = new RelayRun(data, plan, javaOptions(data), NemesisCommand::say)) {
+    try (RelayRun run = new RelayRun(data, relayPlan(), javaOptions(data), NemesisCommand::say)) {
       return run.run().isEmpty();
     }
   }

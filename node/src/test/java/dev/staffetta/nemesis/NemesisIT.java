@@ -3,6 +3,7 @@ package dev.staffetta.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.nemesis.fault.FaultKind;
+import dev.staffetta.nemesis.fault.SplitStep;
 import dev.staffetta.nemesis.history.Violation;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +36,11 @@ class NemesisIT {
             FaultKind.RESTART);
     List<List<List<FaultKind>>> rounds =
         List.of(
-            List.of(ofProcesses, ofProcesses),
-            List.of(List.of(FaultKind.FLIP, FaultKind.LOSE), List.of(FaultKind.POWER)));
+            List.of(ofProcesses, ofProcesses, List.of(FaultKind.SPLIT)),
+            List.of(
+                List.of(FaultKind.SPLIT),
+                List.of(FaultKind.FLIP, FaultKind.LOSE),
+                List.of(FaultKind.POWER)));
     int nodes = 3;
     long seed = Long.getLong("staffetta.nemesis.seed", SEED);
     System.out.println("NemesisIT: " + nodes + " nodes, seed " + seed);
@@ -49,6 +53,9 @@ class NemesisIT {
             seed,
             "",
             line -> System.out.println(line))) {
+      run.planSplits(
+          new SplitFault.AtStep(SplitStep.PARENT_WRITE, FaultKind.KILL, true),
+          new SplitFault.Slow());
       for (int round = 1; round <= rounds.size(); round++) {
         List<Violation> violations = run.run(round, rounds.get(round - 1));
         if (!violations.isEmpty()) {

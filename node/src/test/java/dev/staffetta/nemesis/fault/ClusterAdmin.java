@@ -26,9 +26,13 @@ public final class ClusterAdmin {
     this.cluster = cluster;
   }
 
-  /** Whether each partition has a leader and so many ready replicas, and nothing is being moved. */
+  /**
+   * Whether each partition has a leader and so many ready replicas, and nothing is being moved,
+   * split or cleaned up.
+   */
   public static boolean isSettled(ClusterStatus status, int replicas) {
     return status.moves().isEmpty()
+        && status.split().isEmpty()
         && !status.partitions().isEmpty()
         && status.partitions().stream()
             .allMatch(

@@ -11,5 +11,7 @@ public enum FaultKind {
   AWAY,
   FLIP,
   LOSE,
-  POWER
+  POWER,
+  /** A partition is split, with one of the other faults at one of its steps. */
+  SPLIT
 }

@@ -27,13 +27,20 @@ public record FaultPlan(Fault fault, Duration before, Duration lasts) {
    *
    * @param nodes all of them
    * @param leaders those that lead something, which are worth more; perhaps none is known
-   * @param kinds to choose from, at least one
    */
   public static FaultPlan random(
-      Random dice, List<Integer> nodes, Collection<Integer> leaders, List<FaultKind> kinds) {
-    FaultKind kind = kinds.get(dice.nextInt(kinds.size()));
+      Random dice, List<Integer> nodes, Collection<Integer> leaders, FaultKind kind) {
     List<Integer> worth = leaders.isEmpty() || dice.nextInt(3) == 0 ? nodes : List.copyOf(leaders);
     List<Integer> one = List.of(worth.get(dice.nextInt(worth.size())));
+    return of(kind, nodes, one, dice);
+  }
+
+  /** A fault of exactly these nodes, with random times. */
+  public static FaultPlan against(List<Integer> victims, FaultKind kind, Random dice) {
+    return of(kind, victims, victims, dice);
+  }
+
+  private static FaultPlan of(FaultKind kind, List<Integer> nodes, List<Integer> one, Random dice) {
     Duration before = millis(500, 3_000, dice);
     return switch (kind) {
       case KILL -> new FaultPlan(new Kill(one), before, millis(100, 8_000, dice));
@@ -58,6 +65,7 @@ public record FaultPlan(Fault fault, Duration before, Duration lasts) {
                   dice.nextBoolean() ? nodes : one, dice.nextBoolean(), dice.nextLong()),
               before,
               millis(100, 2_000, dice));
+      case SPLIT -> throw new IllegalArgumentException("a split has a plan of its own");
       case RESTART -> new FaultPlan(new Kill(nodes), before, millis(100, 2_000, dice));
     };
   }

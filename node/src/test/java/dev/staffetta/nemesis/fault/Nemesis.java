@@ -49,6 +49,11 @@ public final class Nemesis {
 
   private static final Duration STOPS_BY_ITSELF = Duration.ofMinutes(1);
 
+  /** Something that is done during a fault. */
+  public interface Action {
+    void run() throws IOException, InterruptedException;
+  }
+
   private final ProcessCluster cluster;
   private final HistoryRecorder recorder;
   private final FaultTimeline disturbances;
@@ -85,12 +90,18 @@ public final class Nemesis {
 
   /** Waits, does it, waits, undoes it. */
   public void carryOut(FaultPlan plan) throws IOException, InterruptedException {
+    carryOut(plan, () -> {});
+  }
+
+  /** The same, and runs something as soon as the fault is in effect. */
+  public void carryOut(FaultPlan plan, Action meanwhile) throws IOException, InterruptedException {
     Thread.sleep(plan.before().toMillis());
     Fault fault = plan.fault();
     long began = recorder.now();
     List<String> disturbed = disturbed(fault, began);
     disturbed.forEach(node -> disturbances.begin(node, began));
     strike(fault);
+    meanwhile.run();
     Thread.sleep(plan.lasts().toMillis());
     if (fault instanceof Isolate isolate && isolate.bothWays()) {
       noteIsolation(isolate.nodes(), isolate.forgets(), new TimeSpan(began, recorder.now()));

@@ -291,8 +291,12 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** How many lines of a node's log have a text. */
   public long countInLog(int number, String text) throws IOException {
+    return linesInLog(number, text).size();
+  }
+
+  List<String> linesInLog(int number, String text) throws IOException {
     try (Stream<String> lines = Files.lines(process(number).log(), StandardCharsets.ISO_8859_1)) {
-      return lines.filter(line -> line.contains(text)).count();
+      return lines.filter(line -> line.contains(text)).toList();
     }
   }
 

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.ProtectionDomain;
 import java.time.Duration;
 import java.util.Map;
@@ -52,7 +53,10 @@ public final class SlowFsyncAgent implements ClassFileTransformer {
     instrumentation.addTransformer(new SlowFsyncAgent());
   }
 
-  /** Lines of a length and a path: so much of that volume is durable. All processes append. */
+  /**
+   * Lines of a length and an {@link #identity}: so much of that volume is durable. All processes
+   * append.
+   */
   static Path volumeLedger(Path directory) {
     return directory.resolve("forced-volumes");
   }
@@ -62,14 +66,26 @@ public final class SlowFsyncAgent implements ClassFileTransformer {
     return directory.resolve("forced-logs-" + pid);
   }
 
+  /** Names a volume, and is the same for all hard links to it, which a split makes. */
+  static String identity(Path volume) throws IOException {
+    try {
+      return Files.readAttributes(volume, BasicFileAttributes.class).fileKey()
+          + "-"
+          + volume.getFileName();
+    } catch (NoSuchFileException deleted) {
+      return volume.toString();
+    }
+  }
+
   /** Called in place of a force. */
   public static void force(FileChannel channel, boolean metadata) throws IOException {
     String path = pathOf(channel);
     long size = path.endsWith(".vol") ? channel.size() : -1;
+    String volume = size >= 0 ? identity(Path.of(path)) : "";
     hold();
     channel.force(metadata);
     if (size >= 0) {
-      record(volumeLedger(order.getParent()), size, path);
+      record(volumeLedger(order.getParent()), size, volume);
     }
   }
 

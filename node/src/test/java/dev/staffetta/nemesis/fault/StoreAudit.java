@@ -6,8 +6,10 @@ import dev.staffetta.nemesis.load.HistoryRecorder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Runs {@code staffetta store verify}. Clients do not notice what one replica has lost, because it
@@ -21,11 +23,19 @@ public final class StoreAudit {
   private final ProcessCluster cluster;
   private final HistoryRecorder recorder;
   private final Map<String, Long> repaired = new HashMap<>();
-  private final Map<Integer, Long> rebuilds = new HashMap<>();
+  private final Map<Integer, Integer> rebuilds = new HashMap<>();
+  private final Set<Replica> mayBeRebuilt = new HashSet<>();
+
+  private record Replica(int node, int partition) {}
 
   public StoreAudit(ProcessCluster cluster, HistoryRecorder recorder) {
     this.cluster = cluster;
     this.recorder = recorder;
+  }
+
+  /** Until the next audit, a node may rebuild its replica of a partition. */
+  public void allowRebuild(int node, int partition) {
+    mayBeRebuilt.add(new Replica(node, partition));
   }
 
   /**
@@ -57,11 +67,19 @@ public final class StoreAudit {
       }
     }
     for (int number : cluster.numbers()) {
-      long count = cluster.countInLog(number, REBUILT);
-      if (count > rebuilds.getOrDefault(number, 0L)) {
-        recorder.complain(NAME, "node" + number, "a replica had to be rebuilt; see its log");
+      List<String> lines = cluster.linesInLog(number, REBUILT);
+      for (String line : lines.subList(rebuilds.getOrDefault(number, 0), lines.size())) {
+        if (!isAllowed(number, line)) {
+          recorder.complain(NAME, "node" + number, "a replica had to be rebuilt: " + line);
+        }
       }
-      rebuilds.put(number, count);
+      rebuilds.put(number, lines.size());
     }
+    mayBeRebuilt.clear();
+  }
+
+  private boolean isAllowed(int node, String line) {
+    return mayBeRebuilt.stream()
+        .anyMatch(one -> one.node() == node && line.contains("partition " + one.partition() + ":"));
   }
 }

@@ -62,13 +62,14 @@ final class VolumeFaults {
    * LevelDB keeps all its writes, which is the worst case for pointers.
    */
   void dropUnsyncedWrites(long pid, Random random) throws IOException {
-    Map<Path, Long> forced = read(SlowFsyncAgent.volumeLedger(ledgers));
+    Map<String, Long> forced = read(SlowFsyncAgent.volumeLedger(ledgers));
     for (Path volume : volumes()) {
-      drop(volume, forced.getOrDefault(volume, 0L), random);
+      drop(volume, forced.getOrDefault(SlowFsyncAgent.identity(volume), 0L), random);
     }
-    for (Map.Entry<Path, Long> log : read(SlowFsyncAgent.logLedger(ledgers, pid)).entrySet()) {
-      if (Files.exists(log.getKey())) {
-        drop(log.getKey(), log.getValue(), random);
+    for (Map.Entry<String, Long> log : read(SlowFsyncAgent.logLedger(ledgers, pid)).entrySet()) {
+      Path file = Path.of(log.getKey());
+      if (Files.exists(file)) {
+        drop(file, log.getValue(), random);
       }
     }
   }
@@ -86,21 +87,21 @@ final class VolumeFaults {
     }
   }
 
-  private static Map<Path, Long> read(Path ledger) throws IOException {
-    Map<Path, Long> forced = new HashMap<>();
+  private static Map<String, Long> read(Path ledger) throws IOException {
+    Map<String, Long> forced = new HashMap<>();
     if (Files.exists(ledger)) {
       // Running nodes still append, so the last line may be incomplete.
       try (Stream<String> lines = Files.lines(ledger)) {
         lines
             .map(line -> line.split(" ", 2))
             .filter(fields -> fields.length == 2)
-            .forEach(fields -> forced.put(Path.of(fields[1]), Long.valueOf(fields[0])));
+            .forEach(fields -> forced.put(fields[1], Long.valueOf(fields[0])));
       }
     }
     return forced;
   }
 
-  private List<Path> volumes() {
+  List<Path> volumes() {
     return children(node.resolve("store/raft"))
         .flatMap(group -> children(group.resolve("volumes")))
         .sorted()

@@ -19,6 +19,12 @@ public enum Mutant {
       "if (!holds(batch.getRequirements(i))) {",
       "if (System.nanoTime() == 0 && !holds(batch.getRequirements(i))) {"),
 
+  /** A partition that has split takes the writes that were meant for it before. */
+  NO_EPOCH_CHECK(
+      "mailbox-actors/src/main/java/dev/staffetta/store/log/LogEntryApplier.java",
+      "if (batch.getPartitions() < store.epoch()) {",
+      "if (System.nanoTime() == 0 && batch.getPartitions() < store.epoch()) {"),
+
   /** Volumes are never fsynced, although the Raft log is truncated. */
   VOLUME_NOT_FORCED(
       "mailbox-actors/src/main/java/dev/staffetta/store/volume/VolumeAppender.java",

@@ -1,0 +1,22 @@
+package dev.staffetta.nemesis.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
+
+class SplitStepTest {
+  /** Else a rename is noticed only when the nemesis waits in vain for that step. */
+  @ParameterizedTest
+  @EnumSource
+  void namesOneCallInTheProduct(SplitStep step) throws IOException {
+    BreakpointAgent.Inserter inserter = new BreakpointAgent.Inserter(new ClassWriter(0), step);
+
+    new ClassReader(step.className()).accept(inserter, 0);
+
+    assertThat(inserter.insertions()).isOne();
+  }
+}
