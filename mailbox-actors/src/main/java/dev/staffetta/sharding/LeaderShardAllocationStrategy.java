@@ -32,7 +32,8 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
   @Override
   public Future<ActorRef> allocateShard(
       ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
-    return Future.successful(home(shardId, current).orElse(requester));
+    return Future.successful(
+        regionOf(board.likelyLeader(Integer.parseInt(shardId)), current).orElse(requester));
   }
 
   /**
@@ -60,8 +61,12 @@ final class LeaderShardAllocationStrategy extends AbstractShardAllocationStrateg
   }
 
   private Optional<ActorRef> home(String shardId, Map<ActorRef, IndexedSeq<String>> current) {
-    return board
-        .leader(Integer.parseInt(shardId))
+    return regionOf(board.leader(Integer.parseInt(shardId)), current);
+  }
+
+  private Optional<ActorRef> regionOf(
+      Optional<String> leader, Map<ActorRef, IndexedSeq<String>> current) {
+    return leader
         .flatMap(node -> NodeNames.member(cluster.state(), node))
         .map(Member::address)
         .flatMap(

@@ -3,6 +3,7 @@ package dev.staffetta.sharding;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.api.DiskState;
 import dev.staffetta.store.api.StoreListener;
+import dev.staffetta.store.keys.PartitionLayout;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -55,6 +56,9 @@ public final class PartitionLeaderRegistry implements Extension {
   /** Who is told that something may be new; nobody before the actor has started. */
   private final AtomicReference<Runnable> wake = new AtomicReference<>(() -> {});
 
+  /** Written once, at the start. Only partitions from this number on were split off. */
+  private volatile int initialPartitions = Integer.MAX_VALUE;
+
   private PartitionLeaderRegistry(String self) {
     this.self = self;
   }
@@ -68,6 +72,7 @@ public final class PartitionLeaderRegistry implements Extension {
   public void start(ActorSystem<?> system, Store store) {
     store.onSplit(parent -> splitListeners.forEach(listener -> listener.accept(parent)));
     partitionsSeen.set(store::learnPartitions);
+    setInitialPartitions(store.initialPartitions());
     var board =
         system.systemActorOf(
             LeaderGossipActor.create(this, () -> ofStore(store)),
@@ -75,6 +80,10 @@ public final class PartitionLeaderRegistry implements Extension {
             Props.empty());
     wake.set(() -> board.tell(LeaderGossipActor.GossipSignal.LOOK));
     wake.get().run();
+  }
+
+  void setInitialPartitions(int count) {
+    initialPartitions = count;
   }
 
   /** A listener for the store of this node, which passes on all it hears. */
@@ -108,6 +117,17 @@ public final class PartitionLeaderRegistry implements Extension {
   /** The name of the node that leads a partition, or led it last. */
   public Optional<String> leader(int partition) {
     return Optional.ofNullable(newest.get(partition)).map(PartitionLeadership::node);
+  }
+
+  /**
+   * The same; for a partition that was just split off and has had no leader, its parent's, which
+   * stands in the first election.
+   */
+  Optional<String> likelyLeader(int partition) {
+    Optional<String> known = leader(partition);
+    return known.isPresent() || partition < initialPartitions
+        ? known
+        : leader(new PartitionLayout(initialPartitions, partition + 1).parentOf(partition));
   }
 
   /** All that is known. */

@@ -118,6 +118,17 @@ class ShardsFollowLeadersTest {
   }
 
   @Test
+  void aPartitionThatWasJustSplitOffIsExpectedAtItsParentsLeader() {
+    PartitionLeaderRegistry board = PartitionLeaderRegistry.of(systems.get(0));
+    board.setInitialPartitions(PARTITIONS);
+    Awaitility.await().until(() -> board.leader(1).isPresent());
+
+    assertThat(board.likelyLeader(PARTITIONS + 1)).contains("node2");
+    board.learn(new PartitionLeadership(PARTITIONS + 1, 2, "node3"));
+    assertThat(board.likelyLeader(PARTITIONS + 1)).contains("node3");
+  }
+
+  @Test
   void anOldTermIsNotBelieved() {
     PartitionLeaderRegistry board = PartitionLeaderRegistry.of(systems.get(0));
     assertThat(board.learn(new PartitionLeadership(9, 5, "node2"))).isTrue();
