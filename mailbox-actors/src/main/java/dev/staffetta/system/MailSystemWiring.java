@@ -64,6 +64,7 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.MailboxImports;
+import dev.staffetta.ports.PendingMoves;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.relay.ShardedRelayQueues;
@@ -478,6 +479,7 @@ final class MailSystemWiring implements AutoCloseable {
             settings.accounts().passwords().wrapInterval(),
             metering.registry());
     undelete.start();
+    new PendingMoves(notes, mailboxes, clock).start();
     providers.start(system);
     new QuotaWarningSender(notes, directory, mailboxes, spool).start();
     DkimKeyRotator rotator =

@@ -35,6 +35,7 @@ public interface AccountNoteStore {
           "identity",
           "metadata",
           OIDC,
+          PendingMoves.NOTE_NAME,
           PUSH,
           "quota-warning",
           "rules",

@@ -73,20 +73,29 @@ public record CrossAccountCopy(
               Refusal.Code.LIMIT,
               "At most " + MAX_COPIED_MESSAGES + " messages can be copied to another account"));
     }
-    return copy(from, messages.get().toList(), to, guard);
+    return upload(from, messages.get().toList(), to, guard)
+        .thenCompose(stored -> append(to, stored));
   }
 
   /**
    * Moves the messages step by step. After a failure each is in the source, the target, or both
-   * (RFC 6851 3.3).
+   * (RFC 6851 3.3); {@link PendingMoves} then expunges the originals of the last kind.
    *
    * @param messages as for {@link #copy}
    */
   public CompletionStage<Copied> move(
-      MailboxId from, Supplier<Stream<Message>> messages, MailboxId to, Guard guard) {
+      MailboxId from,
+      Supplier<Stream<Message>> messages,
+      MailboxId to,
+      Guard guard,
+      PendingMoves pending) {
     return Source.fromJavaStream(messages::get)
         .grouped(MESSAGES_PER_MOVE)
-        .mapAsync(1, some -> copy(from, some, to, guard).thenCompose(done -> expunge(from, done)))
+        .mapAsync(
+            1,
+            some ->
+                upload(from, some, to, guard)
+                    .thenCompose(stored -> moveStep(from, stored, to, pending)))
         .runWith(Sink.seq(), materializer)
         .thenApply(CrossAccountCopy::joined);
   }
@@ -125,7 +134,8 @@ public record CrossAccountCopy(
             bytes -> new StoredMessage(content, summary, Source.single(bytes), Optional.of(bytes)));
   }
 
-  private CompletionStage<Copied> copy(
+  /** Stores the contents for the target, and returns the messages that still have one. */
+  private CompletionStage<List<Message>> upload(
       MailboxId from, List<Message> messages, MailboxId to, Guard guard) {
     return Source.from(messages)
         .mapAsync(
@@ -137,9 +147,33 @@ public record CrossAccountCopy(
                     .thenApply(exists -> exists ? List.of(message) : List.<Message>of()))
         .completionTimeout(MAX_UPLOAD_TIME)
         .mapConcat(stored -> stored)
+        .runWith(Sink.seq(), materializer)
+        .thenCompose(stored -> guard.check().thenApply(ok -> stored));
+  }
+
+  private CompletionStage<Copied> moveStep(
+      MailboxId from, List<Message> stored, MailboxId to, PendingMoves pending) {
+    if (stored.isEmpty()) {
+      return CompletableFuture.completedStage(joined(List.of()));
+    }
+    return pending
+        .begin(from, stored.stream().map(Message::uid).toList(), to)
+        .thenCompose(
+            begun ->
+                append(
+                        to,
+                        stored.stream()
+                            .filter(one -> !begun.alreadyMoved().contains(one.uid()))
+                            .toList())
+                    .thenCompose(copied -> expunge(from, copied))
+                    .thenCompose(moved -> pending.end(begun.step()).thenApply(ended -> moved)));
+  }
+
+  private CompletionStage<Copied> append(MailboxId to, List<Message> stored) {
+    return Source.from(stored)
         .groupedWeighted(APPEND_IN_BYTES, CrossAccountCopy::weightInBytes)
         .runWith(Sink.seq(), materializer)
-        .thenCompose(batches -> guard.check().thenCompose(ok -> append(to, batches, List.of())));
+        .thenCompose(batches -> append(to, batches, List.of()));
   }
 
   private static long weightInBytes(Message message) {

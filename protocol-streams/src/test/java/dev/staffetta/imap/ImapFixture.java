@@ -9,7 +9,6 @@ import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.session.ImapState;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
-import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.QuotaAdministration;
@@ -39,7 +38,7 @@ public final class ImapFixture {
   public final MemoryMailSystem mail;
   public final AccountId alice;
   public final AccountId mrc;
-  private final AccountNoteStore notes = new MemoryAccountNoteStore();
+  final MemoryAccountNoteStore notes = new MemoryAccountNoteStore();
   private final ImapSettings settings;
 
   public ImapFixture() {

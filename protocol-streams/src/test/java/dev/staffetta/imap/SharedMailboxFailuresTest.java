@@ -10,6 +10,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.PendingMoves;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.wire.LocalServer;
@@ -19,6 +20,8 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,11 +71,49 @@ class SharedMailboxFailuresTest {
   }
 
   @Test
-  void aMoveWhoseExpungeFailsLeavesDuplicates() {
+  void aMoveWhoseExpungeFailsIsCompletedLater() {
     Client client = selecting(3, failing("expunge", 1, () -> {}));
 
     assertThat(client.command("MOVE 1:* INBOX")).last().asString().contains("NO [UNAVAILABLE]");
     assertThat(List.of(count(fixture.inbox()), count(bobs))).containsExactly(3, 3);
+
+    completePendingMoves(Duration.ZERO);
+
+    assertThat(List.of(count(fixture.inbox()), count(bobs))).containsExactly(0, 3);
+  }
+
+  @Test
+  void aMoveThatIsRepeatedMakesNoSecondCopies() {
+    Client client = selecting(3, failing("expunge", 1, () -> {}));
+    assertThat(client.command("MOVE 1:2 INBOX")).last().asString().contains("NO [UNAVAILABLE]");
+
+    client.ok("MOVE 1:3 INBOX");
+
+    assertThat(List.of(count(fixture.inbox()), count(bobs))).containsExactly(0, 3);
+  }
+
+  @Test
+  void anOriginalStaysIfItsCopyIsOlderThanTheMoveOrMarkedAsDeleted() {
+    Client client = selecting(2, failing("append", 2, () -> {}));
+    client.ok("COPY 1 INBOX");
+    assertThat(client.command("MOVE 1 INBOX")).last().asString().contains("NO [UNAVAILABLE]");
+    Client other = selecting(0, failing("expunge", 1, () -> {}));
+    assertThat(other.command("MOVE 2 INBOX")).last().asString().contains("NO [UNAVAILABLE]");
+    other.ok("SELECT INBOX");
+    other.ok("STORE 2 +FLAGS (\\Deleted)");
+
+    completePendingMoves(Duration.ofMinutes(3));
+
+    assertThat(List.of(count(fixture.inbox()), count(bobs))).containsExactly(2, 2);
+    assertThat(
+            fixture.notes.read(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join())
+        .isEmpty();
+  }
+
+  private void completePendingMoves(Duration later) {
+    new PendingMoves(fixture.notes, mail.mailboxes(), Clock.offset(Clock.systemUTC(), later))
+        .start();
+    fixture.notes.look(fixture.alice, PendingMoves.NOTE_NAME).toCompletableFuture().join();
   }
 
   @Test

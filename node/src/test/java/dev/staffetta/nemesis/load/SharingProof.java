@@ -2,12 +2,14 @@ package dev.staffetta.nemesis.load;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import dev.staffetta.client.ImapClient;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -106,6 +108,10 @@ public final class SharingProof {
     Multiset<String> before = read(MEMBER);
     Multiset<String> inTeam = read(TEAM);
     Multiset<String> after = read(MEMBER);
+    Set<String> inBoth = Sets.intersection(after.elementSet(), inTeam.elementSet());
+    if (!inBoth.isEmpty()) {
+      throw new IOException("the interrupted moves of " + inBoth + " are not completed");
+    }
     messages.forEach(
         (token, message) ->
             message

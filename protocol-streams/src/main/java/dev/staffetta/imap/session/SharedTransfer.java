@@ -11,7 +11,9 @@ import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.CrossAccountCopy;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.PendingMoves;
 import dev.staffetta.wire.SessionEffect;
+import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -32,7 +34,12 @@ record SharedTransfer(
     Supplier<Stream<Message>> messages =
         () -> selected.messages().stream(uids).map(row -> FlagRights.restrict(to.rights(), row));
     return isMove
-        ? copier.move(selected.id(), messages, to.id(), () -> check(environment))
+        ? copier.move(
+            selected.id(),
+            messages,
+            to.id(),
+            () -> check(environment),
+            new PendingMoves(environment.notes(), copier.mailboxes(), Clock.systemUTC()))
         : copier.copy(selected.id(), messages, to.id(), () -> check(environment));
   }
 

@@ -1,0 +1,246 @@
+package dev.staffetta.ports;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Completes moves between accounts that were interrupted between the append and the expunge. Each
+ * step of a move is recorded in a note of the source account while it runs. For a step that stays
+ * there, the originals are expunged whose copies have arrived in the target; the others stay.
+ *
+ * <p>A copy is recognized by its content and by a UID that is newer than the step. So two moves in
+ * opposite directions never take each other's original for a copy.
+ */
+public record PendingMoves(AccountNoteStore notes, Mailboxes mailboxes, Clock clock) {
+  public static final String NOTE_NAME = "pending-moves";
+
+  private static final long MAX_UID = 0xFFFF_FFFFL;
+
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+  /** By then a step's append has arrived or never will. */
+  private static final Duration EXPIRY = Duration.ofMinutes(2);
+
+  /**
+   * A step of a move; one line of the note.
+   *
+   * @param firstCopyUid the target's UIDNEXT before it
+   */
+  record Step(
+      long id, long begunMillis, MailboxId from, List<Long> uids, MailboxId to, long firstCopyUid) {
+    String toLine() {
+      String numbers = uids.stream().map(String::valueOf).collect(Collectors.joining(","));
+      return id
+          + " "
+          + begunMillis
+          + " "
+          + from.number()
+          + " "
+          + numbers
+          + " "
+          + firstCopyUid
+          + " "
+          + to.number()
+          + " "
+          + to.account().key();
+    }
+
+    static Step parse(AccountId source, String line) {
+      List<String> fields = Splitter.on(' ').limit(7).splitToList(line);
+      return new Step(
+          Long.parseLong(fields.get(0)),
+          Long.parseLong(fields.get(1)),
+          new MailboxId(source, Long.parseLong(fields.get(2))),
+          Splitter.on(',').splitToStream(fields.get(3)).map(Long::valueOf).toList(),
+          new MailboxId(AccountId.ofKey(fields.get(6)), Long.parseLong(fields.get(5))),
+          Long.parseLong(fields.get(4)));
+    }
+  }
+
+  /**
+   * A step that is recorded.
+   *
+   * @param alreadyMoved its UIDs that an interrupted attempt had copied, and that are expunged now
+   */
+  record Begun(Step step, Set<Long> alreadyMoved) {}
+
+  /** Completes interrupted moves from now on. Once for each node. */
+  public void start() {
+    notes.onDue(NOTE_NAME, this::completeAll);
+  }
+
+  /** Records a step. A client that repeats an interrupted move gets no second copies. */
+  CompletionStage<Begun> begin(MailboxId from, List<Long> uids, MailboxId to) {
+    return mailboxes
+        .status(to)
+        .thenApply(
+            status ->
+                new Step(
+                    ThreadLocalRandom.current().nextLong(),
+                    clock.millis(),
+                    from,
+                    uids,
+                    to,
+                    status.uidNext()))
+        .thenCompose(
+            step ->
+                change(from.account(), steps -> with(steps, step), true)
+                    .thenCompose(
+                        earlier ->
+                            complete(
+                                earlier.stream()
+                                    .filter(one -> one.from().equals(from) && one.to().equals(to))
+                                    .toList()))
+                    .thenApply(moved -> new Begun(step, moved)));
+  }
+
+  /** Forgets a step that is done. Never fails: one that is left behind expires. */
+  CompletionStage<Void> end(Step step) {
+    return change(
+            step.from().account(),
+            steps -> steps.stream().filter(one -> one.id() != step.id()).toList(),
+            false)
+        .handle((before, failure) -> null);
+  }
+
+  private CompletionStage<Void> completeAll(AccountId source) {
+    long expired = clock.instant().minus(EXPIRY).toEpochMilli();
+    return notes
+        .read(source, NOTE_NAME)
+        .thenApply(note -> parse(source, note))
+        .thenCompose(
+            seen ->
+                seen.isEmpty()
+                    ? CompletableFuture.completedStage(seen)
+                    : complete(seen)
+                        .thenCompose(
+                            moved ->
+                                change(
+                                    source,
+                                    steps ->
+                                        steps.stream()
+                                            .filter(
+                                                one ->
+                                                    one.begunMillis() > expired
+                                                        || !seen.contains(one))
+                                            .toList(),
+                                    true)))
+        .thenAccept(before -> {});
+  }
+
+  /** Returns the UIDs that it has expunged. */
+  private CompletionStage<Set<Long>> complete(List<Step> steps) {
+    CompletionStage<Set<Long>> all = CompletableFuture.completedStage(Set.of());
+    for (Step step : steps) {
+      all =
+          all.thenCompose(
+              before ->
+                  complete(step)
+                      .thenApply(more -> Sets.union(before, Set.copyOf(more)).immutableCopy()));
+    }
+    return all;
+  }
+
+  private CompletionStage<List<Long>> complete(Step step) {
+    return mailboxes
+        .view(step.from())
+        .thenCompose(
+            source -> mailboxes.view(step.to()).thenApply(target -> copied(step, source, target)))
+        .thenCompose(
+            uids ->
+                uids.isEmpty()
+                    ? CompletableFuture.completedStage(uids)
+                    : mailboxes
+                        .expunge(step.from(), new Mailboxes.Expunge.Exactly(uidSet(uids)))
+                        .thenApply(done -> uids))
+        .exceptionallyCompose(
+            failure ->
+                Refusal.of(failure).code() == Refusal.Code.NONEXISTENT
+                    ? CompletableFuture.completedStage(List.of())
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /** A copy that is marked as deleted does not count: somebody may be removing the duplicate. */
+  private static List<Long> copied(Step step, MailboxView source, MailboxView target) {
+    Multiset<ContentId> copies = HashMultiset.create();
+    target.messages().stream(new UidSet(List.of(new UidSet.Range(step.firstCopyUid(), MAX_UID))))
+        .filter(copy -> (copy.flags() & SystemFlags.DELETED) == 0)
+        .forEach(copy -> copies.add(copy.content()));
+    List<Long> uids = new ArrayList<>();
+    for (Message original : source.messages().stream(uidSet(step.uids())).toList()) {
+      if (copies.remove(original.content())) {
+        uids.add(original.uid());
+      }
+    }
+    return uids;
+  }
+
+  /**
+   * Changes the note, and returns its steps from before.
+   *
+   * @param checksLater whether to look at those that remain after a while
+   */
+  private CompletionStage<List<Step>> change(
+      AccountId source, UnaryOperator<List<Step>> change, boolean checksLater) {
+    return notes.change(
+        source,
+        NOTE_NAME,
+        note -> {
+          List<Step> before = parse(source, note);
+          Optional<ByteString> after =
+              Optional.of(change.apply(before))
+                  .filter(steps -> !steps.isEmpty())
+                  .map(steps -> steps.stream().map(Step::toLine).collect(Collectors.joining("\n")))
+                  .map(ByteString::fromString);
+          Optional<Instant> due = after.filter(any -> checksLater).map(any -> nextCheck());
+          return new AccountNoteStore.Change<>(after, due, before);
+        });
+  }
+
+  /** Rounded, so that the steps of a busy account share their checks. */
+  private Instant nextCheck() {
+    long interval = CHECK_INTERVAL.toMillis();
+    return Instant.ofEpochMilli((clock.millis() / interval + 2) * interval);
+  }
+
+  private static List<Step> with(List<Step> steps, Step step) {
+    List<Step> all = new ArrayList<>(steps);
+    all.add(step);
+    return all;
+  }
+
+  private static List<Step> parse(AccountId source, Optional<ByteString> note) {
+    return note.map(ByteString::utf8String)
+        .orElse("")
+        .lines()
+        .map(line -> Step.parse(source, line))
+        .toList();
+  }
+
+  private static UidSet uidSet(List<Long> ascending) {
+    return UidSet.ofAscending(ascending.stream().mapToLong(Long::longValue));
+  }
+}
