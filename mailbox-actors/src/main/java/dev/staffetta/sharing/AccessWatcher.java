@@ -42,13 +42,13 @@ final class AccessWatcher {
 
   /** See {@link dev.staffetta.ports.Sharing#subscribe}. */
   Runnable subscribe(AccountId user, Runnable changed) {
-    Runnable listener = changed::run; // Distinct even if one listener subscribes twice.
+    Object subscription = new Object();
     Watch watch =
         watches.compute(
             user,
             (key, before) -> {
               Watch current = before == null ? new Watch(user) : before;
-              current.listeners.add(listener);
+              current.listeners.put(subscription, changed);
               return current;
             });
     notes
@@ -63,7 +63,7 @@ final class AccessWatcher {
         watches.computeIfPresent(
             user,
             (key, current) -> {
-              current.listeners.remove(listener);
+              current.listeners.remove(subscription);
               return current.listeners.isEmpty() ? null : current;
             });
   }
@@ -71,7 +71,7 @@ final class AccessWatcher {
   /** The subscribers of one user. */
   private final class Watch {
     private final AccountId user;
-    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+    private final Map<Object, Runnable> listeners = new ConcurrentHashMap<>();
 
     /** Empty at first, since a subscriber may have seen something else. Guarded by this. */
     private Optional<List<Seen>> last = Optional.empty();
@@ -110,7 +110,7 @@ final class AccessWatcher {
 
     /** One that throws must not end the polling or the announcements for all others. */
     private void callListeners() {
-      for (Runnable listener : listeners) {
+      for (Runnable listener : listeners.values()) {
         try {
           listener.run();
         } catch (RuntimeException e) {
