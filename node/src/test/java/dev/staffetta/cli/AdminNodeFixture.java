@@ -29,7 +29,9 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.node.NodeDirectory;
 import dev.staffetta.ports.AppPasswords;
+import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.SenderListStore;
+import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.memory.MemoryMailSystem;
@@ -86,6 +88,8 @@ public final class AdminNodeFixture implements BeforeEachCallback, AfterEachCall
   public void beforeEach(ExtensionContext context) throws Exception {
     data = Files.createTempDirectory("staffetta");
     kit = ActorTestKit.create(ConfigFactory.parseString("pekko.loglevel = WARNING"));
+    services.bind(Sharing.class, mail.sharing());
+    services.bind(Folders.class, mail.folders());
     AdminSettings settings =
         new AdminSettings(
             "127.0.0.1",
