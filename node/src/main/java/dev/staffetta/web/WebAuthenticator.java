@@ -90,7 +90,8 @@ public final class WebAuthenticator {
           false, end -> accounts.authenticate(user, password, client.get(), end), user, password);
     }
     Optional<String> bearer = bearerToken(request);
-    if (bearer.isPresent()) {
+    // A proxy in front of webmail may add a bearer token of its own.
+    if (bearer.isPresent() && BrowserSessionCookie.tokenOf(request).isEmpty()) {
       Optional<String> user = request.getHeader(USER_HEADER).map(HttpHeader::value);
       BearerCredentials credentials = new BearerCredentials(user, bearer.get());
       // Its push subscriptions end as those made with the account's own password do.

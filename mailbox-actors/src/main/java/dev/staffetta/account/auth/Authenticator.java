@@ -197,8 +197,9 @@ public final class Authenticator {
         .thenCompose(
             found -> {
               if (found.isEmpty()) {
-                return guess.thenCompose(
-                    unused -> identify(visitor, Optional.empty(), password, began));
+                return guess
+                    .thenCompose(unused -> identify(visitor, Optional.empty(), password, began))
+                    .thenCompose(this::requireAccepted);
               }
               AccountId account = found.get().account();
               LoginAttempt located =
@@ -206,11 +207,10 @@ public final class Authenticator {
               return (account.equals(typed) ? guess : stored.find(account))
                   .thenCompose(known -> identify(located, known, password, began))
                   .thenCompose(
-                      login ->
-                          providerGuard
-                              .requireAccepted(
-                                  requireNotSuspended(found.get()), login.appPassword().isEmpty())
-                              .thenApply(accepted -> login));
+                      login -> {
+                        requireNotSuspended(found.get());
+                        return requireAccepted(login);
+                      });
             });
   }
 
@@ -228,6 +228,12 @@ public final class Authenticator {
                     app,
                     right.isElsewhere() ? Optional.of(loginLasts) : Optional.empty(),
                     began));
+  }
+
+  private CompletionStage<VerifiedLogin> requireAccepted(VerifiedLogin login) {
+    return providerGuard
+        .requireAccepted(login.account(), login.appPassword().isEmpty())
+        .thenApply(accepted -> login);
   }
 
   /** The account of a browser's valid token, at its current address. */

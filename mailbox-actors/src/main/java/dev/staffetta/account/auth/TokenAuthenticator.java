@@ -34,6 +34,7 @@ public final class TokenAuthenticator {
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofHours(1);
 
   private final Authenticator authenticator;
+  private final ProviderRegistry providers;
   private final ProviderSelector selector;
   private final OidcClient client;
   private final Clock clock;
@@ -43,6 +44,7 @@ public final class TokenAuthenticator {
   public TokenAuthenticator(
       Authenticator authenticator, ProviderRegistry providers, OidcClient client, Clock clock) {
     this.authenticator = authenticator;
+    this.providers = providers;
     this.selector = new ProviderSelector(providers);
     this.client = client;
     this.clock = clock;
@@ -65,6 +67,11 @@ public final class TokenAuthenticator {
                     failure -> {
                       InvalidTokenException invalid =
                           InvalidTokenException.in(failure).orElseThrow(() -> Refusal.of(failure));
+                      if (!providers.isOffered()) {
+                        // Some HTTP clients try a token first; here there is none to guess.
+                        throw new Refusal(
+                            Refusal.Code.NOPERM, "log in with your address and password");
+                      }
                       log.info(
                           "access token from {} refused: {}",
                           from.getHostAddress(),

@@ -85,6 +85,8 @@ class SingleSignOnTest {
     assertThat(talk(ListenerService.IMAP, "a CAPABILITY", "z LOGOUT"))
         .contains("[CAPABILITY")
         .doesNotContain("OAUTH");
+    assertThat(jmap("tried")).contains(" 401").doesNotContain("Bearer");
+    assertThat(LOG).noneMatch(line -> line.endsWith(FAIL2BAN));
     provider.ask("up");
     configure(
         "--issuer=" + provider.issuer(),
