@@ -11,7 +11,9 @@ let identities = {of: '', loaded: Promise.resolve()};
 /** Loads the user's identities once. No draft is saved or sent before they are known. */
 export function loadIdentities(isRefresh = false) {
   if (isRefresh || identities.of !== userName()) {
-    const loaded = call(['Identity/get', {ids: null}]).then(([{list}]) => change({identities: list}));
+    // The server also lists the addresses of read-only teams here; webmail has them among the teams' identities.
+    const isTeam = (/** @type {Identity} */ {email}) => sharedAccounts().some(({name}) => name === email);
+    const loaded = call(['Identity/get', {ids: null}]).then(([{list}]) => change({identities: list.filter((/** @type {Identity} */ each) => !isTeam(each))}));
     identities = {of: userName(), loaded};
     loaded.catch(() => (identities.of = ''));
   }
