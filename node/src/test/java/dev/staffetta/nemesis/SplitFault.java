@@ -23,7 +23,10 @@ sealed interface SplitFault {
     }
   }
 
-  /** All replicas are slow to apply the entry, so that writes of the old epoch queue behind it. */
+  /**
+   * The leader applies the entry late and the others later, so that writes of the old epoch queue
+   * behind it.
+   */
   record Slow() implements SplitFault {
     @Override
     public String word() {

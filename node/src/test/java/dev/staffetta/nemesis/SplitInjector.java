@@ -47,7 +47,11 @@ final class SplitInjector {
 
   private static final Duration LIMIT = ScenarioContext.HEALS_WITHIN;
   private static final Duration STEP_REACHED_WITHIN = Duration.ofMinutes(1);
-  private static final Duration SLOW_APPLY = Duration.ofMillis(1_500);
+
+  /** Long enough for writes to queue, and well below the time after which they are sent again. */
+  private static final Duration LEADER_DELAY = Duration.ofMillis(400);
+
+  private static final Duration FOLLOWER_DELAY = Duration.ofSeconds(2);
 
   /** Until then a replica counts as catching up, and the log is kept for it beyond the budget. */
   private static final Duration COUNTS_AS_ABSENT = Duration.ofSeconds(33);
@@ -111,16 +115,26 @@ final class SplitInjector {
     ClusterStatus before = awaitSettled();
     List<String> accounts = accountsOf(child);
     List<NodeAddress> nodes = cluster.addresses();
+    PartitionStatus parent = before.partitions().get(parentOf(child));
+    // Their clients' requests cross the network, and they learn of the split later than the leader.
+    List<NodeAddress> remote =
+        nodes.stream()
+            .filter(node -> nodes.size() == 1 || !node.name().equals(parent.leader()))
+            .toList();
     RoundContext round = context.scene().withAccounts(accounts);
     try (ClientLoad load = new ClientLoad(round, nodes, 1, random)) {
       nodes.forEach(node -> load.useJmap(node, cluster.directory(), random));
       List<WritePauseProbe> probes =
-          accounts.stream().map(account -> load.probe(any(nodes), account, random)).toList();
+          accounts.stream().map(account -> load.probe(any(remote), account, random)).toList();
+      if (fault instanceof SplitFault.Slow) {
+        remote.forEach(node -> load.append(node, accounts.get(1), random));
+      }
       awaitAcknowledgements(probes);
       int refusedBefore = refusals(probes);
       long began = context.recorder().now();
       count++;
-      String what = inject(fault, before.partitions().get(parentOf(child)));
+      audit.noteSplit(parentOf(child), child);
+      String what = inject(fault, parent);
       var unused = awaitSettled();
       awaitAcknowledgements(probes);
       TimeSpan span = new TimeSpan(began, context.recorder().now());
@@ -154,14 +168,26 @@ final class SplitInjector {
     } else if (fault instanceof SplitFault.Rebuilt rebuilt) {
       return loseParent(rebuilt.step(), parent);
     } else if (fault instanceof SplitFault.Slow) {
-      try (Breakpoints held = new Breakpoints(cluster, SplitStep.APPLY, cluster.numbers())) {
-        var unused = requestAndAwait(held, cluster.numbers());
-        Thread.sleep(SLOW_APPLY.toMillis());
-      }
-      return "applied " + SLOW_APPLY.toMillis() + " ms late";
+      return applyLate(leader(parent));
     }
     admin.split(count, LIMIT);
     return "undisturbed";
+  }
+
+  /**
+   * A node that learns of the split sends its open requests again, which would repair a write that
+   * the parent took wrongly. So the others learn of it only after the leader has answered them.
+   */
+  private String applyLate(int leader) throws IOException, InterruptedException {
+    List<Integer> others = cluster.numbers().stream().filter(node -> node != leader).toList();
+    try (Breakpoints followers = new Breakpoints(cluster, SplitStep.APPLY, others)) {
+      try (Breakpoints held = new Breakpoints(cluster, SplitStep.APPLY, List.of(leader))) {
+        var unused = requestAndAwait(held, List.of(leader));
+        Thread.sleep(LEADER_DELAY.toMillis());
+      }
+      Thread.sleep(FOLLOWER_DELAY.toMillis());
+    }
+    return "applied late";
   }
 
   private String strikeAt(SplitFault.AtStep at, PartitionStatus parent)

@@ -38,6 +38,14 @@ public final class StoreAudit {
     mayBeRebuilt.add(new Replica(node, partition));
   }
 
+  /** A partition that is split off inherits its parent's count of repairs. */
+  public void noteSplit(int parent, int child) {
+    for (int number : cluster.numbers()) {
+      String node = "node" + number;
+      repaired.put(name(child, node), repaired.getOrDefault(name(parent, node), 0L));
+    }
+  }
+
   /**
    * Requires that all replicas are intact and agree.
    *
@@ -57,7 +65,7 @@ public final class StoreAudit {
     for (JsonNode partition : result.path("partitions")) {
       for (JsonNode replica : partition.path("replicas")) {
         String node = replica.path("node").asText();
-        String name = "partition " + partition.path("number").asInt() + " on " + node;
+        String name = name(partition.path("number").asInt(), node);
         long count = replica.path("verification").path("repairedChunks").asLong();
         long more = count - repaired.getOrDefault(name, 0L);
         repaired.put(name, count);
@@ -76,6 +84,10 @@ public final class StoreAudit {
       rebuilds.put(number, lines.size());
     }
     mayBeRebuilt.clear();
+  }
+
+  private static String name(int partition, String node) {
+    return "partition " + partition + " on " + node;
   }
 
   private boolean isAllowed(int node, String line) {
