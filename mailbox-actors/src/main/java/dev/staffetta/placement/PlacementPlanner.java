@@ -148,7 +148,11 @@ public final class PlacementPlanner {
         moving > 0
             || steps.values().stream().anyMatch(s -> s instanceof PlacementStep.TransferLeadership);
     if (view.mayEven() && !isMoving) {
-      balance.balancingStep().ifPresent(this::choose);
+      // Clients of a partition that has just split have had one pause already.
+      balance
+          .balancingStep()
+          .filter(step -> !view.partitions().get(step.partition()).isCleaningUp())
+          .ifPresent(this::choose);
     }
   }
 }
