@@ -13,7 +13,6 @@ import dev.staffetta.account.auth.Authenticator.VerifiedLogin;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.nemesis.history.Outcome;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
 import dev.staffetta.ports.BrowserSessions;
 import java.net.InetAddress;
