@@ -1,5 +1,6 @@
 package dev.staffetta.imap;
 
+import dev.staffetta.imap.acl.VisibleFoldersReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dialogue.InMemoryConnection;
@@ -57,7 +58,7 @@ class LargeMailboxTest {
     say("a LOGIN alice@example.com secret");
     answer(new ConnectionLogin(fixture.alice, () -> {}, true, "password"));
     say("a SELECT INBOX");
-    answer(fixture.mail.folders().tree(fixture.alice).toCompletableFuture().join());
+    answer(new VisibleFoldersReader(fixture.mail.folders(), fixture.mail.sharing(), fixture.notes).all(fixture.alice).toCompletableFuture().join());
     answer(
         new OpenMailbox() {
           @Override
