@@ -17,12 +17,14 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.TestStores;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StorePeer;
+import dev.staffetta.store.content.ContentSweeper;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.wire.FreePorts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,6 +50,7 @@ public final class MailCluster implements AutoCloseable {
   private final String[] lines;
   private final Map<Integer, Integer> ports = new TreeMap<>();
   private final Map<Integer, Running> nodes = new TreeMap<>();
+  private final Map<Integer, ContentSweeper> sweepers = new TreeMap<>();
 
   /** A node that runs. */
   public record Running(String name, ActorSystem<Void> system, Store store, MailSystem mail) {}
@@ -124,6 +127,8 @@ public final class MailCluster implements AutoCloseable {
               new ShardedRelayQueues.Metering(new SimpleMeterRegistry(), 10));
       Running running = new Running(name, system, store, mail);
       nodes.put(number, running);
+      sweepers.put(
+          number, ContentSweeper.start(store, storeSettings.contents(), Clock.systemUTC()));
       return running;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -163,6 +168,7 @@ public final class MailCluster implements AutoCloseable {
   public void kill(int number) {
     Running node = nodes.remove(number);
     ActorClusterFixture.stop(node.system());
+    sweepers.remove(number).close();
     node.store().close();
     node.mail().close();
   }

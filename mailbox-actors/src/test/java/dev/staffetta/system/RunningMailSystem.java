@@ -198,6 +198,9 @@ public final class RunningMailSystem implements AutoCloseable {
   /** Whatever a test has stored: a split would lose a key whose owner {@link KeyOwner} misreads. */
   private void assertKeysAreWhereASplitExpectsThem() {
     for (int partition = 0; partition < store.partitions(); partition++) {
+      if (!store.hasReplica(partition)) {
+        continue;
+      }
       try (KeyValueScan scan =
           store.reader(partition).scan(new KeyRange(new byte[] {0x10}, new byte[] {(byte) 0xFF}))) {
         while (scan.hasNext()) {

@@ -9,13 +9,9 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.store.TestStores;
 import dev.staffetta.store.api.PartitionStatus;
-import dev.staffetta.store.content.ContentSweeper;
 import dev.staffetta.system.MailCluster.Running;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -39,7 +35,7 @@ class SplitClusterTest {
 
   @Test
   void nothingIsRefusedOrLostAndOpenMailboxesFollow() {
-    List<ContentSweeper> sweepers = new ArrayList<>();
+
     try (MailCluster cluster = MailCluster.of(3, directory, 1)) {
       MailSystem first = cluster.node(1).mail();
       ACCOUNTS.stream()
@@ -59,13 +55,7 @@ class SplitClusterTest {
                     Mailboxes.Access.READ_ONLY,
                     event -> toldModseqs.put(account, modseq(event))));
       }
-      cluster
-          .all()
-          .forEach(
-              node ->
-                  sweepers.add(
-                      ContentSweeper.start(
-                          node.store(), TestStores.settings().contents(), Clock.systemUTC())));
+
       int rounds = 0;
       deliverToAll(cluster, rounds++);
 
@@ -92,7 +82,6 @@ class SplitClusterTest {
             .atMost(MailCluster.timeout())
             .until(() -> toldModseqs.get(account) == last);
       }
-      sweepers.forEach(ContentSweeper::close);
     }
   }
 

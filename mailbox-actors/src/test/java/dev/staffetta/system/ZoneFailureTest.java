@@ -17,7 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two sites of two nodes and a tiebreaker, on real stores. */
 class ZoneFailureTest {
-  private static final int PARTITIONS = 3;
+  private static final int INITIAL_PARTITIONS = 3;
+
+  /** Four nodes can lead, so the partitions double by themselves. */
+  private static final int PARTITIONS = 6;
+
   private static final int SELF_HEAL_AFTER_SECONDS = 8;
   private static final Map<String, String> ZONES =
       Map.of("node1", "a", "node2", "a", "node3", "b", "node4", "b", "node5", "c");
@@ -26,7 +30,7 @@ class ZoneFailureTest {
 
   @Test
   void theClusterSurvivesASiteHealsItselfAndWithFiveReplicasSurvivesTheOtherSite() {
-    try (MailCluster cluster = new MailCluster(directory, PARTITIONS)) {
+    try (MailCluster cluster = new MailCluster(directory, INITIAL_PARTITIONS)) {
       for (int node = 1; node <= 5; node++) {
         start(cluster, node, 3);
       }

@@ -1,9 +1,9 @@
 package dev.staffetta.imap;
 
-import dev.staffetta.imap.acl.VisibleFoldersReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.imap.acl.VisibleFoldersReader;
 import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.session.ImapEnvironment;
@@ -58,7 +58,11 @@ class LargeMailboxTest {
     say("a LOGIN alice@example.com secret");
     answer(new ConnectionLogin(fixture.alice, () -> {}, true, "password"));
     say("a SELECT INBOX");
-    answer(new VisibleFoldersReader(fixture.mail.folders(), fixture.mail.sharing(), fixture.notes).all(fixture.alice).toCompletableFuture().join());
+    answer(
+        new VisibleFoldersReader(fixture.mail.folders(), fixture.mail.sharing(), fixture.notes)
+            .all(fixture.alice)
+            .toCompletableFuture()
+            .join());
     answer(
         new OpenMailbox() {
           @Override

@@ -3,6 +3,7 @@ package dev.staffetta.store.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -26,11 +27,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,12 +103,21 @@ class PeerLinkPoolTest {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "appendEntriesAsync" -> appended((AppendEntriesRequestProto) arguments[0]);
+                  case "getDivision" ->
+                      stub(
+                          RaftServer.Division.class,
+                          stub(DivisionInfo.class, RaftPeerRole.FOLLOWER));
                   case "requestVote" -> {
                     voting.await();
                     throw new IOException("no vote");
                   }
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
+  }
+
+  /** Gives the same answer to every call. */
+  private static <T> T stub(Class<T> type, Object answer) {
+    return Reflection.newProxy(type, (proxy, method, arguments) -> answer);
   }
 
   private static CompletableFuture<AppendEntriesReplyProto> appended(
@@ -355,6 +369,8 @@ class PeerLinkPoolTest {
             .setLeaderTerm(term)
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
+                    .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.emptyGroupId()))
                     .setRequestorId(RaftPeerId.valueOf("node7").toByteString()))
             .build(),
         timeout);
