@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -40,6 +41,7 @@ final class PlacementAgent {
 
   private static final Logger log = LoggerFactory.getLogger(PlacementAgent.class);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
   /** A replica is thrown away when it has been told so for so long: nothing is more final. */
   private static final Duration DROP_CONFIRMATION_DELAY = Duration.ofSeconds(2);
@@ -258,13 +260,27 @@ final class PlacementAgent {
     log.info("placement step started: {}", step);
     running.add(step);
     context.pipeToSelf(
-        work(step, peers),
+        step instanceof PlacementStep.SetPeers
+            ? failingSlowly(work(step, peers))
+            : work(step, peers),
         (done, failure) -> {
           if (failure != null) {
             log.info("placement step failed: {}: {}", step, failure.getMessage());
           }
           return new StepFinished(step, failure == null);
         });
+  }
+
+  /**
+   * A change of peers goes on in Raft after its step has timed out, for as long as the copy takes,
+   * and refuses each repetition at once. Without a pause it would be assigned again in a tight
+   * loop.
+   */
+  private CompletionStage<Void> failingSlowly(CompletionStage<Void> work) {
+    Executor later =
+        CompletableFuture.delayedExecutor(
+            RETRY_PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+    return work.exceptionallyComposeAsync(CompletableFuture::failedStage, later);
   }
 
   private CompletionStage<Void> work(PlacementStep step, Map<String, StorePeer> peers) {
