@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
@@ -39,6 +40,11 @@ final class LineSocket implements AutoCloseable {
 
   void write(byte[] bytes) throws IOException {
     out.write(bytes);
+  }
+
+  /** Sends the remaining bytes of a heap buffer, whose position stays. */
+  void write(ByteBuffer bytes) throws IOException {
+    out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
   }
 
   void flush() throws IOException {

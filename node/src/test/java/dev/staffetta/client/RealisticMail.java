@@ -1,6 +1,8 @@
 package dev.staffetta.client;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
@@ -26,8 +28,8 @@ public final class RealisticMail {
   private static final int LINE_BYTES = 78;
 
   private static final int VOCABULARY = 20_000;
-  private static final String PROSE = prose(new Random(1), 4 << 20);
-  private static final String BASE64 = base64(new Random(2), 2 * MAX_BYTES);
+  private static final ByteBuffer PROSE = ascii(prose(new Random(1), 4 << 20));
+  private static final ByteBuffer BASE64 = ascii(base64(new Random(2), 2 * MAX_BYTES));
 
   private RealisticMail() {}
 
@@ -39,34 +41,63 @@ public final class RealisticMail {
 
   /** A body of about this size, in which no line begins with a dot. */
   public static String body(Random random, int bytes) {
-    StringBuilder body =
-        new StringBuilder(bytes + 300)
-            .append("--=_part\r\nContent-Type: text/plain; charset=us-ascii\r\n\r\n");
-    appendLines(body, PROSE, Math.min(bytes, PROSE_BYTES), random);
-    if (bytes > PROSE_BYTES) {
+    StringBuilder body = new StringBuilder(bytes + 300);
+    for (ByteBuffer part : bodyParts(random, bytes)) {
       body.append(
-          "--=_part\r\nContent-Type: application/octet-stream; name=data.bin\r\nContent-Transfer-Encoding: base64\r\n\r\n");
+          new String(
+              part.array(), part.arrayOffset(), part.remaining(), StandardCharsets.ISO_8859_1));
+    }
+    return body.toString();
+  }
+
+  /** The same as {@link #body}, as slices of shared arrays that must not be changed. */
+  public static List<ByteBuffer> bodyParts(Random random, int bytes) {
+    List<ByteBuffer> parts = new ArrayList<>();
+    parts.add(ascii("--=_part\r\nContent-Type: text/plain; charset=us-ascii\r\n\r\n"));
+    parts.add(lines(PROSE, Math.min(bytes, PROSE_BYTES), random));
+    if (bytes > PROSE_BYTES) {
+      parts.add(
+          ascii(
+              "--=_part\r\nContent-Type: application/octet-stream; name=data.bin\r\nContent-Transfer-Encoding: base64\r\n\r\n"));
       for (int left = bytes - PROSE_BYTES; left > 0; left -= MAX_BYTES) {
-        appendLines(body, BASE64, Math.min(left, MAX_BYTES), random);
+        parts.add(lines(BASE64, Math.min(left, MAX_BYTES), random));
       }
     }
-    return body.append("--=_part--\r\n").toString();
+    parts.add(ascii("--=_part--\r\n"));
+    return parts;
   }
 
   /** A whole message of about this size. */
   public static byte[] message(Random random, int bytes) {
-    String id = Long.toHexString(random.nextLong());
-    String header =
-        "From: Load <load@client.example.net>\r\nTo: somebody@example.com\r\nSubject: report %s\r\nDate: Tue, 24 Nov 2026 12:00:00 +0000\r\nMessage-ID: <%s@client.example.net>\r\n"
-            .formatted(id, id);
-    return (header + MIME_FIELDS + "\r\n" + body(random, bytes))
-        .getBytes(StandardCharsets.ISO_8859_1);
+    return (header(random) + body(random, bytes)).getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  private static void appendLines(StringBuilder body, String pool, int bytes, Random random) {
+  /** The same as {@link #message}, as slices of shared arrays that must not be changed. */
+  public static List<ByteBuffer> messageParts(Random random, int bytes) {
+    List<ByteBuffer> parts = new ArrayList<>(List.of(ascii(header(random))));
+    parts.addAll(bodyParts(random, bytes));
+    return parts;
+  }
+
+  private static String header(Random random) {
+    String id = Long.toHexString(random.nextLong());
+    return "From: Load <load@client.example.net>\r\nTo: somebody@example.com\r\nSubject: report "
+        + id
+        + "\r\nDate: Tue, 24 Nov 2026 12:00:00 +0000\r\nMessage-ID: <"
+        + id
+        + "@client.example.net>\r\n"
+        + MIME_FIELDS
+        + "\r\n";
+  }
+
+  private static ByteBuffer lines(ByteBuffer pool, int bytes, Random random) {
     int lines = bytes / LINE_BYTES;
-    int first = random.nextInt(pool.length() / LINE_BYTES - lines);
-    body.append(pool.substring(first * LINE_BYTES, (first + lines) * LINE_BYTES));
+    int first = random.nextInt(pool.capacity() / LINE_BYTES - lines);
+    return pool.slice(first * LINE_BYTES, lines * LINE_BYTES);
+  }
+
+  private static ByteBuffer ascii(String text) {
+    return ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII));
   }
 
   /** Made-up words, drawn by Zipf's law. */

@@ -1,6 +1,7 @@
 package dev.staffetta.client;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -12,11 +13,20 @@ public final class SmtpClient implements AutoCloseable {
 
   /** Connects and says EHLO. */
   public SmtpClient(int port, Duration replyTimeout) throws IOException {
+    this(port, replyTimeout, "EHLO");
+  }
+
+  /** Connects to an LMTP server (RFC 2033), to which each message must have one recipient. */
+  public static SmtpClient lmtp(int port, Duration replyTimeout) throws IOException {
+    return new SmtpClient(port, replyTimeout, "LHLO");
+  }
+
+  private SmtpClient(int port, Duration replyTimeout, String hello) throws IOException {
     socket = new LineSocket(port, replyTimeout);
     expect("connect", '2');
-    socket.write("EHLO client.example.net");
+    socket.write(hello + " client.example.net");
     socket.flush();
-    expect("EHLO", '2');
+    expect(hello, '2');
   }
 
   /** Logs in, as one who submits mail must (RFC 4954, PLAIN). */
@@ -55,7 +65,14 @@ public final class SmtpClient implements AutoCloseable {
 
   /** The message itself, and the reply to its end. */
   public void end(byte[] message) throws IOException {
-    socket.write(message);
+    end(List.of(ByteBuffer.wrap(message)));
+  }
+
+  /** The same for a message in parts, which are sent without being joined. */
+  public void end(List<ByteBuffer> parts) throws IOException {
+    for (ByteBuffer part : parts) {
+      socket.write(part);
+    }
     socket.write(".".getBytes(StandardCharsets.US_ASCII));
     socket.write("");
     socket.flush();

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -87,7 +88,7 @@ public final class Benchmark implements Callable<Integer> {
   @Option(
       names = "--messages",
       description =
-          "in the large mailbox (default 100000; 10000 beside Dovecot), or of --relay or --waiting")
+          "in the large mailbox (default 100000; 10000 in a comparison), or of --relay or --waiting")
   private Optional<Integer> givenMessages = Optional.empty();
 
   private int messages = 100_000;
@@ -192,18 +193,7 @@ public final class Benchmark implements Callable<Integer> {
   @Option(names = "--beside-postfix", description = "with --relay: the same through Postfix")
   private boolean besidePostfix;
 
-  @Option(
-      names = "--beside-postfix-dovecot",
-      description =
-          "instead of the rest: what clients do by SMTP, POP3 and IMAP, here and with Postfix and"
-              + " Dovecot, and the ratios; as root, with Debian's packages of both")
-  private boolean besidePostfixDovecot;
-
-  @Option(
-      names = "--rows",
-      description = "of --beside-postfix-dovecot: only these lines, by their names (default: all)",
-      split = ",")
-  private List<String> rows = List.of();
+  @Mixin private ComparisonOptions comparison;
 
   @Spec private CommandSpec command;
 
@@ -268,7 +258,7 @@ public final class Benchmark implements Callable<Integer> {
           .run(partitions.stream().distinct().toList(), Duration.ofSeconds(warmUpSeconds));
       return 0;
     }
-    if (besidePostfixDovecot) {
+    if (comparison.isRequested()) {
       compare();
       return 0;
     }
@@ -348,19 +338,17 @@ public final class Benchmark implements Callable<Integer> {
   private void compare() throws Exception {
     List<ComparisonRow> chosen;
     try {
-      chosen = ComparisonRow.named(rows, givenMessages.orElse(10_000));
+      chosen = comparison.rows(givenMessages);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(command.commandLine(), e.getMessage(), e);
     }
-    new ServerComparison(
-            data().toAbsolutePath(),
-            nodes,
-            chosen,
-            Duration.ofSeconds(warmUpSeconds),
-            Duration.ofSeconds(seconds),
-            javaOptions,
-            System.out::println)
-        .run();
+    comparison.run(
+        chosen,
+        data().toAbsolutePath(),
+        nodes,
+        javaOptions,
+        Duration.ofSeconds(warmUpSeconds),
+        Duration.ofSeconds(seconds));
   }
 
   private Path data() throws IOException {

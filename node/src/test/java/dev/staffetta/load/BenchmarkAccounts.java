@@ -15,15 +15,32 @@ final class BenchmarkAccounts {
   static final List<String> RECIPIENTS = TargetServer.numbered(20);
 
   /** Fetch their mail by POP3 and leave none. */
-  static final List<String> COLLECTORS =
-      TargetServer.numbered(10).stream().map(account -> "pop-" + account).toList();
+  static final List<String> COLLECTORS = prefixed("pop-", 10);
+
+  /** Has a mailbox that no IMAP client has opened. */
+  static final String NEWCOMER = "newcomer@example.com";
+
+  /** Has a very large mailbox. */
+  static final String ARCHIVE = "archive@example.com";
+
+  /** Get one message each while they are not in memory. */
+  static final List<String> COLD_RECIPIENTS = prefixed("cold-", 200);
+
+  /** Open their mailbox while it is not in memory. */
+  static final List<String> COLD_READERS = prefixed("cold-imap-", 100);
 
   private BenchmarkAccounts() {}
 
   static List<String> all() {
-    List<String> all = new ArrayList<>(List.of(READER, WRITER));
+    List<String> all = new ArrayList<>(List.of(READER, WRITER, NEWCOMER, ARCHIVE));
     all.addAll(RECIPIENTS);
     all.addAll(COLLECTORS);
+    all.addAll(COLD_RECIPIENTS);
+    all.addAll(COLD_READERS);
     return List.copyOf(all);
+  }
+
+  private static List<String> prefixed(String prefix, int count) {
+    return TargetServer.numbered(count).stream().map(account -> prefix + account).toList();
   }
 }

@@ -1,16 +1,26 @@
 package dev.staffetta.load;
 
+import com.google.common.base.Suppliers;
+import dev.staffetta.load.ColdAccounts.Operation;
+import dev.staffetta.load.SmtpDeliveryWorkload.Latency;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * A line of the comparison.
+ * A row of the comparison.
  *
- * @param name as one types it
- * @param what the work, for who reads the line
+ * @param name as {@code --rows} takes it
  */
-record ComparisonRow(String name, String what, Workload work) {
+record ComparisonRow(String name, String description, Procedure procedure) {
   static final int ORDINARY = 4_000;
+  static final Supplier<MailSource> ORDINARY_MAIL =
+      Suppliers.memoize(() -> MailSource.typical(ORDINARY));
   private static final int LARGE = 51_000;
+  private static final String FLAGS = "UID FETCH 1:* (FLAGS)";
+  private static final String ENVELOPES = "UID FETCH 1:* (ENVELOPE)";
+  private static final String SUBJECT = "SEARCH SUBJECT nowhere";
 
   /** What Thunderbird asks of a folder that it has not seen, filters on a few fields included. */
   private static final String NEW_FOLDER =
@@ -19,47 +29,154 @@ record ComparisonRow(String name, String what, Workload work) {
           + " Reply-To Sender List-Id List-Post Delivered-To X-Spam-Flag X-Spam-Status)])";
 
   /**
-   * All there are.
+   * How much mail the rows use.
    *
-   * @param messages in the mailbox that is read
+   * @param messages in the folder that is read; the POP3, cold and realistic rows scale with it
+   * @param largeMessages in the large mailbox
    */
-  static List<ComparisonRow> all(int messages) {
-    return List.of(
-        new ComparisonRow(
-            "deliver-1", "mail by SMTP, 1 connection", new SmtpDeliveryWorkload(1, ORDINARY)),
-        new ComparisonRow("deliver-20", "… 20 connections", new SmtpDeliveryWorkload(20, ORDINARY)),
-        new ComparisonRow(
-            "deliver-100", "… 100 connections", new SmtpDeliveryWorkload(100, ORDINARY)),
-        new ComparisonRow(
-            "deliver-large", "… of 51 KB, 20 connections", new SmtpDeliveryWorkload(20, LARGE)),
-        new ComparisonRow(
-            "pop3",
-            "10 users read and delete all by POP3",
-            new Pop3DownloadWorkload(100, ORDINARY)),
-        new ComparisonRow(
-            "append", "IMAP APPEND, one after the other", new ImapAppendWorkload(ORDINARY)),
-        reading("flags", "UID FETCH 1:* (FLAGS)", "UID FETCH 1:* (FLAGS)", messages),
-        reading("new-folder", "what Thunderbird asks of a new folder", NEW_FOLDER, messages),
-        reading("subject", "SEARCH SUBJECT", "SEARCH SUBJECT nowhere", messages),
-        reading("headers", "all headers", "UID FETCH 1:* (BODY.PEEK[HEADER])", messages),
-        reading("bodies", "all messages", "UID FETCH 1:* (BODY.PEEK[])", messages),
-        reading("body", "SEARCH BODY", "SEARCH BODY nowhere", messages));
+  record Scale(int messages, int largeMessages) {
+    static final int DEFAULT_MESSAGES = 10_000;
+
+    /** The amount for this scale, of which the default has {@code usual}. */
+    int of(int usual, int least) {
+      return (int)
+          Math.max(least, (long) usual * Math.min(messages, DEFAULT_MESSAGES) / DEFAULT_MESSAGES);
+    }
   }
 
-  private static ComparisonRow reading(String name, String what, String command, int messages) {
-    return new ComparisonRow(name, what, new ImapReadWorkload(command, messages, ORDINARY));
-  }
-
-  /** Those of these names, in the order of all; all where none is named. */
-  static List<ComparisonRow> named(List<String> names, int messages) {
-    List<ComparisonRow> all = all(messages);
-    List<String> known = all.stream().map(ComparisonRow::name).toList();
+  /**
+   * The rows of these names, in the order in which they must run; all if none is named. The part of
+   * a name before its hyphen, such as {@code first}, names all rows that begin so.
+   */
+  static List<ComparisonRow> named(List<String> names, Scale scale) {
+    List<ComparisonRow> all =
+        Stream.of(firstCalls(scale), deliveries(scale), repeatedCalls(scale), afterRestart(scale))
+            .flatMap(List::stream)
+            .toList();
     for (String name : names) {
-      if (!known.contains(name)) {
+      if (all.stream().noneMatch(row -> row.isNamed(name))) {
         throw new IllegalArgumentException(
-            "no row is called '" + name + "'; there are " + String.join(", ", known));
+            "no row is called '"
+                + name
+                + "'; there are "
+                + all.stream().map(ComparisonRow::name).collect(Collectors.joining(", ")));
       }
     }
-    return all.stream().filter(row -> names.isEmpty() || names.contains(row.name())).toList();
+    return all.stream()
+        .filter(row -> names.isEmpty() || names.stream().anyMatch(row::isNamed))
+        .toList();
+  }
+
+  private boolean isNamed(String given) {
+    return name.equals(given) || name.startsWith(given + "-");
+  }
+
+  /** They run first, while the servers have seen no IMAP. */
+  private static List<ComparisonRow> firstCalls(Scale scale) {
+    FilledInbox inbox = FilledInbox.delivered(BenchmarkAccounts.NEWCOMER, scale.messages());
+    String of = ", first calls on " + scale.messages() + " messages";
+    int each = scale.of(400, 1);
+    return List.of(
+        new ComparisonRow(
+            "first-pop3",
+            "10 users fetch and delete " + each + " messages each, the first times",
+            new FirstPop3Downloads(each)),
+        new ComparisonRow(
+            "first-new-folder",
+            "Thunderbird's first sync" + of,
+            new FirstImapCalls(inbox, NEW_FOLDER, false)),
+        new ComparisonRow(
+            "first-subject", "SEARCH SUBJECT" + of, new FirstImapCalls(inbox, SUBJECT, false)),
+        new ComparisonRow("first-flags", "all flags" + of, new FirstImapCalls(inbox, FLAGS, false)),
+        new ComparisonRow(
+            "first-envelopes", "all envelopes" + of, new FirstImapCalls(inbox, ENVELOPES, false)));
+  }
+
+  private static List<ComparisonRow> deliveries(Scale scale) {
+    return List.of(
+        delivery("deliver-1", "4 KB messages, 1 connection", 1, ORDINARY_MAIL),
+        delivery("deliver-20", "4 KB messages, 20 connections", 20, ORDINARY_MAIL),
+        delivery("deliver-100", "4 KB messages, 100 connections", 100, ORDINARY_MAIL),
+        new ComparisonRow(
+            "dot-to-250",
+            "4 KB messages, 1 connection; latency from the final dot",
+            new SmtpDeliveryWorkload(1, ORDINARY_MAIL, Latency.FROM_DOT)),
+        delivery(
+            "deliver-large",
+            "51 KB messages, 20 connections",
+            20,
+            Suppliers.memoize(() -> MailSource.typical(LARGE))),
+        delivery(
+            "deliver-realistic",
+            "realistic mail, 20 connections",
+            20,
+            Suppliers.memoize(() -> MailSource.realistic(scale.of(500, 20)))));
+  }
+
+  private static ComparisonRow delivery(
+      String name, String description, int connections, Supplier<MailSource> mail) {
+    return new ComparisonRow(
+        name, description, new SmtpDeliveryWorkload(connections, mail, Latency.FROM_MAIL_COMMAND));
+  }
+
+  private static List<ComparisonRow> repeatedCalls(Scale scale) {
+    int each = scale.of(100, 1);
+    return List.of(
+        new ComparisonRow(
+            "pop3",
+            "10 users fetch and delete " + each + " messages each",
+            new Pop3DownloadWorkload(each, ORDINARY)),
+        new ComparisonRow("append", "IMAP APPEND, one client", new ImapAppendWorkload(ORDINARY)),
+        reading("flags", "all flags", FLAGS, scale),
+        reading("new-folder", "Thunderbird's first sync", NEW_FOLDER, scale),
+        reading("subject", "SEARCH SUBJECT", SUBJECT, scale),
+        reading("envelopes", "all envelopes", ENVELOPES, scale),
+        reading("headers", "all headers", "UID FETCH 1:* (BODY.PEEK[HEADER])", scale),
+        reading("bodies", "all messages", "UID FETCH 1:* (BODY.PEEK[])", scale),
+        reading("body", "SEARCH BODY", "SEARCH BODY nowhere", scale));
+  }
+
+  private static ComparisonRow reading(
+      String name, String description, String command, Scale scale) {
+    return new ComparisonRow(
+        name,
+        description + ", repeated on " + scale.messages() + " messages",
+        new ImapReadWorkload(command, scale.messages(), ORDINARY));
+  }
+
+  /** They run last, since a restart loses the compiled code. */
+  private static List<ComparisonRow> afterRestart(Scale scale) {
+    FilledInbox large = FilledInbox.copied(BenchmarkAccounts.ARCHIVE, scale.largeMessages());
+    String of = scale.largeMessages() + " messages after a restart";
+    return List.of(
+        cold(
+            "cold-deliver",
+            "a 4 KB message to",
+            Operation.DELIVER,
+            BenchmarkAccounts.COLD_RECIPIENTS,
+            scale),
+        cold(
+            "cold-select",
+            "SELECT, without the login, by",
+            Operation.SELECT,
+            BenchmarkAccounts.COLD_READERS,
+            scale),
+        new ComparisonRow(
+            "large-select", "the first SELECT of " + of, new SelectAfterRestart(large)),
+        new ComparisonRow(
+            "large-flags",
+            "all flags, first calls on " + of,
+            new FirstImapCalls(large, FLAGS, true)));
+  }
+
+  private static ComparisonRow cold(
+      String name, String description, Operation operation, List<String> accounts, Scale scale) {
+    return new ComparisonRow(
+        name,
+        description + " an account that is not in memory",
+        new ColdAccounts(
+            operation,
+            accounts.subList(0, scale.of(accounts.size(), Procedure.ROUNDS + 1)),
+            scale.of(20, 1)));
   }
 }

@@ -7,17 +7,17 @@ import java.time.Duration;
 /** One client stores messages by IMAP, each when the one before is there. */
 record ImapAppendWorkload(int textBytes) implements Workload {
   @Override
-  public Done run(ComparedServer server, Duration duration) throws IOException {
+  public Round run(ComparedServer server, Duration duration) throws IOException {
     try (ImapClient imap = ImapLoad.connect(server.target(), BenchmarkAccounts.WRITER, 0)) {
       byte[] message = TypicalMailGenerator.numbered(1, textBytes);
-      long cpuBefore = server.cpuMillis();
-      long began = System.nanoTime();
-      long count = 0;
-      while (System.nanoTime() - began < duration.toNanos()) {
+      Latencies latencies = new Latencies();
+      Round.Meter meter = new Round.Meter(server);
+      do {
+        long before = System.nanoTime();
         imap.append("INBOX", "\\Seen", message);
-        count++;
-      }
-      return new Done(count, System.nanoTime() - began, server.cpuMillis() - cpuBefore);
+        latencies.add(System.nanoTime() - before);
+      } while (!meter.hasRun(duration));
+      return meter.read(latencies, (long) latencies.count() * message.length);
     }
   }
 }

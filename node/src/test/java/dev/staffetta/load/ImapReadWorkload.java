@@ -5,7 +5,6 @@ import java.time.Duration;
 
 /** One IMAP command, again and again, on a mailbox that has so many messages. */
 record ImapReadWorkload(String command, int messages, int textBytes) implements Workload {
-  private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(5);
   private static final int FILLING_CONNECTIONS = 8;
 
   @Override
@@ -19,19 +18,10 @@ record ImapReadWorkload(String command, int messages, int textBytes) implements 
   }
 
   @Override
-  public Done run(ComparedServer server, Duration duration) throws IOException {
-    TargetServer target = server.target();
-    try (LightweightImapClient imap = new LightweightImapClient(target.imap(0), REPLY_TIMEOUT)) {
-      imap.ok("LOGIN " + target.login(BenchmarkAccounts.READER) + " " + target.password());
+  public Round run(ComparedServer server, Duration duration) throws IOException {
+    try (TimedImapSession imap = new TimedImapSession(server, BenchmarkAccounts.READER)) {
       imap.ok("SELECT INBOX");
-      long cpuBefore = server.cpuMillis();
-      long began = System.nanoTime();
-      long count = 0;
-      while (System.nanoTime() - began < duration.toNanos()) {
-        imap.ok(command);
-        count++;
-      }
-      return new Done(count, System.nanoTime() - began, server.cpuMillis() - cpuBefore);
+      return imap.repeat(command, duration);
     }
   }
 }

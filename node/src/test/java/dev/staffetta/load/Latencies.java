@@ -2,6 +2,7 @@ package dev.staffetta.load;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /** How long each of many things took; filled by one thread, then joined with others'. */
@@ -23,6 +24,12 @@ final class Latencies {
     }
   }
 
+  static Latencies join(List<Latencies> parts) {
+    Latencies all = new Latencies();
+    parts.forEach(all::addAll);
+    return all;
+  }
+
   int count() {
     return count;
   }
@@ -41,7 +48,15 @@ final class Latencies {
   }
 
   double p99Millis() {
-    return at(Arrays.stream(nanos, 0, count).sorted().toArray(), 0.99);
+    return millisAt(0.99);
+  }
+
+  double p50Millis() {
+    return millisAt(0.50);
+  }
+
+  private double millisAt(double quantile) {
+    return at(Arrays.stream(nanos, 0, count).sorted().toArray(), quantile);
   }
 
   private static double at(long[] sorted, double quantile) {

@@ -10,32 +10,44 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Three nodes of the packaged server on free ports, so that several clusters can run at once. */
+/** Nodes of the packaged server on free ports, so that several clusters can run at once. */
 final class LoopbackCluster implements AutoCloseable {
-  private static final int NODES = 3;
   private static final Duration HEALTHY_WITHIN = Duration.ofMinutes(3);
 
   private final Path directory;
+  private final int size;
+  private final Path program;
   private final List<ServerProcess> nodes = new ArrayList<>();
 
+  /** Three nodes of this checkout. */
   LoopbackCluster(Path directory) {
+    this(directory, 3, ServerProcess.repository());
+  }
+
+  /**
+   * @param program a built checkout or a distribution
+   */
+  LoopbackCluster(Path directory, int size, Path program) {
+    this.size = size;
+    this.program = program;
     this.directory = directory;
   }
 
   /** Starts the nodes with further settings, and waits until they greet. */
   void start(List<String> further, String javaOptions) throws IOException, InterruptedException {
-    List<Integer> ports = FreePorts.take(2 * NODES);
+    List<Integer> ports = FreePorts.take(2 * size);
     String seeds =
-        ports.subList(0, NODES).stream()
+        ports.subList(0, size).stream()
             .map(port -> "\"127.0.0.1:" + port + '"')
             .collect(Collectors.joining(", "));
-    for (int i = 0; i < NODES; i++) {
+    for (int i = 0; i < size; i++) {
       List<String> settings = new ArrayList<>(further);
       settings.add("staffetta.cluster.seed-nodes = [" + seeds + "]");
       settings.add("staffetta.cluster.actors.port = " + ports.get(i));
-      settings.add("staffetta.store.raft.port = " + ports.get(NODES + i));
-      settings.add("staffetta.domains.check-interval = 0s");
+      settings.add("staffetta.store.raft.port = " + ports.get(size + i));
+      settings.add(StaffettaServer.NO_DNS_MONITOR);
       nodes.add(new ServerProcess(directory, "node" + (i + 1), settings, javaOptions));
+      nodes.get(i).install(program);
       if (i == 0) {
         nodes.get(0).start();
       } else {

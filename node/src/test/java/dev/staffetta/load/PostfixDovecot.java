@@ -1,10 +1,13 @@
 package dev.staffetta.load;
 
+import com.google.common.collect.Comparators;
+import dev.staffetta.client.SmtpClient;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -14,10 +17,14 @@ import java.util.concurrent.TimeUnit;
  * before it answers, as it usually does. Have to be started by root.
  */
 final class PostfixDovecot implements ComparedServer {
+  /** They have caches to fill, and nothing to compile. */
+  private static final Duration MAX_WARM_UP = Duration.ofSeconds(2);
+
   private final DaemonProcess dovecot;
   private final Postfix postfix;
   private final TargetServer target;
   private final int pop3Port;
+  private final int lmtpPort;
 
   /** Starts them in an empty directory, absolute, that their users can reach. */
   PostfixDovecot(Path directory, List<String> accounts, String password)
@@ -27,13 +34,14 @@ final class PostfixDovecot implements ComparedServer {
     Path mail = Files.createDirectories(directory.resolve("mail"));
     Files.setOwner(
         mail, mail.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("mail"));
-    List<Integer> ports = FreePorts.take(2);
+    List<Integer> ports = FreePorts.take(3);
     pop3Port = ports.get(1);
+    lmtpPort = ports.get(2);
     Path users = Files.writeString(conf.resolve("users"), users(accounts, hash(password)));
     Path settings =
         Files.writeString(
             conf.resolve("dovecot.conf"),
-            settings(directory, run, mail, users, ports.get(0), pop3Port));
+            settings(directory, run, mail, users, ports.get(0), pop3Port, lmtpPort));
     dovecot =
         new DaemonProcess(
             "dovecot -c \"$1\"",
@@ -82,7 +90,7 @@ final class PostfixDovecot implements ComparedServer {
   }
 
   private static String settings(
-      Path directory, Path run, Path mail, Path users, int imapPort, int pop3Port) {
+      Path directory, Path run, Path mail, Path users, int imapPort, int pop3Port, int lmtpPort) {
     return """
     base_dir = %s
     state_dir = %s
@@ -121,6 +129,10 @@ final class PostfixDovecot implements ComparedServer {
       }
     }
     service lmtp {
+      inet_listener lmtp {
+        address = 127.0.0.1
+        port = %d
+      }
       unix_listener lmtp {
         user = postfix
         mode = 0600
@@ -134,12 +146,13 @@ final class PostfixDovecot implements ComparedServer {
             users,
             mail,
             imapPort,
-            pop3Port);
+            pop3Port,
+            lmtpPort);
   }
 
   @Override
-  public String name() {
-    return "Postfix + Dovecot";
+  public String compilers() {
+    return "Debian's optimized native builds";
   }
 
   @Override
@@ -152,11 +165,32 @@ final class PostfixDovecot implements ComparedServer {
     return pop3Port;
   }
 
-  /** Postfix says that it took a message when that is in its queue. */
+  /** Straight to Dovecot, as Postfix would deliver, in a fraction of the time. */
   @Override
-  public boolean isQueueEmpty() throws IOException {
-    return postfix.isEmpty();
+  public SmtpClient connectForFilling(int connection) throws IOException {
+    return SmtpClient.lmtp(lmtpPort, REPLY_TIMEOUT);
   }
+
+  @Override
+  public Duration warmUp(Duration requested) {
+    return Comparators.min(requested, MAX_WARM_UP);
+  }
+
+  /** Postfix acknowledges a message when that is in its queue. */
+  @Override
+  public void awaitEmptyQueue() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+    while (!postfix.isEmpty()) {
+      if (System.nanoTime() > deadline) {
+        throw new IOException("Postfix's queue is not empty after " + REPLY_TIMEOUT);
+      }
+      TimeUnit.MILLISECONDS.sleep(5);
+    }
+  }
+
+  /** Nothing to do: Dovecot opens a mailbox anew for each session and each delivery. */
+  @Override
+  public void restart() {}
 
   @Override
   public long cpuMillis() throws IOException {

@@ -3,6 +3,7 @@ package dev.staffetta.load;
 import dev.staffetta.client.RealisticMail;
 import dev.staffetta.client.SmtpClient;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,17 +64,16 @@ final class RealisticSmtpLoad implements AutoCloseable {
     while (goesOn(maxBytes)) {
       try (SmtpClient smtp = new SmtpClient(port, REPLY_TIMEOUT)) {
         for (int i = 0; i < 500 && goesOn(maxBytes); i++) {
-          byte[] message = RealisticMail.message(random, RealisticMail.size(random));
-          long due =
-              startNanos + (long) (offeredBytes.getAndAdd(message.length) * 1e9 / bytesPerSecond);
+          List<ByteBuffer> message = RealisticMail.messageParts(random, RealisticMail.size(random));
+          long bytes = MailSource.sizeInBytes(message);
+          long due = startNanos + (long) (offeredBytes.getAndAdd(bytes) * 1e9 / bytesPerSecond);
           TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
           long before = System.nanoTime();
-          smtp.send(
-              "load@client.example.net",
-              List.of(accounts.get(random.nextInt(accounts.size()))),
-              message);
+          smtp.begin(
+              "load@client.example.net", List.of(accounts.get(random.nextInt(accounts.size()))));
+          smtp.end(message);
           latencies.add(System.nanoTime() - before);
-          acceptedBytes.addAndGet(message.length);
+          acceptedBytes.addAndGet(bytes);
         }
       }
     }

@@ -1,41 +1,50 @@
 package dev.staffetta.load;
 
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.client.SmtpClient;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Sends mail to many accounts by SMTP, until all of it is in their mailboxes. */
-record SmtpDeliveryWorkload(int connections, int textBytes) implements Workload {
+record SmtpDeliveryWorkload(int connections, Supplier<MailSource> mail, Latency latency)
+    implements Workload {
   private static final Duration ARRIVE_WITHIN = Duration.ofMinutes(5);
 
+  /** From where the latency is measured. It ends with the reply to the final dot. */
+  enum Latency {
+    FROM_MAIL_COMMAND,
+    /** From the write that ends with the dot; for messages that fit one write. */
+    FROM_DOT
+  }
+
   @Override
-  public Done run(ComparedServer server, Duration duration) throws Exception {
+  public Round run(ComparedServer server, Duration duration) throws Exception {
     TargetServer target = server.target().with(BenchmarkAccounts.RECIPIENTS);
     List<ImapClient> readers = new ArrayList<>();
     try {
       for (String account : target.accounts()) {
         readers.add(ImapLoad.connect(target, account, 0));
       }
-      byte[] message = TypicalMailGenerator.numbered(1, textBytes);
+      MailSource source = mail.get();
       long before = count(readers);
-      long cpuBefore = server.cpuMillis();
-      long began = System.nanoTime();
-      int sent =
-          SmtpLoad.run(target, connections, readers.size(), message, duration).latencies().count();
-      Done done;
+      Round.Meter meter = new Round.Meter(server);
+      Load load = new Load(target, source, meter, duration);
+      Latencies latencies = Latencies.join(Parallel.run(connections, c -> load.send(c, latency)));
+      Round round;
       do {
-        if (System.nanoTime() - began > duration.plus(ARRIVE_WITHIN).toNanos()) {
-          throw new IOException(server.name() + " has not delivered all within " + ARRIVE_WITHIN);
+        server.awaitEmptyQueue();
+        if (meter.hasRun(duration.plus(ARRIVE_WITHIN))) {
+          throw new IOException("not all messages were delivered within " + ARRIVE_WITHIN);
         }
-        do {
-          TimeUnit.MILLISECONDS.sleep(5);
-        } while (!server.isQueueEmpty());
-        done = new Done(sent, System.nanoTime() - began, server.cpuMillis() - cpuBefore);
-      } while (count(readers) - before < sent);
-      return done;
+        round = meter.read(latencies, load.bytes.get());
+      } while (count(readers) - before < latencies.count());
+      return round;
     } finally {
       for (ImapClient reader : readers) {
         reader.close();
@@ -49,5 +58,51 @@ record SmtpDeliveryWorkload(int connections, int textBytes) implements Workload 
       count += ImapLoad.count(reader, "INBOX");
     }
     return count;
+  }
+
+  /** The messages of one round, which all connections take from. */
+  private static final class Load {
+    private final TargetServer target;
+    private final MailSource source;
+    private final Round.Meter meter;
+    private final Duration duration;
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** Guarded by this. */
+    private int taken;
+
+    Load(TargetServer target, MailSource source, Round.Meter meter, Duration duration) {
+      this.target = target;
+      this.source = source;
+      this.meter = meter;
+      this.duration = duration;
+    }
+
+    Latencies send(int connection, Latency latency) throws IOException {
+      Latencies latencies = new Latencies();
+      List<String> accounts = target.accounts();
+      try (SmtpClient smtp =
+          new SmtpClient(target.smtp(connection), ComparedServer.REPLY_TIMEOUT)) {
+        for (OptionalInt next = take(); next.isPresent(); next = take()) {
+          List<ByteBuffer> message = source.message(next.getAsInt());
+          long began = System.nanoTime();
+          smtp.begin(
+              CountedSmtpLoad.SENDER, List.of(accounts.get(next.getAsInt() % accounts.size())));
+          long from = latency == Latency.FROM_DOT ? System.nanoTime() : began;
+          smtp.end(message);
+          latencies.add(System.nanoTime() - from);
+          bytes.addAndGet(MailSource.sizeInBytes(message));
+        }
+      }
+      return latencies;
+    }
+
+    /** The next position; none once the time is over and a cycle of sizes is complete. */
+    private synchronized OptionalInt take() {
+      if (taken > 0 && taken % source.cycleLength() == 0 && meter.hasRun(duration)) {
+        return OptionalInt.empty();
+      }
+      return OptionalInt.of(taken++);
+    }
   }
 }

@@ -2,6 +2,7 @@ package dev.staffetta.load;
 
 import dev.staffetta.process.ClusterProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -17,6 +18,8 @@ final class StaffettaCluster implements StaffettaServer {
       throws IOException, InterruptedException {
     cluster = new ClusterProcess(directory, nodes, javaOptions);
     target = new TargetServer(cluster.ports(25), cluster.ports(143), accounts, password, false);
+    Files.writeString(
+        Files.createDirectories(directory).resolve("staffetta.conf"), NO_DNS_MONITOR + "\n");
     try {
       cluster.start();
       cluster.administer("", "account", "import", target.accountsFile(directory).toString());
@@ -49,6 +52,12 @@ final class StaffettaCluster implements StaffettaServer {
   @Override
   public double metric(String name) throws IOException {
     return cluster.metric(name);
+  }
+
+  @Override
+  public void restart() throws IOException, InterruptedException {
+    cluster.close();
+    cluster.start();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.staffetta.load;
 
+import dev.staffetta.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +10,9 @@ interface StaffettaServer extends ComparedServer {
 
   String PASSWORD = "secret-of-the-load";
 
+  /** The setting that keeps a node from looking up its domains' DNS records. */
+  String NO_DNS_MONITOR = "staffetta.domains.check-interval = 0s";
+
   /**
    * Starts it in an empty directory.
    *
@@ -17,7 +21,8 @@ interface StaffettaServer extends ComparedServer {
   static StaffettaServer start(Path directory, int nodes, List<String> accounts, String javaOptions)
       throws IOException, InterruptedException {
     return nodes == 0
-        ? new StaffettaSingleNode(directory, accounts, PASSWORD, javaOptions)
+        ? new StaffettaSingleNode(
+            ServerProcess.repository(), directory, accounts, PASSWORD, javaOptions)
         : new StaffettaCluster(directory, nodes, accounts, PASSWORD, javaOptions);
   }
 
@@ -30,14 +35,9 @@ interface StaffettaServer extends ComparedServer {
   double metric(String name) throws IOException;
 
   @Override
-  default String name() {
-    return "Staffetta";
-  }
-
-  /** It says that it took a message when that is in its mailboxes. */
-  @Override
-  default boolean isQueueEmpty() {
-    return true;
+  default String compilers() throws IOException {
+    List<Long> pids = processes().pids();
+    return JvmDescription.of(pids.get(0)) + "; pids " + pids;
   }
 
   @Override

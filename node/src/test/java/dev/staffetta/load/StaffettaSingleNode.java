@@ -10,10 +10,12 @@ final class StaffettaSingleNode implements StaffettaServer {
   private final ServerProcess process;
   private final TargetServer target;
 
-  /** Starts it in an empty directory. */
-  StaffettaSingleNode(Path directory, List<String> accounts, String password, String javaOptions)
+  /** Starts a built checkout or a distribution in an empty directory. */
+  StaffettaSingleNode(
+      Path program, Path directory, List<String> accounts, String password, String javaOptions)
       throws IOException, InterruptedException {
-    process = new ServerProcess(directory, javaOptions);
+    process = new ServerProcess(directory, "node1", List.of(NO_DNS_MONITOR), javaOptions);
+    process.install(program);
     target =
         new TargetServer(
             List.of(process.ports().smtp()),
@@ -55,6 +57,12 @@ final class StaffettaSingleNode implements StaffettaServer {
   @Override
   public double metric(String name) throws IOException {
     return process.metric(name);
+  }
+
+  @Override
+  public void restart() throws IOException, InterruptedException {
+    process.kill();
+    process.start();
   }
 
   @Override

@@ -1,33 +1,20 @@
 package dev.staffetta.load;
 
 import java.time.Duration;
+import java.util.List;
 
-/** What clients do with a mail server, again and again. */
-interface Workload {
-  /** Brings the server to where it can begin; not measured. */
-  default void prepare(ComparedServer server) throws Exception {}
+/** What clients do with a mail server repeatedly. After a warm-up, the servers take turns. */
+interface Workload extends Procedure {
+  /** Runs for about this long, and finishes what it began. */
+  Round run(ComparedServer server, Duration duration) throws Exception;
 
-  /** Goes on for about so long, and to the end of what it began. */
-  Done run(ComparedServer server, Duration duration) throws Exception;
-
-  /**
-   * What was done.
-   *
-   * @param count messages or commands
-   * @param cpuMillis processor time of the server
-   */
-  record Done(long count, long nanos, long cpuMillis) {
-    double perSecond() {
-      return count / (nanos / 1e9);
+  @Override
+  default List<List<Round>> measure(ComparedServers servers, Timing timing) throws Exception {
+    if (!timing.warmUp().isZero()) {
+      for (ComparedServer server : servers.all()) {
+        run(server, server.warmUp(timing.warmUp()));
+      }
     }
-
-    /** Milliseconds of processor time. */
-    double cpuEach() {
-      return (double) cpuMillis / count;
-    }
-
-    Done and(Done other) {
-      return new Done(count + other.count, nanos + other.nanos, cpuMillis + other.cpuMillis);
-    }
+    return servers.alternate(timing, (server, round) -> run(server, timing.round()));
   }
 }

@@ -65,7 +65,7 @@ public final class ServerProcess implements AutoCloseable {
   /**
    * Puts another version in the place of the one that it ran; it counts from the next start on.
    *
-   * @param checkout where that version was packaged
+   * @param checkout where that version was packaged, or its unpacked distribution
    */
   public void install(Path checkout) throws IOException {
     program = checkout;
@@ -135,7 +135,7 @@ public final class ServerProcess implements AutoCloseable {
   public void launch() throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
-            program.resolve("node/bin/staffetta").toString(),
+            launcher(program).toString(),
             "serve",
             "--config",
             settingsFile().toString(),
@@ -197,7 +197,7 @@ public final class ServerProcess implements AutoCloseable {
   public String administer(String input, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
-    command.add(program.resolve("node/bin/staffetta").toString());
+    command.add(launcher(program).toString());
     command.addAll(List.of(arguments));
     command.add("--url");
     command.add("http://127.0.0.1:" + ports.admin());
@@ -230,6 +230,12 @@ public final class ServerProcess implements AutoCloseable {
     } catch (IOException notYet) {
       return false;
     }
+  }
+
+  /** The script {@code staffetta} of a checkout or of an unpacked distribution. */
+  public static Path launcher(Path program) {
+    Path ofCheckout = program.resolve("node/bin/staffetta");
+    return Files.exists(ofCheckout) ? ofCheckout : program.resolve("bin/staffetta");
   }
 
   /** The root of the source tree that this test belongs to. */

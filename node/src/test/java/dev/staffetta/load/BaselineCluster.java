@@ -1,0 +1,92 @@
+package dev.staffetta.load;
+
+import dev.staffetta.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A cluster of another build. It uses free ports, since a local cluster's ports are fixed. */
+final class BaselineCluster implements StaffettaServer {
+  private final LoopbackCluster cluster;
+  private final TargetServer target;
+
+  /** Starts it in an empty directory. */
+  BaselineCluster(
+      Path program, Path directory, int nodes, List<String> accounts, String javaOptions)
+      throws IOException, InterruptedException {
+    cluster = new LoopbackCluster(directory, nodes, program);
+    try {
+      cluster.start(List.of(), javaOptions);
+      cluster.awaitHealthy();
+      target =
+          new TargetServer(
+              cluster.nodes().stream().map(node -> node.ports().smtp()).toList(),
+              cluster.nodes().stream().map(node -> node.ports().imap()).toList(),
+              accounts,
+              PASSWORD,
+              false);
+      cluster.addAccounts(target);
+    } catch (IOException | InterruptedException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  /** The JVM options that {@code staffetta cluster} of release 6960ab24 gives its nodes. */
+  static String localClusterOptions(int nodes) {
+    boolean hasFewCores = Runtime.getRuntime().availableProcessors() < 2 * nodes;
+    return hasFewCores ? "-Xmx512m -XX:TieredStopAtLevel=1" : "-Xmx512m";
+  }
+
+  @Override
+  public TargetServer target() {
+    return target;
+  }
+
+  @Override
+  public int pop3Port() {
+    return first().ports().pop3();
+  }
+
+  @Override
+  public ServerProcessStats processes() {
+    return cluster.processes();
+  }
+
+  @Override
+  public void administer(String... arguments) throws IOException, InterruptedException {
+    first().administer("", arguments);
+  }
+
+  @Override
+  public double metric(String name) throws IOException {
+    double sum = 0;
+    for (ServerProcess node : cluster.nodes()) {
+      sum += node.metric(name);
+    }
+    return sum;
+  }
+
+  @Override
+  public void restart() throws IOException, InterruptedException {
+    for (ServerProcess node : cluster.nodes()) {
+      node.kill();
+    }
+    for (ServerProcess node : cluster.nodes()) {
+      node.launch();
+    }
+    for (ServerProcess node : cluster.nodes()) {
+      node.awaitGreeting();
+    }
+    cluster.awaitHealthy();
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    cluster.close();
+  }
+
+  private ServerProcess first() {
+    return cluster.nodes().get(0);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.staffetta.load;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import dev.staffetta.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The benchmark's options that compare servers, and the start of those servers. */
+final class ComparisonOptions {
+  private static final Duration MAX_SETTLE = Duration.ofSeconds(2);
+
+  @Option(
+      names = "--beside-postfix-dovecot",
+      description =
+          "instead of the rest: compare SMTP, POP3 and IMAP workloads with Postfix and Dovecot; as root, with Debian's packages of both")
+  private boolean besidePostfixDovecot;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "DIR",
+      description =
+          "instead of the rest: compare the same workloads with another build of Staffetta, a distribution or a built checkout")
+  private Optional<Path> baseline = Optional.empty();
+
+  @Option(
+      names = "--baseline-java-options",
+      description =
+          "for the baseline's nodes (default: none; with --nodes on a small machine, only the C1 compiler)")
+  private Optional<String> baselineJavaOptions = Optional.empty();
+
+  @Option(
+      names = "--rows",
+      description =
+          "of a comparison: only these rows, or groups such as first, deliver, cold and large (default: all). Alone, it measures only this build",
+      split = ",")
+  private List<String> rows = List.of();
+
+  @Option(
+      names = "--large-messages",
+      description =
+          "of a comparison: in the mailbox of the rows large-select and large-flags (default ${DEFAULT-VALUE})",
+      defaultValue = "250000")
+  private int largeMessages;
+
+  boolean isRequested() {
+    return besidePostfixDovecot || baseline.isPresent() || !rows.isEmpty();
+  }
+
+  /**
+   * The chosen rows.
+   *
+   * @throws IllegalArgumentException if the options are invalid
+   */
+  List<ComparisonRow> rows(Optional<Integer> messages) {
+    if (baseline.isPresent() && !Files.isExecutable(ServerProcess.launcher(baseline.get()))) {
+      throw new IllegalArgumentException(
+          "--baseline: " + baseline.get() + " has neither bin/staffetta nor node/bin/staffetta");
+    }
+    int folder = messages.orElse(ComparisonRow.Scale.DEFAULT_MESSAGES);
+    if (folder < 1 || largeMessages < 1) {
+      throw new IllegalArgumentException("--messages and --large-messages must be at least 1");
+    }
+    return ComparisonRow.named(rows, new ComparisonRow.Scale(folder, largeMessages));
+  }
+
+  /**
+   * Starts the servers, runs the rows, and deletes the servers' data unless it fails.
+   *
+   * @param data absolute, empty
+   * @param nodes of a local cluster; 0: one server
+   */
+  void run(
+      List<ComparisonRow> chosen,
+      Path data,
+      int nodes,
+      String javaOptions,
+      Duration warmUp,
+      Duration round)
+      throws Exception {
+    // Postfix's and Dovecot's processes do not run as root.
+    Files.setPosixFilePermissions(
+        Files.createDirectories(data), PosixFilePermissions.fromString("rwxr-xr-x"));
+    List<Path> directories =
+        Stream.of("staffetta", "baseline", "others").map(data::resolve).toList();
+    for (Path directory : directories) {
+      Files.createDirectory(directory);
+    }
+    List<String> accounts = BenchmarkAccounts.all();
+    try (ServerComparison comparison = new ServerComparison()) {
+      comparison.add(
+          "Staffetta", StaffettaServer.start(directories.get(0), nodes, accounts, javaOptions));
+      if (baseline.isPresent()) {
+        comparison.add("baseline", startBaseline(directories.get(1), nodes, accounts));
+      }
+      if (besidePostfixDovecot) {
+        comparison.add(
+            "Postfix + Dovecot",
+            new PostfixDovecot(directories.get(2), accounts, StaffettaServer.PASSWORD));
+      }
+      comparison.run(chosen, new Procedure.Timing(warmUp, round, MAX_SETTLE), System.out::println);
+    }
+    for (Path directory : directories) {
+      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+  }
+
+  private StaffettaServer startBaseline(Path directory, int nodes, List<String> accounts)
+      throws IOException, InterruptedException {
+    Path program = baseline.orElseThrow().toAbsolutePath();
+    if (nodes <= 1) {
+      return new StaffettaSingleNode(
+          program, directory, accounts, StaffettaServer.PASSWORD, baselineJavaOptions.orElse(""));
+    }
+    return new BaselineCluster(
+        program,
+        directory,
+        nodes,
+        accounts,
+        baselineJavaOptions.orElse(BaselineCluster.localClusterOptions(nodes)));
+  }
+}
