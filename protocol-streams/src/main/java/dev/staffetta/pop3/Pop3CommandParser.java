@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -17,14 +18,20 @@ import org.apache.pekko.util.ByteString;
  * UTF-8.
  */
 final class Pop3CommandParser {
+  private static final Pattern BLANKS = Pattern.compile(" +");
   private static final String NUMBER_EXPECTED = "needs a message number";
 
   private Pop3CommandParser() {}
 
   /** The text of a line; empty when it has control characters. */
   static Optional<String> text(ByteString line) {
-    return Optional.of(CredentialDecoder.of(line.toArray()))
-        .filter(text -> text.chars().noneMatch(Character::isISOControl));
+    String text = CredentialDecoder.of(line.toArrayUnsafe());
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isISOControl(text.charAt(i))) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(text);
   }
 
   /** The command of a line. */
@@ -111,17 +118,21 @@ final class Pop3CommandParser {
 
   private static String[] arguments(Optional<String> rest) {
     String text = rest.orElse("").strip();
-    return text.isEmpty() ? new String[0] : text.split(" +");
+    if (text.isEmpty()) {
+      return new String[0];
+    }
+    return text.indexOf(' ') < 0 ? new String[] {text} : BLANKS.split(text);
   }
 
   private static OptionalInt number(String digits) {
-    if (digits.isEmpty() || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      return OptionalInt.empty();
+    long value = 0;
+    for (int i = 0; i < digits.length(); i++) {
+      char c = digits.charAt(i);
+      if (c < '0' || c > '9') {
+        return OptionalInt.empty();
+      }
+      value = Math.min(Integer.MAX_VALUE, 10 * value + (c - '0'));
     }
-    String significant = digits.replaceFirst("^0+(?=.)", "");
-    return OptionalInt.of(
-        significant.length() > 10
-            ? Integer.MAX_VALUE
-            : (int) Math.min(Integer.MAX_VALUE, Long.parseLong(significant)));
+    return digits.isEmpty() ? OptionalInt.empty() : OptionalInt.of((int) value);
   }
 }
