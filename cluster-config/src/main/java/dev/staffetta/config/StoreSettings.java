@@ -149,9 +149,12 @@ public record StoreSettings(
    * @param inlineBytes up to which a content travels in its event
    * @param grace for which an unreferenced content is kept
    * @param sweepInterval between two looks for unreferenced contents
+   * @param headerCacheBytes of heap for the header cache
    */
-  public record Contents(int inlineBytes, Duration grace, Duration sweepInterval) {
+  public record Contents(
+      int inlineBytes, Duration grace, Duration sweepInterval, long headerCacheBytes) {
     public Contents {
+      require(headerCacheBytes >= 0, "contents.header-cache-bytes", "0 or more", headerCacheBytes);
       require(
           inlineBytes >= 0 && inlineBytes <= 512 << 10,
           "contents.inline-bytes",
@@ -284,7 +287,8 @@ public record StoreSettings(
         new Contents(
             Math.toIntExact(contents.getBytes("inline-bytes")),
             contents.getDuration("grace"),
-            contents.getDuration("sweep-interval")),
+            contents.getDuration("sweep-interval"),
+            contents.getBytes("header-cache-bytes")),
         new Disk(
             disk.getBytes("refuse-below-bytes"),
             disk.getBytes("stop-below-bytes"),

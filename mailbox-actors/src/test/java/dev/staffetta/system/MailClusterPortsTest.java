@@ -1,5 +1,6 @@
 package dev.staffetta.system;
 
+import dev.staffetta.imap.fetch.HeaderCacheContract;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.TeamGrant;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MailClusterPortsTest
     implements AccountsContract,
         ContentStoreContract,
+        HeaderCacheContract,
         DeliveryServiceContract,
         DirectoryContract,
         FoldersContract,

@@ -1,5 +1,6 @@
 package dev.staffetta.system;
 
+import dev.staffetta.imap.fetch.HeaderCacheContract;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MailSystemPortsTest
     implements AccountsContract,
         ContentStoreContract,
+        HeaderCacheContract,
         DeliveryServiceContract,
         DirectoryContract,
         FoldersContract,

@@ -69,6 +69,17 @@ public record ContentId(long high, long low) implements Comparable<ContentId> {
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
   }
 
+  // Written out, with a record's results: the generated ones are slow until they are compiled.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ContentId id && high == id.high && low == id.low;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(high) + Long.hashCode(low);
+  }
+
   /** 32 hexadecimal digits. */
   @Override
   public String toString() {

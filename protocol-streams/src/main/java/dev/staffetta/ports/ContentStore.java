@@ -4,6 +4,7 @@ import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.cache.HeaderCache;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -113,6 +114,11 @@ public interface ContentStore {
   default CompletionStage<List<Optional<ByteString>>> headers(
       AccountId account, List<ContentId> contents) {
     return CompletableFuture.completedStage(Collections.nCopies(contents.size(), Optional.empty()));
+  }
+
+  /** This node's cache of what clients ask of all messages in a folder. */
+  default HeaderCache headerCache() {
+    return HeaderCache.DISABLED;
   }
 
   /** What is known of their texts beforehand. */

@@ -100,6 +100,12 @@ public interface TextIndex {
   /** Looks for some texts; in their order. */
   CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> texts);
 
+  /** The same, without starting to index an account that has no index. */
+  default CompletionStage<List<IndexMatches>> findIfIndexed(
+      AccountId account, List<SearchTerm> texts) {
+    return find(account, texts);
+  }
+
   /** The headings of mails in their order; empty for those that it does not know. */
   CompletionStage<List<Optional<SortFields>>> sortFields(AccountId account, List<ContentId> mails);
 }

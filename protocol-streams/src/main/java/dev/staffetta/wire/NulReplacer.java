@@ -1,5 +1,6 @@
 package dev.staffetta.wire;
 
+import dev.staffetta.mime.OctetSearch;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -19,11 +20,15 @@ public final class NulReplacer {
       return octets;
     }
     byte[] clean = octets.toArray();
-    for (int i = first; i < clean.length; i++) {
-      if (clean[i] == 0) {
-        clean[i] = '?';
-      }
-    }
+    replaceIn(clean, first, clean.length);
     return ByteString.fromArrayUnsafe(clean);
+  }
+
+  /** The same in place, from {@code from} up to {@code to}. */
+  public static void replaceIn(byte[] octets, int from, int to) {
+    int at = from;
+    while ((at = OctetSearch.first('\0', octets, at, to)) < to) {
+      octets[at] = '?';
+    }
   }
 }

@@ -6,6 +6,7 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.TextIndex;
+import dev.staffetta.ports.cache.HeaderCache;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,11 @@ public record IndexedContentStore(ContentStore contents, TextIndex texts) implem
   public CompletionStage<List<Optional<ByteString>>> headers(
       AccountId account, List<ContentId> some) {
     return contents.headers(account, some);
+  }
+
+  @Override
+  public HeaderCache headerCache() {
+    return contents.headerCache();
   }
 
   @Override

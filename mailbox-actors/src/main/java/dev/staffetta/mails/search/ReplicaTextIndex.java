@@ -104,6 +104,15 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
 
   @Override
   public CompletionStage<List<IndexMatches>> find(AccountId account, List<SearchTerm> texts) {
+    if (!texts.isEmpty()) {
+      warmUp(account);
+    }
+    return findIfIndexed(account, texts);
+  }
+
+  @Override
+  public CompletionStage<List<IndexMatches>> findIfIndexed(
+      AccountId account, List<SearchTerm> texts) {
     return texts.isEmpty()
         ? TextIndex.EMPTY.find(account, texts)
         : ask(account, here -> here.find(texts), () -> TextIndex.EMPTY.find(account, texts));
@@ -112,6 +121,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
   @Override
   public CompletionStage<List<Optional<SortFields>>> sortFields(
       AccountId account, List<ContentId> mails) {
+    warmUp(account);
     return ask(
         account, here -> here.headings(mails), () -> TextIndex.EMPTY.sortFields(account, mails));
   }
@@ -120,7 +130,6 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
       AccountId account,
       Function<AccountSearchIndex, T> question,
       Supplier<CompletionStage<T>> otherwise) {
-    warmUp(account);
     if (!store.hasReplica(store.partitionOf(account.key()))) {
       return otherwise.get();
     }

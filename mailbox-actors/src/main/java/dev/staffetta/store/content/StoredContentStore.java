@@ -9,6 +9,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.TextIndex;
+import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -45,6 +46,9 @@ public final class StoredContentStore implements ContentStore {
   /** What {@link #keep} promises, whatever the settings say. */
   private static final Duration MIN_RETENTION = Duration.ofHours(1);
 
+  private static final int CACHE_HEAP_DIVISOR = 8;
+  private static final Duration CACHE_EXPIRY_INTERVAL = Duration.ofMinutes(1);
+
   private record Upload(int partition, ContentId content) {}
 
   private final Map<Upload, CompletableFuture<Void>> uploads = new ConcurrentHashMap<>();
@@ -53,6 +57,7 @@ public final class StoredContentStore implements ContentStore {
   private final ContentOwnershipChecker owners;
   private final StoreSettings.Contents settings;
   private final Materializer materializer;
+  private final HeaderCache headerCache;
 
   public StoredContentStore(
       Store store, StoreSettings.Contents settings, Materializer materializer) {
@@ -61,6 +66,22 @@ public final class StoredContentStore implements ContentStore {
     this.owners = new ContentOwnershipChecker(store, values);
     this.settings = settings;
     this.materializer = materializer;
+    // The store keeps an expunged message for the grace time, so the cache never outlasts it.
+    HeaderCache cache =
+        new HeaderCache(
+            Math.min(
+                settings.headerCacheBytes(), Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR),
+            settings.grace(),
+            System::nanoTime);
+    this.headerCache = cache;
+    materializer
+        .system()
+        .scheduler()
+        .scheduleWithFixedDelay(
+            CACHE_EXPIRY_INTERVAL,
+            CACHE_EXPIRY_INTERVAL,
+            cache::dropExpired,
+            materializer.executionContext());
   }
 
   /**
@@ -107,6 +128,11 @@ public final class StoredContentStore implements ContentStore {
                   }
                 });
     return own;
+  }
+
+  @Override
+  public HeaderCache headerCache() {
+    return headerCache;
   }
 
   /** Nothing: what is known stands beside each replica. */

@@ -3,6 +3,10 @@ package dev.staffetta.mails.search;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.imap.RecentMessages;
+import dev.staffetta.imap.search.MessageSearcher;
+import dev.staffetta.imap.search.SearchKey;
+import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EmailQueryFilter;
@@ -22,6 +26,7 @@ import dev.staffetta.ports.TextIndex.MatchResult;
 import dev.staffetta.ports.TextIndex.SearchTerm;
 import dev.staffetta.ports.TextIndex.TextField;
 import dev.staffetta.store.keys.PartitionLayout;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.system.RunningMailSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.stream.Materializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +159,56 @@ class ReplicaTextIndexTest {
       await(running.mail().directory().removeAccount(alice));
       awaitFiles(running, List.of());
     }
+  }
+
+  @Test
+  void aSearchOfSubjectsUsesAnIndexButDoesNotStartOne() {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      MailboxId bySubject = MailboxId.inboxOf(running.account("alice@example.com"));
+      MailboxId byBody = MailboxId.inboxOf(running.account("bob@example.com"));
+      fill(running, bySubject);
+      fill(running, byBody);
+
+      assertThat(search(running, bySubject, new SearchKey.Subject("s" + MAILS))).isEqualTo(1);
+      assertThat(search(running, byBody, new SearchKey.Body("n17x"))).isEqualTo(1);
+
+      Awaitility.await()
+          .atMost(RunningMailSystem.timeout().multipliedBy(3))
+          .until(() -> isIndexed(running, byBody));
+      assertThat(search(running, byBody, new SearchKey.Subject("s" + MAILS))).isEqualTo(1);
+      String key = bySubject.account().key();
+      assertThat(
+              running
+                  .store()
+                  .reader(running.store().partitionOf(key))
+                  .get(StoreKeys.accountWithNote(ReplicaTextIndex.NOTE, key)))
+          .isEmpty();
+    }
+  }
+
+  private static long search(RunningMailSystem running, MailboxId mailbox, SearchKey key) {
+    MessageTable table = await(running.mail().mailboxes().view(mailbox)).messages();
+    return await(
+            new MessageSearcher(
+                    running.mail().contents(), Materializer.matFromSystem(running.system()))
+                .search(
+                    new SearchRequest(
+                        mailbox.account(),
+                        table,
+                        table,
+                        RecentMessages.NONE,
+                        UidSet.EMPTY,
+                        key,
+                        Instant.EPOCH)))
+        .size();
+  }
+
+  private static boolean isIndexed(RunningMailSystem running, MailboxId mailbox) {
+    List<SearchTerm> terms = List.of(new SearchTerm(Set.of(TextField.SUBJECT), "s"));
+    return await(texts(running).findIfIndexed(mailbox.account(), terms))
+            .get(0)
+            .of(numbered(0, running, mailbox).content())
+        == MatchResult.YES;
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.staffetta.ports.EmailIndex;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -52,7 +53,13 @@ public final class FetchRenderer {
     if (request.items().stream().allMatch(FetchItem::isFromTable)) {
       return Source.fromIterator(() -> new TableResponses(request));
     }
-    return new ContentFetchResponder(contents, mails, request, missing, undecodable).source();
+    Function<List<Integer>, Source<ByteString, NotUsed>> uncached =
+        numbers ->
+            new ContentFetchResponder(
+                    contents, mails, request.withSequenceNumbers(numbers), missing, undecodable)
+                .source();
+    return CachedFetchResponder.responses(contents, request, uncached)
+        .orElseGet(() -> uncached.apply(request.sequenceNumbers()));
   }
 
   /**

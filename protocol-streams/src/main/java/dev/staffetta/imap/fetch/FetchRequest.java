@@ -43,4 +43,9 @@ public record FetchRequest(
       boolean isRev2) {
     this(account, table, sequenceNumbers, items, recent, isRev2, false);
   }
+
+  /** The same request for other messages. */
+  FetchRequest withSequenceNumbers(List<Integer> numbers) {
+    return new FetchRequest(account, table, numbers, items, recent, isRev2, isUidOnly);
+  }
 }

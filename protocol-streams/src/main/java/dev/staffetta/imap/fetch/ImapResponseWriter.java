@@ -1,6 +1,7 @@
 package dev.staffetta.imap.fetch;
 
 import dev.staffetta.mime.OctetSearch;
+import dev.staffetta.wire.NulReplacer;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -51,9 +52,13 @@ final class ImapResponseWriter {
   }
 
   ImapResponseWriter bytes(byte[] bytes) {
-    ensure(bytes.length);
-    System.arraycopy(bytes, 0, buffer, size, bytes.length);
-    size += bytes.length;
+    return bytes(bytes, 0, bytes.length);
+  }
+
+  ImapResponseWriter bytes(byte[] bytes, int from, int length) {
+    ensure(length);
+    System.arraycopy(bytes, from, buffer, size, length);
+    size += length;
     return this;
   }
 
@@ -61,9 +66,7 @@ final class ImapResponseWriter {
   ImapResponseWriter literalBytes(byte[] octets) {
     int at = size;
     bytes(octets);
-    while ((at = OctetSearch.first('\0', buffer, at, size)) < size) {
-      buffer[at] = '?';
-    }
+    NulReplacer.replaceIn(buffer, at, size);
     return this;
   }
 

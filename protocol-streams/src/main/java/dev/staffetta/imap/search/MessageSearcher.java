@@ -24,9 +24,9 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the messages that match a SEARCH (RFC 9051 6.4.4): first using the message table and the
- * text index, then the summaries of the undecided messages, and finally the contents of those still
- * undecided. One instance per connection.
+ * Finds the messages that match a SEARCH (RFC 9051 6.4.4): first using the message table, the
+ * header cache and the text index, then the summaries of the undecided messages, and finally the
+ * contents of those still undecided. One instance per connection.
  */
 public final class MessageSearcher {
   /** Rows of the table that are looked at in one go for a few keys; then others get their turn. */
@@ -65,7 +65,7 @@ public final class MessageSearcher {
    * when contents cannot be read now.
    */
   public CompletionStage<UidSet> search(SearchRequest request) {
-    SearchPlan plan = new SearchPlan(request);
+    SearchPlan plan = new SearchPlan(request, contents.headerCache());
     // Both by sequence number. Threads that follow one another fill them in.
     BitSet matching = new BitSet(request.table().size() + 1);
     BitSet open = new BitSet(request.table().size() + 1);
@@ -75,7 +75,7 @@ public final class MessageSearcher {
             scanned ->
                 open.cardinality() < INDEX_THRESHOLD || !plan.canUseIndex()
                     ? CompletableFuture.completedStage(null)
-                    : plan.queryIndex(contents.texts())
+                    : plan.queryIndex(contents.texts(), open.cardinality())
                         .thenCompose(asked -> scan(plan, request.table(), 1, matching, open)))
         .thenCompose(scanned -> readOpen(plan, request, open, matching))
         .thenApply(done -> uids(request.table(), matching));

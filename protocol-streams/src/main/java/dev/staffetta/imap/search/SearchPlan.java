@@ -6,9 +6,6 @@ import dev.staffetta.imap.search.ContentSearchString.Scope;
 import dev.staffetta.imap.search.SearchKey.AddressField;
 import dev.staffetta.imap.search.SearchKey.DateComparison;
 import dev.staffetta.mime.DateFieldParser;
-import dev.staffetta.mime.EncodedWords;
-import dev.staffetta.mime.HeaderAddress;
-import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Message;
@@ -18,17 +15,18 @@ import dev.staffetta.ports.TextIndex;
 import dev.staffetta.ports.TextIndex.IndexMatches;
 import dev.staffetta.ports.TextIndex.MatchResult;
 import dev.staffetta.ports.TextIndex.SearchTerm;
+import dev.staffetta.ports.cache.HeaderCache;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * A compiled SEARCH: its keys as one {@link CompiledSearchTerm}, and the strings that must be
@@ -37,9 +35,19 @@ import java.util.stream.Collectors;
  */
 final class SearchPlan {
   private static final int FEW_KEYS = 16;
+
+  /**
+   * Building the index reads every message of the account. A search of no more than so many
+   * subjects does not start that: they are quick to read, and cached afterwards.
+   */
+  private static final int MAX_UNINDEXED_ENVELOPES = 50_000;
+
   private static final Set<TextIndex.TextField> HEADERS = Set.of(TextIndex.TextField.HEADER);
 
   private final SearchRequest request;
+  private final HeaderCache cache;
+  private final Map<EnvelopeText, HeaderCache.Column<EnvelopeText.Value>> columns =
+      new EnumMap<>(EnvelopeText.class);
   private final List<ContentSearchString> texts = new ArrayList<>();
 
   /** What an index may know before anything is read. */
@@ -51,8 +59,9 @@ final class SearchPlan {
   private final CompiledSearchTerm term;
   private final int weight;
 
-  SearchPlan(SearchRequest request) {
+  SearchPlan(SearchRequest request, HeaderCache cache) {
     this.request = request;
+    this.cache = cache;
     this.term = request.key().accept(new Compiler());
     this.weight = 1 + SearchKey.leafKeys(request.key()).size() / FEW_KEYS;
   }
@@ -62,9 +71,17 @@ final class SearchPlan {
     return !sought.isEmpty();
   }
 
-  /** Asks an index for all that it may know. */
-  CompletionStage<Void> queryIndex(TextIndex index) {
-    return index.find(request.account(), sought).thenAccept(known -> found = known);
+  /**
+   * Asks an index for all that it may know.
+   *
+   * @param undecided how many messages would be read without it
+   */
+  CompletionStage<Void> queryIndex(TextIndex index, int undecided) {
+    boolean isWorthBuilding = !texts.isEmpty() || undecided > MAX_UNINDEXED_ENVELOPES;
+    return (isWorthBuilding
+            ? index.find(request.account(), sought)
+            : index.findIfIndexed(request.account(), sought))
+        .thenAccept(known -> found = known);
   }
 
   /** Texts to be looked for in contents. */
@@ -95,12 +112,22 @@ final class SearchPlan {
     return candidate -> MatchOutcome.of(matches.test(candidate.message()));
   }
 
-  private static CompiledSearchTerm ofEnvelope(Predicate<MessageEnvelope> matches) {
-    return candidate ->
-        candidate
-            .summary()
-            .map(summary -> MatchOutcome.of(matches.test(summary.envelope())))
-            .orElse(MatchOutcome.UNKNOWN);
+  /** From the header cache, or else from the summary. A message without that field is no match. */
+  private CompiledSearchTerm ofEnvelope(EnvelopeText field, Predicate<String> matches) {
+    HeaderCache.Column<EnvelopeText.Value> column =
+        columns.computeIfAbsent(field, first -> field.column(cache, request.account()));
+    return candidate -> {
+      ContentId content = candidate.message().content();
+      Optional<EnvelopeText.Value> cached = column.get(content);
+      if (cached.isEmpty() && candidate.summary().isEmpty()) {
+        return MatchOutcome.UNKNOWN;
+      }
+      EnvelopeText.Value value =
+          cached.isPresent()
+              ? cached.get()
+              : column.put(content, field.of(candidate.summary().get().envelope()));
+      return MatchOutcome.of(value.text().isPresent() && matches.test(value.text().get()));
+    };
   }
 
   private CompiledSearchTerm ofContent(Scope where, String field, String text) {
@@ -128,18 +155,6 @@ final class SearchPlan {
           ? otherwise.evaluate(candidate)
           : MatchOutcome.of(has == MatchResult.YES);
     };
-  }
-
-  private static String shown(List<HeaderAddress> addresses) {
-    return addresses.stream().map(SearchPlan::shown).collect(Collectors.joining(", "));
-  }
-
-  private static String shown(HeaderAddress address) {
-    String name = address.name().map(EncodedWords::decode).orElse("");
-    String mailbox = EncodedWords.decode(address.mailbox().orElse(""));
-    return address.isGroupMark()
-        ? mailbox
-        : name + " <" + mailbox + "@" + EncodedWords.decode(address.host().orElse("")) + ">";
   }
 
   private final class Compiler implements SearchKey.Visitor<CompiledSearchTerm> {
@@ -261,41 +276,29 @@ final class SearchPlan {
     public CompiledSearchTerm sentDate(SearchKey.SentDate key) {
       DateComparison when = key.when();
       return ofEnvelope(
-          envelope ->
-              envelope
-                  .date()
-                  .flatMap(DateFieldParser::day)
-                  .filter(d -> when.holds(d, key.day()))
-                  .isPresent());
+          EnvelopeText.DATE,
+          date -> DateFieldParser.day(date).filter(d -> when.holds(d, key.day())).isPresent());
     }
 
     @Override
     public CompiledSearchTerm address(SearchKey.Address key) {
       SubstringMatcher needle = new SubstringMatcher(key.text());
-      Function<MessageEnvelope, List<HeaderAddress>> field = field(key.field());
-      return ofEnvelope(
-          envelope -> {
-            List<HeaderAddress> addresses = field.apply(envelope);
-            return !addresses.isEmpty() && needle.isIn(shown(addresses));
-          });
+      return ofEnvelope(field(key.field()), needle::isInFolded);
     }
 
-    private static Function<MessageEnvelope, List<HeaderAddress>> field(AddressField field) {
+    private static EnvelopeText field(AddressField field) {
       return switch (field) {
-        case FROM -> MessageEnvelope::from;
-        case TO -> MessageEnvelope::to;
-        case CC -> MessageEnvelope::cc;
-        case BCC -> MessageEnvelope::bcc;
+        case FROM -> EnvelopeText.FROM;
+        case TO -> EnvelopeText.TO;
+        case CC -> EnvelopeText.CC;
+        case BCC -> EnvelopeText.BCC;
       };
     }
 
     @Override
     public CompiledSearchTerm subject(SearchKey.Subject key) {
       SubstringMatcher needle = new SubstringMatcher(key.text());
-      CompiledSearchTerm read =
-          ofEnvelope(
-              envelope ->
-                  envelope.subject().map(EncodedWords::decode).filter(needle::isIn).isPresent());
+      CompiledSearchTerm read = ofEnvelope(EnvelopeText.SUBJECT, needle::isInFolded);
       return needle.isEmpty()
           ? read
           : known(Set.of(TextIndex.TextField.SUBJECT), key.text(), true, read);
@@ -307,10 +310,8 @@ final class SearchPlan {
       SubstringMatcher needle = new SubstringMatcher(key.text());
       // What clients look for most is in the summary (RFC 5322 3.6: at most one of each).
       return switch (name) {
-        case "message-id" ->
-            ofEnvelope(envelope -> envelope.messageId().filter(needle::isIn).isPresent());
-        case "in-reply-to" ->
-            ofEnvelope(envelope -> envelope.inReplyTo().filter(needle::isIn).isPresent());
+        case "message-id" -> ofEnvelope(EnvelopeText.MESSAGE_ID, needle::isInFolded);
+        case "in-reply-to" -> ofEnvelope(EnvelopeText.IN_REPLY_TO, needle::isInFolded);
         default ->
             known(
                 HEADERS,

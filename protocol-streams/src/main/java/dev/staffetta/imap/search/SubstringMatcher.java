@@ -23,7 +23,12 @@ final class SubstringMatcher {
 
   /** Whether it is somewhere in a text. */
   boolean isIn(String haystack) {
-    return CaseFolder.fold(haystack).contains(text);
+    return isInFolded(CaseFolder.fold(haystack));
+  }
+
+  /** The same for a text that {@link CaseFolder} has folded. */
+  boolean isInFolded(String haystack) {
+    return haystack.contains(text);
   }
 
   /** A search through a text that comes in pieces. */

@@ -3,20 +3,23 @@ package dev.staffetta.imap.sort;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey.Criterion;
-import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.cache.HeaderCache;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.LongStream;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Sink;
 
 /** Finds messages as SEARCH does and orders them for a SORT. One instance per connection. */
 public final class MessageSorter {
@@ -24,6 +27,7 @@ public final class MessageSorter {
   private static final Set<Criterion> IN_TABLE = EnumSet.of(Criterion.ARRIVAL, Criterion.SIZE);
 
   private final MessageSearcher search;
+  private final HeaderCache cache;
   private final SummaryBatchReader summaries;
   private final Materializer materializer;
   private final Executor executor;
@@ -31,6 +35,7 @@ public final class MessageSorter {
   /** Reads from these contents what {@code search} finds. */
   public MessageSorter(MessageSearcher search, ContentStore contents, Materializer materializer) {
     this.search = search;
+    this.cache = contents.headerCache();
     this.summaries = new SummaryBatchReader(contents);
     this.materializer = materializer;
     this.executor = materializer.executionContext();
@@ -52,17 +57,61 @@ public final class MessageSorter {
   private CompletionStage<List<SortRow>> rows(
       SearchRequest request, UidSet uids, List<SortKey> keys) {
     MessageTable table = request.table();
-    if (keys.stream().allMatch(key -> IN_TABLE.contains(key.by()))) {
-      return CompletableFuture.completedStage(
-          table
-              .sequenceNumbers(uids)
-              .mapToObj(
-                  n -> SortRow.of(new SortableMessage(n, table.get(n), Optional.empty()), keys))
-              .toList());
+    Map<Criterion, HeaderCache.Column<SortValue>> columns = new EnumMap<>(Criterion.class);
+    for (SortKey key : keys) {
+      if (!IN_TABLE.contains(key.by())) {
+        columns.computeIfAbsent(key.by(), by -> SortValue.column(cache, request.account(), by));
+      }
     }
-    return summaries.stream(request.account(), table, uids)
-        .map(message -> SortRow.of(message, keys))
-        .runWith(Sink.seq(), materializer);
+    List<SortRow> rows = new ArrayList<>();
+    LongStream.Builder uncached = LongStream.builder();
+    table
+        .sequenceNumbers(uids)
+        .forEach(
+            n ->
+                cachedRow(new SortableMessage(n, table.get(n), Optional.empty()), keys, columns)
+                    .ifPresentOrElse(rows::add, () -> uncached.add(table.uid(n))));
+    UidSet toRead = UidSet.ofAscending(uncached.build());
+    if (toRead.isEmpty()) {
+      return CompletableFuture.completedStage(rows);
+    }
+    return summaries.stream(request.account(), table, toRead)
+        .runForeach(message -> rows.add(readRow(message, keys, columns)), materializer)
+        .thenApplyAsync(done -> rows, executor);
+  }
+
+  /** Empty if the message's summary is needed. */
+  private static Optional<SortRow> cachedRow(
+      SortableMessage message,
+      List<SortKey> keys,
+      Map<Criterion, HeaderCache.Column<SortValue>> columns) {
+    List<SortValue> values = new ArrayList<>(keys.size());
+    for (SortKey key : keys) {
+      Optional<SortValue> value =
+          columns.containsKey(key.by())
+              ? columns.get(key.by()).get(message.message().content())
+              : Optional.of(SortValue.of(message, key.by()));
+      if (value.isEmpty()) {
+        return Optional.empty();
+      }
+      values.add(value.get().orInternalDate(message.message()));
+    }
+    return Optional.of(new SortRow(message.sequenceNumber(), values));
+  }
+
+  private static SortRow readRow(
+      SortableMessage message,
+      List<SortKey> keys,
+      Map<Criterion, HeaderCache.Column<SortValue>> columns) {
+    List<SortValue> values = new ArrayList<>(keys.size());
+    for (SortKey key : keys) {
+      SortValue value = SortValue.of(message, key.by());
+      if (message.summary().isPresent() && columns.containsKey(key.by())) {
+        columns.get(key.by()).put(message.message().content(), value);
+      }
+      values.add(value.orInternalDate(message.message()));
+    }
+    return new SortRow(message.sequenceNumber(), values);
   }
 
   private static Comparator<SortRow> order(List<SortKey> keys) {
@@ -83,35 +132,5 @@ public final class MessageSorter {
   }
 
   /** What a message is sorted by: for each key a value. */
-  private record SortRow(int sequenceNumber, List<SortValue> values) {
-    static SortRow of(SortableMessage message, List<SortKey> keys) {
-      return new SortRow(
-          message.sequenceNumber(),
-          keys.stream().map(key -> SortValue.of(message, key.by())).toList());
-    }
-  }
-
-  /** A number or a text; of one key all are the same. */
-  private record SortValue(long number, String text) implements Comparable<SortValue> {
-    static SortValue of(SortableMessage message, Criterion by) {
-      return switch (by) {
-        case ARRIVAL -> new SortValue(message.message().internalDate().getEpochSecond(), "");
-        case DATE -> new SortValue(message.sent().getEpochSecond(), "");
-        case SIZE -> new SortValue(message.message().size(), "");
-        case SUBJECT -> new SortValue(0, SortableMessage.collationKey(message.subject().text()));
-        case CC -> new SortValue(0, message.localPartKey(MessageEnvelope::cc));
-        case DISPLAYFROM -> new SortValue(0, message.displayNameKey(MessageEnvelope::from));
-        case DISPLAYTO -> new SortValue(0, message.displayNameKey(MessageEnvelope::to));
-        case FROM -> new SortValue(0, message.localPartKey(MessageEnvelope::from));
-        case TO -> new SortValue(0, message.localPartKey(MessageEnvelope::to));
-      };
-    }
-
-    @Override
-    public int compareTo(SortValue other) {
-      return number == other.number
-          ? text.compareTo(other.text)
-          : Long.compare(number, other.number);
-    }
-  }
+  private record SortRow(int sequenceNumber, List<SortValue> values) {}
 }

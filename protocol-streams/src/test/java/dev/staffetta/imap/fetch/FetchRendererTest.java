@@ -231,7 +231,7 @@ class FetchRendererTest {
             ContentStore.class.getClassLoader(),
             new Class<?>[] {ContentStore.class},
             (proxy, method, arguments) -> {
-              if (arguments[arguments.length - 1] instanceof List<?> all) {
+              if (arguments != null && arguments[arguments.length - 1] instanceof List<?> all) {
                 long bytes =
                     all.stream()
                         .mapToLong(one -> one instanceof SmallRange small ? small.length() : 0)

@@ -31,6 +31,7 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
 import java.nio.charset.StandardCharsets;
@@ -355,8 +356,12 @@ class MessageSearcherTest {
   @Test
   void theMoreKeysTheFewerMessagesInOneGo() throws Exception {
     SearchKey many = new And(Collections.nCopies(2000, SearchKey.UNSEEN));
-    assertThat(new SearchPlan(request(view().messages(), SearchKey.NEW)).weight()).isEqualTo(1);
-    assertThat(new SearchPlan(request(view().messages(), many)).weight()).isBetween(100, 2000);
+    assertThat(
+            new SearchPlan(request(view().messages(), SearchKey.NEW), HeaderCache.DISABLED)
+                .weight())
+        .isEqualTo(1);
+    assertThat(new SearchPlan(request(view().messages(), many), HeaderCache.DISABLED).weight())
+        .isBetween(100, 2000);
     put("a");
     put("b", now, "\\Seen");
     assertThat(found(many)).containsExactly(1);

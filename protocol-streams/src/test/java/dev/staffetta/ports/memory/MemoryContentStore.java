@@ -7,6 +7,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.TextIndex;
+import dev.staffetta.ports.cache.HeaderCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +18,11 @@ import org.apache.pekko.util.ByteString;
 
 final class MemoryContentStore implements ContentStore {
   private final MemoryMailSystem mail;
+  private final HeaderCache headerCache;
 
-  MemoryContentStore(MemoryMailSystem mail) {
+  MemoryContentStore(MemoryMailSystem mail, HeaderCache headerCache) {
     this.mail = mail;
+    this.headerCache = headerCache;
   }
 
   @Override
@@ -90,6 +93,11 @@ final class MemoryContentStore implements ContentStore {
       chunks.add(bytes.slice(i, Math.min(bytes.size(), i + mail.chunkSize())));
     }
     return Source.from(chunks);
+  }
+
+  @Override
+  public HeaderCache headerCache() {
+    return headerCache;
   }
 
   @Override

@@ -27,7 +27,9 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.TwoFactorAuth;
+import dev.staffetta.ports.cache.HeaderCache;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,6 +77,8 @@ public final class MemoryMailSystem {
   final Map<AccountId, Aliases.Forward> forwards = new LinkedHashMap<>();
 
   private final Executor executor;
+  private final HeaderCache headerCache =
+      new HeaderCache(8 << 20, Duration.ofHours(1), System::nanoTime);
   private final PortFaultInjector faults = new PortFaultInjector();
   private final MemoryMailboxes mailboxes = new MemoryMailboxes(this);
   private final MemoryChangeFeed changeFeed = new MemoryChangeFeed(this);
@@ -143,7 +147,7 @@ public final class MemoryMailSystem {
   }
 
   public ContentStore contents() {
-    return new MemoryContentStore(this);
+    return new MemoryContentStore(this, headerCache);
   }
 
   public Spool spool() {

@@ -1,5 +1,6 @@
 package dev.staffetta.ports.memory;
 
+import dev.staffetta.imap.fetch.HeaderCacheContract;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AppPasswords;
@@ -41,6 +42,7 @@ class MemoryPortsTest
         MailboxesContract,
         EmailIndexContract,
         ContentStoreContract,
+        HeaderCacheContract,
         DeliveryServiceContract,
         DirectoryContract,
         QuotasContract,

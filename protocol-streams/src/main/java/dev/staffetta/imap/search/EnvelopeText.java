@@ -1,0 +1,67 @@
+package dev.staffetta.imap.search;
+
+import dev.staffetta.mime.EncodedWords;
+import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.cache.HeaderCache;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A text of the envelope that SEARCH looks at, as the header cache holds it. */
+enum EnvelopeText {
+  SUBJECT,
+  FROM,
+  TO,
+  CC,
+  BCC,
+  MESSAGE_ID,
+  IN_REPLY_TO,
+  DATE;
+
+  /**
+   * @param text empty if the message has no such field; case-folded, except for the date
+   */
+  record Value(Optional<String> text) {}
+
+  /** Heap for the objects around a text's characters. */
+  private static final int VALUE_OVERHEAD_BYTES = 48;
+
+  HeaderCache.Column<Value> column(HeaderCache cache, AccountId account) {
+    return cache.column(
+        account,
+        new HeaderCache.Kind<>(name(), Value.class),
+        value -> VALUE_OVERHEAD_BYTES + 2 * value.text().orElse("").length());
+  }
+
+  Value of(MessageEnvelope envelope) {
+    return new Value(
+        switch (this) {
+          case SUBJECT -> envelope.subject().map(EncodedWords::decode).map(CaseFolder::fold);
+          case FROM -> folded(envelope.from());
+          case TO -> folded(envelope.to());
+          case CC -> folded(envelope.cc());
+          case BCC -> folded(envelope.bcc());
+          case MESSAGE_ID -> envelope.messageId().map(CaseFolder::fold);
+          case IN_REPLY_TO -> envelope.inReplyTo().map(CaseFolder::fold);
+          case DATE -> envelope.date();
+        });
+  }
+
+  private static Optional<String> folded(List<HeaderAddress> addresses) {
+    return addresses.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            CaseFolder.fold(
+                addresses.stream().map(EnvelopeText::shown).collect(Collectors.joining(", "))));
+  }
+
+  private static String shown(HeaderAddress address) {
+    String name = address.name().map(EncodedWords::decode).orElse("");
+    String mailbox = EncodedWords.decode(address.mailbox().orElse(""));
+    return address.isGroupMark()
+        ? mailbox
+        : name + " <" + mailbox + "@" + EncodedWords.decode(address.host().orElse("")) + ">";
+  }
+}

@@ -1,0 +1,60 @@
+package dev.staffetta.imap.sort;
+
+import dev.staffetta.imap.sort.SortKey.Criterion;
+import dev.staffetta.mime.DateFieldParser;
+import dev.staffetta.mime.MessageEnvelope;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Message;
+import dev.staffetta.ports.cache.HeaderCache;
+
+/** What a message is compared by under one criterion: a number or a text. */
+record SortValue(long number, String text) implements Comparable<SortValue> {
+  /** Stands for the internal date, which copies of one content need not share. */
+  private static final SortValue NO_SENT_DATE = new SortValue(Long.MIN_VALUE, "");
+
+  /** Heap for the objects around a text's characters. */
+  private static final int OVERHEAD_BYTES = 48;
+
+  /** The values that {@link #of} gives for a criterion that depends on the content. */
+  static HeaderCache.Column<SortValue> column(HeaderCache cache, AccountId account, Criterion by) {
+    return cache.column(
+        account,
+        new HeaderCache.Kind<>(by.name(), SortValue.class),
+        value -> OVERHEAD_BYTES + 2 * value.text.length());
+  }
+
+  /** To be compared only after {@link #orInternalDate}. */
+  static SortValue of(SortableMessage message, Criterion by) {
+    return switch (by) {
+      case ARRIVAL -> arrival(message.message());
+      case DATE ->
+          message
+              .envelope()
+              .flatMap(MessageEnvelope::date)
+              .flatMap(DateFieldParser::instant)
+              .map(sent -> new SortValue(sent.getEpochSecond(), ""))
+              .orElse(NO_SENT_DATE);
+      case SIZE -> new SortValue(message.message().size(), "");
+      case SUBJECT -> new SortValue(0, SortableMessage.collationKey(message.subject().text()));
+      case CC -> new SortValue(0, message.localPartKey(MessageEnvelope::cc));
+      case DISPLAYFROM -> new SortValue(0, message.displayNameKey(MessageEnvelope::from));
+      case DISPLAYTO -> new SortValue(0, message.displayNameKey(MessageEnvelope::to));
+      case FROM -> new SortValue(0, message.localPartKey(MessageEnvelope::from));
+      case TO -> new SortValue(0, message.localPartKey(MessageEnvelope::to));
+    };
+  }
+
+  /** A message that does not say when it was sent is sorted by its arrival (RFC 5256 2.2). */
+  SortValue orInternalDate(Message message) {
+    return number == NO_SENT_DATE.number ? arrival(message) : this;
+  }
+
+  private static SortValue arrival(Message message) {
+    return new SortValue(message.internalDate().getEpochSecond(), "");
+  }
+
+  @Override
+  public int compareTo(SortValue other) {
+    return number == other.number ? text.compareTo(other.text) : Long.compare(number, other.number);
+  }
+}
