@@ -25,11 +25,14 @@ final class SpoolWriter implements Spool.Writer {
   /** In bytes: what a chunk takes beside them is little from here on. */
   private static final int SMALL_CHUNK_BYTES = 512;
 
+  /** Each write to the file costs two thread switches, so chunks are gathered for it. */
+  private static final long FILE_BUFFER_BYTES = 256 << 10;
+
   private final NodeSpool spool;
   private final ContentId content = ContentId.random();
   private final MessageParser parser = new MessageParser();
 
-  /** What is in memory; nothing once there is a file. */
+  /** What is not in the file. */
   private final List<ByteString> chunks = new ArrayList<>();
 
   private long memoryBytes;
@@ -52,22 +55,27 @@ final class SpoolWriter implements Spool.Writer {
       return CompletableFuture.failedStage(
           new Refusal(Refusal.Code.UNAVAILABLE, "the node's disk is nearly full"));
     }
-    parser.offer(chunk);
-    size += chunk.size();
-    if (file.isPresent()) {
-      return file.get().append(List.of(chunk));
-    }
-    if (size <= spool.memoryBytes() && spool.budget().tryAcquire(chunk.size())) {
-      memoryBytes += chunk.size();
-      addChunk(chunks, chunk);
+    // The one copy of a slice, which the parser and the list would each make.
+    ByteString whole = chunk.compact();
+    parser.offer(whole);
+    size += whole.size();
+    addChunk(chunks, whole);
+    long limit =
+        Math.min(spool.memoryBytes(), file.isPresent() ? FILE_BUFFER_BYTES : Long.MAX_VALUE);
+    if (memoryBytes + whole.size() <= limit && spool.budget().tryAcquire(whole.size())) {
+      memoryBytes += whole.size();
       return DONE;
     }
-    SpoolFile opened = new SpoolFile(spool.file(content.toString()), spool.blocking());
-    file = Optional.of(opened);
-    List<ByteString> sofar = new ArrayList<>(chunks);
-    sofar.add(chunk);
+    return flush();
+  }
+
+  private CompletionStage<Void> flush() {
+    if (file.isEmpty()) {
+      file = Optional.of(new SpoolFile(spool.file(content.toString()), spool.blocking()));
+    }
+    List<ByteString> pending = List.copyOf(chunks);
     chunks.clear();
-    return opened.append(sofar).whenComplete((written, failure) -> freeMemory());
+    return file.get().append(pending).whenComplete((written, failure) -> freeMemory());
   }
 
   /**
@@ -104,7 +112,7 @@ final class SpoolWriter implements Spool.Writer {
                 content, parser.finish(), ByteString.fromArrayUnsafe(joined()), this::freeMemory);
     finished = Optional.of(message);
     return file.isPresent()
-        ? file.get().finish().thenApply(closed -> message)
+        ? flush().thenCombine(file.get().finish(), (written, closed) -> message)
         : CompletableFuture.completedStage(message);
   }
 
