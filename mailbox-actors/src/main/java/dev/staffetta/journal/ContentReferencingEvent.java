@@ -1,7 +1,7 @@
 package dev.staffetta.journal;
 
 import dev.staffetta.store.content.ContentReference;
-import dev.staffetta.store.content.SmallContent;
+import dev.staffetta.store.content.InlineContent;
 import java.util.List;
 
 /**
@@ -11,7 +11,7 @@ import java.util.List;
  */
 public interface ContentReferencingEvent extends SpaceFreeingEvent {
   /** Contents written with the event. */
-  default List<SmallContent> contents() {
+  default List<? extends InlineContent> contents() {
     return List.of();
   }
 

@@ -14,6 +14,7 @@ import dev.staffetta.model.VisibilityChange;
 import dev.staffetta.ports.MailboxImports;
 import dev.staffetta.sharding.StateChange;
 import dev.staffetta.store.content.ContentReference;
+import dev.staffetta.store.content.InlineContent;
 import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.deleted.DeletedMessage;
 import dev.staffetta.store.keys.StoreKeys;
@@ -124,7 +125,7 @@ public sealed interface MailboxChange
   }
 
   /** A message came by APPEND or delivery. */
-  record Appended(Message message, List<SmallContent> contents) implements MailboxChange {
+  record Appended(Message message, List<InlineContent> contents) implements MailboxChange {
     public Appended {
       contents = List.copyOf(contents);
     }

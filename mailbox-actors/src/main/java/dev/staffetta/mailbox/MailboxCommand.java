@@ -19,6 +19,8 @@ import dev.staffetta.sharding.EntityMessage;
 import dev.staffetta.sharding.EntityReply;
 import dev.staffetta.sharding.StateQuery;
 import dev.staffetta.sharding.StoredEntity;
+import dev.staffetta.store.content.CompressedContent;
+import dev.staffetta.store.content.InlineContent;
 import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.deleted.Retention;
 import java.time.Instant;
@@ -62,17 +64,23 @@ public sealed interface MailboxCommand extends EntityMessage {
    * Adds a message. The content's id makes a repeated command the same append.
    *
    * @param small the content itself, where it is not stored yet
+   * @param compressed instead of {@code small}, once all nodes can read it
    * @param replaced UID of the message that goes when this one comes; 0: none
    */
   record Append(
       ContentId content,
       long size,
       Optional<SmallContent> small,
+      Optional<CompressedContent> compressed,
       Set<String> flags,
       Instant internalDate,
       long replaced,
       ActorRef<EntityReply<Mailboxes.Appended>> replyTo)
       implements Change<Mailboxes.Appended> {
+    Optional<InlineContent> inline() {
+      return compressed.map(InlineContent.class::cast).or(() -> small);
+    }
+
     @Override
     public CommandDecision<MailboxChange, Mailboxes.Appended> decide(
         MailboxState state, MailboxLimits limits) {
@@ -86,7 +94,7 @@ public sealed interface MailboxCommand extends EntityMessage {
 
     @Override
     public int weightInBytes() {
-      return 200 + small.map(content -> content.bytes().size()).orElse(0);
+      return 200 + inline().map(InlineContent::weightInBytes).orElse(0);
     }
   }
 

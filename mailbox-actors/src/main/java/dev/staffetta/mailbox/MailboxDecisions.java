@@ -77,7 +77,7 @@ final class MailboxDecisions {
             command.internalDate().truncatedTo(ChronoUnit.SECONDS),
             command.content());
     List<MailboxChange> changes = new ArrayList<>(given.changes());
-    changes.add(new MailboxChange.Appended(message, command.small().stream().toList()));
+    changes.add(new MailboxChange.Appended(message, command.inline().stream().toList()));
     long modseq = message.modseq();
     if (command.replaced() > 0 && state.messages().find(command.replaced()).isPresent()) {
       modseq++;

@@ -24,6 +24,8 @@ import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.content.CompressedContent;
+import dev.staffetta.store.content.SmallContent;
 import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.deleted.Retention;
 import java.time.Duration;
@@ -144,18 +146,22 @@ public final class ShardedMailboxes implements Mailboxes {
     return contents
         .write(id.account(), message)
         .thenCompose(
-            small ->
-                shards.ask(
-                    entity(id),
-                    replyTo ->
-                        new Append(
-                            message.content(),
-                            message.size(),
-                            small,
-                            flags,
-                            internalDate,
-                            replaced,
-                            replyTo)));
+            small -> {
+              Optional<CompressedContent> compressed = small.flatMap(contents::compress);
+              Optional<SmallContent> plain = compressed.isPresent() ? Optional.empty() : small;
+              return shards.ask(
+                  entity(id),
+                  replyTo ->
+                      new Append(
+                          message.content(),
+                          message.size(),
+                          plain,
+                          compressed,
+                          flags,
+                          internalDate,
+                          replaced,
+                          replyTo));
+            });
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.staffetta.sharding;
 
 import dev.staffetta.model.Refusal;
+import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +44,11 @@ public final class RollingUpgradeGate {
    */
   public boolean isDoneAndUp() {
     return cluster.selfMember().status().equals(MemberStatus.up()) && isDone();
+  }
+
+  /** Whether these nodes are all members; the release of one that is down is not known. */
+  public boolean areMembers(Collection<String> nodes) {
+    return nodes.stream().allMatch(node -> NodeNames.member(cluster.state(), node).isPresent());
   }
 
   /** Whether there can be entities of this kind now. */

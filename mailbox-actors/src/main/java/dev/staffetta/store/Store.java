@@ -77,6 +77,7 @@ public final class Store implements AutoCloseable {
   private final Executor readers;
   private final DiskSpaceMonitor disk;
   private final LastContactTracker lastHeard;
+  private volatile boolean acceptsCompressedChunks;
 
   /** Why it takes no more writes; empty: it does. */
   private final AtomicReference<String> failure = new AtomicReference<>("");
@@ -193,6 +194,21 @@ public final class Store implements AutoCloseable {
       identity.markUsesVolumes(directory);
       usesVolumes.set(true);
     }
+  }
+
+  /** Whether batches may have compressed chunks, which the previous release cannot read. */
+  public boolean acceptsCompressedChunks() {
+    return acceptsCompressedChunks;
+  }
+
+  /** To be true only while no node that has a replica, or may get one, runs an earlier release. */
+  public void setAcceptsCompressedChunks(boolean accepts) {
+    acceptsCompressedChunks = accepts;
+  }
+
+  /** The nodes that this one has replicas with or was told of, whether they are up or not. */
+  public List<String> knownNodes() {
+    return replicas.routes().nodes().stream().map(peer -> peer.getId().toString()).toList();
   }
 
   /**

@@ -145,7 +145,15 @@ abstract class MailboxFixture {
     return mailbox
         .<EntityReply<Mailboxes.Appended>>runCommand(
             replyTo ->
-                new Append(content, 10, Optional.empty(), Set.of(flags), Instant.EPOCH, 0, replyTo))
+                new Append(
+                    content,
+                    10,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Set.of(flags),
+                    Instant.EPOCH,
+                    0,
+                    replyTo))
         .reply();
   }
 

@@ -99,7 +99,14 @@ class MailboxModelTest {
     answer(
         mailbox.run(
             new Append(
-                ContentId.random(), 5, Optional.empty(), Set.of(), Instant.EPOCH, 0, nobody())));
+                ContentId.random(),
+                5,
+                Optional.empty(),
+                Optional.empty(),
+                Set.of(),
+                Instant.EPOCH,
+                0,
+                nobody())));
     for (int i = 0; i < 3000; i++) {
       answer(
           mailbox.run(
@@ -125,7 +132,15 @@ class MailboxModelTest {
       Mailboxes.Appended appended =
           answer(
               model.real.run(
-                  new Append(content, 10, Optional.empty(), flags, Instant.EPOCH, 0, nobody())));
+                  new Append(
+                      content,
+                      10,
+                      Optional.empty(),
+                      Optional.empty(),
+                      flags,
+                      Instant.EPOCH,
+                      0,
+                      nobody())));
       assertThat(appended.uid()).isEqualTo(model.uidNext);
       if (random.nextInt(4) == 0) {
         model.real.restart();

@@ -101,7 +101,14 @@ class MailboxWritesTest extends MailboxFixture {
     for (int i = 0; i < commands; i++) {
       ref.tell(
           new Append(
-              ContentId.random(), 1, Optional.empty(), Set.of(), Instant.EPOCH, 0, asker.getRef()));
+              ContentId.random(),
+              1,
+              Optional.empty(),
+              Optional.empty(),
+              Set.of(),
+              Instant.EPOCH,
+              0,
+              asker.getRef()));
     }
     List<Long> uids = new ArrayList<>();
     for (int i = 0; i < commands; i++) {
@@ -118,7 +125,14 @@ class MailboxWritesTest extends MailboxFixture {
     TestProbe<EntityReply<Mailboxes.Appended>> asker = kit.createTestProbe();
     Append append =
         new Append(
-            ContentId.random(), 1, Optional.empty(), Set.of(), Instant.EPOCH, 0, asker.getRef());
+            ContentId.random(),
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            Set.of(),
+            Instant.EPOCH,
+            0,
+            asker.getRef());
     ref.tell(append);
     asker.receiveMessage().orElseThrow();
     // It asks on its own thread: all have come before it can write the first.
@@ -143,7 +157,14 @@ class MailboxWritesTest extends MailboxFixture {
     journal.failNextPersisted("Mailbox|" + ID);
     ref.tell(
         new Append(
-            ContentId.random(), 1, Optional.empty(), Set.of(), Instant.EPOCH, 0, asker.getRef()));
+            ContentId.random(),
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            Set.of(),
+            Instant.EPOCH,
+            0,
+            asker.getRef()));
     assertThat(refusal(asker.receiveMessage())).isEqualTo(Refusal.Code.UNAVAILABLE);
     asker.expectTerminated(ref);
     journal.clearAll();

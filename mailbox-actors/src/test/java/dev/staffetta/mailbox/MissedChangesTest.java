@@ -70,6 +70,7 @@ class MissedChangesTest {
                   ContentId.random(),
                   5,
                   Optional.empty(),
+                  Optional.empty(),
                   Set.of(),
                   Instant.EPOCH,
                   0,

@@ -21,6 +21,7 @@ class ReplacedMessageTest {
         ContentId.random(),
         10,
         Optional.empty(),
+        Optional.empty(),
         Set.of(),
         Instant.EPOCH,
         replaced,

@@ -103,6 +103,7 @@ public final class MessageBenchmark {
         id,
         bytes.size(),
         Optional.of(new SmallContent(id, parser.finish(), bytes)),
+        Optional.empty(),
         Set.of(),
         Instant.ofEpochSecond(1_700_000_000),
         0,

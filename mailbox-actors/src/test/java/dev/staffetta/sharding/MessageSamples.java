@@ -155,6 +155,12 @@ final class MessageSamples {
     if (plain == MailboxEvent.Changed.class) {
       return new MailboxEvent.Changed(1, 2, 5, List.of("$a"), rows(), rows(), uids());
     }
+    if (plain == MessageSummary.class) {
+      return small().summary();
+    }
+    if (plain == ByteString.class) {
+      return small().bytes();
+    }
     if (plain == SmallContent.class) {
       return small();
     }

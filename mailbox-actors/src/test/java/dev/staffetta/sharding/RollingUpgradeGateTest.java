@@ -46,6 +46,8 @@ class RollingUpgradeGateTest {
       assertThat(upgrade.orRefuse(() -> CompletableFuture.completedStage("done")))
           .isCompletedWithValue("done");
       assertThat(upgrade.hasEntities("New")).isTrue();
+      assertThat(upgrade.areMembers(Set.of("node1"))).isTrue();
+      assertThat(upgrade.areMembers(Set.of("node1", "node2"))).isFalse();
     } finally {
       ActorClusterFixture.stop(old);
       ActorClusterFixture.stop(upgraded);

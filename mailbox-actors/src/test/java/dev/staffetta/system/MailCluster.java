@@ -105,6 +105,7 @@ public final class MailCluster implements AutoCloseable {
             .bootstrap(number == 1)
             .listener(PartitionLeaderRegistry.of(system).listening(reason -> {}))
             .open();
+    store.setAcceptsCompressedChunks(true);
     StoreExtension.of(system).install(store, storeSettings);
     ActorClusterFixture.join(
         system, nodes.isEmpty() ? system : nodes.values().iterator().next().system());

@@ -75,6 +75,7 @@ public final class RunningMailSystem implements AutoCloseable {
             .resolve();
     StoreSettings storeSettings = TestStores.settings();
     this.store = TestStores.at(directory.resolve("store")).open();
+    store.setAcceptsCompressedChunks(true);
     this.system =
         ActorSystem.create(
             Behaviors.empty(),

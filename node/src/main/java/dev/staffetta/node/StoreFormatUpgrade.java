@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Switches a store that an earlier release wrote to volumes, once all nodes run this release. Until
- * then the node can be rolled back.
+ * Switches a store that an earlier release wrote to volumes and compressed log entries, once all
+ * nodes run this release. Until then the node can be rolled back.
  */
 final class StoreFormatUpgrade {
   private static final Logger log = LoggerFactory.getLogger(StoreFormatUpgrade.class);
@@ -28,16 +28,23 @@ final class StoreFormatUpgrade {
    */
   static Cancellable start(ActorSystem<?> system, Store store, Executor blocking) {
     RollingUpgradeGate gate = new RollingUpgradeGate(system);
-    Runnable check =
-        () -> {
-          if (!store.usesVolumes() && gate.isDoneAndUp()) {
-            upgrade(store);
-          }
-        };
+    Runnable check = () -> check(store, gate);
     return system
         .scheduler()
         .scheduleWithFixedDelay(
             Duration.ZERO, INTERVAL, check, ExecutionContext.fromExecutor(blocking));
+  }
+
+  private static void check(Store store, RollingUpgradeGate gate) {
+    boolean isDone = gate.isDoneAndUp();
+    if (isDone && !store.usesVolumes()) {
+      upgrade(store);
+    }
+    // A node that is down may return with the previous release, and must be able to read the log.
+    store.setAcceptsCompressedChunks(
+        isDone
+            && store.usesVolumes()
+            && (store.acceptsCompressedChunks() || gate.areMembers(store.knownNodes())));
   }
 
   private static void upgrade(Store store) {

@@ -44,7 +44,27 @@ public final class ContentBatchWriter {
   }
 
   /** Writes a whole content. */
-  public void write(SmallContent content) {
+  public void write(InlineContent content) {
+    long size =
+        content instanceof CompressedContent compressed
+            ? writeCompressed(compressed)
+            : writePlain((SmallContent) content);
+    finish(content.id(), size, content.summary().toBytes());
+    there.add(content.id());
+  }
+
+  /** Returns the plain size. */
+  private long writeCompressed(CompressedContent content) {
+    long size = 0;
+    for (int i = 0; i < content.chunks().size(); i++) {
+      writeChunk(content.id(), i, content.chunks().get(i));
+      size += content.chunks().get(i).length();
+    }
+    writeHeader(content.id(), content.header());
+    return size;
+  }
+
+  private long writePlain(SmallContent content) {
     int size = content.bytes().size();
     for (int i = 0; (long) i * CHUNK_BYTES < size; i++) {
       int from = i * CHUNK_BYTES;
@@ -54,8 +74,7 @@ public final class ContentBatchWriter {
           content.bytes().slice(from, Math.min(from + CHUNK_BYTES, size)).toArrayUnsafe());
     }
     writeHeader(content.id(), content.summary(), content.bytes());
-    finish(content.id(), size, content.summary().toBytes());
-    there.add(content.id());
+    return size;
   }
 
   /** Starts a reference. */
@@ -85,6 +104,10 @@ public final class ContentBatchWriter {
     batch.put(StoreKeys.chunk(content, number), bytes);
   }
 
+  void writeChunk(ContentId content, int number, CompressedChunk chunk) {
+    batch.putCompressed(StoreKeys.chunk(content, number), chunk.toProto());
+  }
+
   /**
    * Writes the header apart, where the rest is longer: who lists a folder reads the headers of all
    * its messages, and nothing else of them.
@@ -92,13 +115,23 @@ public final class ContentBatchWriter {
    * @param beginning of the content, its first chunk at least
    */
   void writeHeader(ContentId content, MessageSummary summary, ByteString beginning) {
-    long length = summary.headerSize();
-    if (length > 0
-        && length <= MAX_HEADER_BYTES
-        && summary.size() >= MIN_BYTES_FOR_SEPARATE_HEADER
-        && summary.size() > 2 * length) {
-      batch.put(StoreKeys.header(content), beginning.take((int) length).toArrayUnsafe());
+    writeHeader(content, separateHeader(summary, beginning));
+  }
+
+  private void writeHeader(ContentId content, ByteString header) {
+    if (header.nonEmpty()) {
+      batch.put(StoreKeys.header(content), header.toArrayUnsafe());
     }
+  }
+
+  /** The header if it is to be stored separately, else nothing. */
+  static ByteString separateHeader(MessageSummary summary, ByteString beginning) {
+    long length = summary.headerSize();
+    boolean isSeparate =
+        length <= MAX_HEADER_BYTES
+            && summary.size() >= MIN_BYTES_FOR_SEPARATE_HEADER
+            && summary.size() > 2 * length;
+    return isSeparate ? beginning.take((int) length) : ByteString.emptyByteString();
   }
 
   /** Says that all chunks of a content are written. */

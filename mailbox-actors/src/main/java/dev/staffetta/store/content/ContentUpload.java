@@ -1,39 +1,50 @@
 package dev.staffetta.store.content;
 
+import com.google.common.base.Throwables;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.ContentId;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Writes one large content to the partition's leader in several batches, a few in flight at a time.
- * The first marks it for sweeping, so that the remains of a crash are removed; the last makes it
- * visible once all others are durable, unless it was swept in between.
+ * Writes one large content to the partition's leader, in as few batches as it takes. The first
+ * marks it for sweeping, so that the remains of a crash are removed; the last makes it visible once
+ * all others are durable, unless it was swept in between. No batch changes a visible content.
+ *
+ * <p>For one run.
  */
 final class ContentUpload {
-  /** Chunks of one batch: a quarter of a log entry, so that others find room in it. */
-  private static final int CHUNKS_PER_BATCH = 4;
+  /** Chunks of one batch: half a log entry at most, so that others find room in it. */
+  private static final int CHUNKS_PER_BATCH = 8;
 
-  /** Batches on their way at once: the way to the leader is longer than the work at its end. */
-  private static final int MAX_BATCHES_IN_FLIGHT = 3;
+  /** One is compressed while the other is written. */
+  private static final int MAX_BATCHES_IN_FLIGHT = 2;
+
+  /** The index of the requirement that the content does not exist yet. */
+  private static final int NOT_YET_STORED = 0;
 
   private final Store store;
-  private final ContentValueReader values;
   private final int partition;
   private final SpooledMessage message;
   private final Duration grace;
   private final Optional<AccountId> holder;
+
+  // What the stream has put into batches so far.
+  private int chunks;
+  private long bytes;
+  private CompletionStage<Void> firstWritten = CompletableFuture.completedStage(null);
+  private CompletionStage<Void> allWritten = firstWritten;
 
   /**
    * Prepares the upload.
@@ -42,98 +53,127 @@ final class ContentUpload {
    */
   ContentUpload(
       Store store,
-      ContentValueReader values,
       int partition,
       SpooledMessage message,
       Duration grace,
       Optional<AccountId> holder) {
     this.holder = holder;
     this.store = store;
-    this.values = values;
     this.partition = partition;
     this.message = message;
     this.grace = grace;
   }
 
-  CompletionStage<Void> run(Materializer materializer) {
-    ContentId content = message.content();
-    byte[] head = StoreKeys.content(content);
-    return values
-        .collect(partition, List.of(head), 1, new ContentValueReader.CollectedValues())
-        .thenCompose(found -> found.get(head).isPresent() ? keep() : write(materializer));
+  /**
+   * Stores the content, or keeps the one that has its id.
+   *
+   * @param isLikelyStored which of the two is tried first
+   */
+  CompletionStage<Void> run(boolean isLikelyStored, Materializer materializer) {
+    return isLikelyStored
+        ? keep()
+            .exceptionallyCompose(
+                failure ->
+                    unmetRequirement(failure).isPresent()
+                        ? write(materializer)
+                        : CompletableFuture.failedStage(failure))
+        : write(materializer);
   }
 
   /** It is a retry, or for another recipient: have it stay a while longer. */
   private CompletionStage<Void> keep() {
     WriteBatch.Builder batch = WriteBatch.builder();
     batch.requirePresent(StoreKeys.content(message.content()));
-    changes(batch).scheduleSweep(message.content());
-    return commit(batch);
+    ContentBatchWriter changes = changes(batch);
+    changes.scheduleSweep(message.content());
+    hold(changes);
+    return store.writeAtLeader(partition, batch.build());
   }
 
   private CompletionStage<Void> write(Materializer materializer) {
-    WriteBatch.Builder first = WriteBatch.builder();
-    changes(first).scheduleSweep(message.content());
-    return store
-        .writeAtLeader(partition, first.build())
-        .thenCompose(
-            marked ->
-                message
-                    .bytes()
-                    .via(new FixedSizeChunker(ContentBatchWriter.CHUNK_BYTES))
-                    .zipWithIndex()
-                    .grouped(CHUNKS_PER_BATCH)
-                    .mapAsync(MAX_BATCHES_IN_FLIGHT, this::writeChunks)
-                    .runWith(Sink.fold(0L, Long::sum), materializer))
-        .thenCompose(this::finish)
-        .whenComplete((written, failure) -> sweepIf(failure != null));
-  }
-
-  /**
-   * What it was marked with may be gone, if the sweeper's clock is ahead: chunks may have come
-   * since.
-   */
-  private void sweepIf(boolean hasFailed) {
-    if (hasFailed) {
-      WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
-      changes(batch).scheduleSweep(message.content());
-      var unused = store.writeAtLeader(partition, batch.build());
-    }
+    return message
+        .bytes()
+        .via(new FixedSizeChunker(ContentBatchWriter.CHUNK_BYTES))
+        .grouped(CHUNKS_PER_BATCH)
+        .mapAsync(MAX_BATCHES_IN_FLIGHT, this::writeBatch)
+        .runWith(Sink.fold(0L, Long::sum), materializer)
+        .thenAccept(this::requireSize)
+        .exceptionallyCompose(
+            failure -> {
+              if (unmetRequirement(failure).equals(Optional.of(NOT_YET_STORED))) {
+                return keep();
+              }
+              sweepRemains();
+              return CompletableFuture.failedStage(failure);
+            });
   }
 
   /** Returns how many bytes they were. */
-  private CompletionStage<Long> writeChunks(List<Pair<ByteString, Long>> chunks) {
+  private CompletionStage<Long> writeBatch(List<ByteString> next) {
+    boolean isFirst = chunks == 0;
     WriteBatch.Builder batch = WriteBatch.builder();
+    batch.requireAbsent(StoreKeys.content(message.content()));
     ContentBatchWriter changes = changes(batch);
-    chunks.forEach(
-        c ->
-            changes.writeChunk(
-                message.content(), Math.toIntExact(c.second()), c.first().toArrayUnsafe()));
-    if (chunks.get(0).second() == 0) {
-      changes.writeHeader(message.content(), message.summary(), chunks.get(0).first());
+    long before = bytes;
+    next.forEach(chunk -> addChunk(changes, chunk.toArrayUnsafe()));
+    long size = bytes - before;
+    if (isFirst) {
+      changes.scheduleSweep(message.content());
+      changes.writeHeader(message.content(), message.summary(), next.get(0));
     }
-    return store
-        .writeAtLeader(partition, batch.build())
-        .thenApply(written -> chunks.stream().mapToLong(c -> c.first().size()).sum());
+    boolean isLast = bytes >= message.size();
+    if (isLast) {
+      requireSize(bytes);
+      if (!isFirst) {
+        batch.requirePresent(StoreKeys.newestSweep(message.content()));
+      }
+      changes.finish(message.content(), bytes, message.summary().toBytes());
+      hold(changes);
+    }
+    WriteBatch built = batch.build();
+    CompletionStage<Void> written =
+        (isLast ? allWritten : firstWritten)
+            .thenCompose(done -> store.writeAtLeader(partition, built));
+    firstWritten = isFirst ? written : firstWritten;
+    allWritten = allWritten.thenCompose(done -> written);
+    return written.thenApply(done -> size);
   }
 
-  private CompletionStage<Void> finish(long size) {
+  private void addChunk(ContentBatchWriter changes, byte[] plain) {
+    if (store.acceptsCompressedChunks()) {
+      changes.writeChunk(message.content(), chunks, CompressedChunk.of(plain, 0, plain.length));
+    } else {
+      changes.writeChunk(message.content(), chunks, plain);
+    }
+    chunks++;
+    bytes += plain.length;
+  }
+
+  private void requireSize(long size) {
     if (size != message.size()) {
       throw new IllegalStateException(
           "content " + message.content() + " has " + size + " bytes, not " + message.size());
     }
-    WriteBatch.Builder batch = WriteBatch.builder();
-    batch.requirePresent(StoreKeys.newestSweep(message.content()));
-    changes(batch).finish(message.content(), size, message.summary().toBytes());
-    return commit(batch);
   }
 
-  private CompletionStage<Void> commit(WriteBatch.Builder batch) {
-    holder.ifPresent(account -> changes(batch).hold(message.content(), account.key()));
-    return store.writeAtLeader(partition, batch.build());
+  /** Its mark may be gone, if the sweeper's clock is ahead: chunks may have come since. */
+  private void sweepRemains() {
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    changes(batch).scheduleSweep(message.content());
+    var unused = store.writeAtLeader(partition, batch.build());
+  }
+
+  private void hold(ContentBatchWriter changes) {
+    holder.ifPresent(account -> changes.hold(message.content(), account.key()));
   }
 
   private ContentBatchWriter changes(WriteBatch.Builder batch) {
     return new ContentBatchWriter(batch, Instant.now(), grace);
+  }
+
+  private static Optional<Integer> unmetRequirement(Throwable failure) {
+    return Throwables.getRootCause(failure) instanceof RequirementNotMetException unmet
+        ? Optional.of(unmet.requirement())
+        : Optional.empty();
   }
 }

@@ -5,8 +5,14 @@ import dev.staffetta.model.ContentId;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A content that is small enough to be written together with the event that refers to it.
+ * An {@link InlineContent} with its plain bytes.
  *
  * @param bytes all of it
  */
-public record SmallContent(ContentId id, MessageSummary summary, ByteString bytes) {}
+public record SmallContent(ContentId id, MessageSummary summary, ByteString bytes)
+    implements InlineContent {
+  @Override
+  public int weightInBytes() {
+    return bytes.size();
+  }
+}

@@ -1,6 +1,7 @@
 package dev.staffetta.store.content;
 
 import com.google.common.base.Throwables;
+import com.google.common.cache.CacheBuilder;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
@@ -22,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -49,9 +51,20 @@ public final class StoredContentStore implements ContentStore {
   private static final int CACHE_HEAP_DIVISOR = 8;
   private static final Duration CACHE_EXPIRY_INTERVAL = Duration.ofMinutes(1);
 
+  private static final int MAX_FINISHED_UPLOADS = 4096;
+
   private record Upload(int partition, ContentId content) {}
 
   private final Map<Upload, CompletableFuture<Void>> uploads = new ConcurrentHashMap<>();
+
+  /** The latest, so that further recipients of a message do not send it again. */
+  private final Set<Upload> finishedUploads =
+      Collections.newSetFromMap(
+          CacheBuilder.newBuilder()
+              .maximumSize(MAX_FINISHED_UPLOADS)
+              .<Upload, Boolean>build()
+              .asMap());
+
   private final Store store;
   private final ContentValueReader values;
   private final ContentOwnershipChecker owners;
@@ -103,6 +116,13 @@ public final class StoredContentStore implements ContentStore {
         .thenApply(done -> Optional.empty());
   }
 
+  /** Empty during a rolling upgrade, when each replica compresses for itself. */
+  public Optional<CompressedContent> compress(SmallContent content) {
+    return store.acceptsCompressedChunks()
+        ? Optional.of(CompressedContent.of(content))
+        : Optional.empty();
+  }
+
   /** Recipients in one partition that are served at the same time share one upload. */
   private CompletionStage<Void> uploadOnce(int partition, SpooledMessage message) {
     Upload key = new Upload(partition, message.content());
@@ -113,11 +133,7 @@ public final class StoredContentStore implements ContentStore {
     }
     var unused =
         CompletableFuture.completedStage(message)
-            .thenCompose(
-                same ->
-                    new ContentUpload(
-                            store, values, partition, same, settings.grace(), Optional.empty())
-                        .run(materializer))
+            .thenCompose(same -> upload(partition, same, settings.grace(), Optional.empty()))
             .whenComplete(
                 (done, failure) -> {
                   uploads.remove(key);
@@ -149,10 +165,15 @@ public final class StoredContentStore implements ContentStore {
       return whole(upload).thenCompose(bytes -> keepSmall(account, upload, bytes, grace));
     }
     return inPartition(
-        account,
-        partition ->
-            new ContentUpload(store, values, partition, upload, grace, Optional.of(account))
-                .run(materializer));
+        account, partition -> upload(partition, upload, grace, Optional.of(account)));
+  }
+
+  private CompletionStage<Void> upload(
+      int partition, SpooledMessage message, Duration grace, Optional<AccountId> holder) {
+    Upload key = new Upload(partition, message.content());
+    return new ContentUpload(store, partition, message, grace, holder)
+        .run(finishedUploads.contains(key), materializer)
+        .thenRun(() -> finishedUploads.add(key));
   }
 
   /** In one write, as it would be with an event. */

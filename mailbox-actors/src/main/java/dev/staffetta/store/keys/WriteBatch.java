@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.store.proto.Batch;
 import dev.staffetta.store.proto.Change;
+import dev.staffetta.store.proto.CompressedValue;
 import dev.staffetta.store.proto.Requirement;
 import dev.staffetta.store.proto.Requirement.Kind;
 import java.util.LinkedHashMap;
@@ -73,6 +74,16 @@ public final class WriteBatch {
     /** Sets a key's value. */
     public Builder put(byte[] key, byte[] value) {
       batch.addChanges(Change.newBuilder().setKey(wrap(key)).setValue(wrap(value)));
+      return this;
+    }
+
+    /** Sets a chunk's value. Only while {@code Store.acceptsCompressedChunks}. */
+    public Builder putCompressed(byte[] key, CompressedValue value) {
+      if (!StoreKeys.isChunk(key)) {
+        throw new IllegalArgumentException("only the chunks of contents can be compressed");
+      }
+      batch.addChanges(Change.newBuilder().setKey(wrap(key)).setCompressed(value));
+      batch.setHasCompressed(true);
       return this;
     }
 

@@ -15,6 +15,7 @@ import dev.staffetta.store.proto.Change;
 import dev.staffetta.store.proto.LogEntry;
 import dev.staffetta.store.proto.Requirement;
 import dev.staffetta.store.proto.Staged;
+import dev.staffetta.store.volume.ChunkValue;
 import dev.staffetta.store.volume.ReplicaChanges;
 import dev.staffetta.store.volume.ReplicaStore;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
@@ -38,14 +40,18 @@ final class LogEntryApplier {
   /** The format of a {@link LogEntry} with batches. */
   static final int FORMAT = 2;
 
-  /** That of a split, and the highest that this code reads. */
+  /** That of a split. */
   static final int SPLIT_FORMAT = 3;
+
+  /** That of batches with compressed chunks, and the highest that this code reads. */
+  static final int COMPRESSED_FORMAT = 4;
 
   private final ReplicaStore store;
   private final ReplicaChanges changes;
 
   /** What earlier batches of the entry changed: not yet in LevelDB. Empty: deleted. */
-  private final TreeMap<byte[], Optional<byte[]>> pending = new TreeMap<>(Arrays::compareUnsigned);
+  private final TreeMap<byte[], Optional<Supplier<byte[]>>> pending =
+      new TreeMap<>(Arrays::compareUnsigned);
 
   private LogEntryApplier(ReplicaStore store) {
     this.store = store;
@@ -54,14 +60,14 @@ final class LogEntryApplier {
 
   static LogEntry parse(TermIndex position, ByteBuffer data) throws IOException {
     LogEntry entry = LogEntry.parseFrom(aliasing(CodedInputStream.newInstance(data)));
-    if (entry.getFormat() < 1 || entry.getFormat() > SPLIT_FORMAT) {
+    if (entry.getFormat() < 1 || entry.getFormat() > COMPRESSED_FORMAT) {
       throw new StoreException(
           "log entry "
               + position
               + " has format "
               + entry.getFormat()
               + ", this version of Staffetta knows those up to "
-              + SPLIT_FORMAT);
+              + COMPRESSED_FORMAT);
     }
     return entry;
   }
@@ -127,7 +133,11 @@ final class LogEntryApplier {
     }
     for (Change change : batch.getChangesList()) {
       byte[] key = change.getKey().toByteArray();
-      change(key, change.hasAdded() ? sum(key, change.getAdded()) : value(change), moreFollow);
+      if (change.hasCompressed()) {
+        putCompressed(key, ChunkValue.of(change.getCompressed()), moreFollow);
+      } else {
+        change(key, change.hasAdded() ? sum(key, change.getAdded()) : value(change), moreFollow);
+      }
     }
     return Answer.getDefaultInstance();
   }
@@ -150,7 +160,14 @@ final class LogEntryApplier {
       changes.delete(key);
     }
     if (moreFollow) {
-      pending.put(key, value);
+      pending.put(key, value.map(bytes -> () -> bytes));
+    }
+  }
+
+  private void putCompressed(byte[] key, ChunkValue value, boolean moreFollow) {
+    changes.putChunk(key, value);
+    if (moreFollow) {
+      pending.put(key, Optional.of(value::plain));
     }
   }
 
@@ -168,8 +185,8 @@ final class LogEntryApplier {
   }
 
   private Optional<byte[]> get(byte[] key) {
-    Optional<byte[]> changed = pending.get(key);
-    return changed != null ? changed : store.get(key);
+    Optional<Supplier<byte[]>> changed = pending.get(key);
+    return changed != null ? changed.map(Supplier::get) : store.get(key);
   }
 
   private boolean noneIn(KeyRange range) {

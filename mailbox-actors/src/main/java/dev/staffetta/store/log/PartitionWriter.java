@@ -194,7 +194,10 @@ public final class PartitionWriter {
     }
     LogEntry.Builder entry =
         LogEntry.newBuilder()
-            .setFormat(LogEntryApplier.FORMAT)
+            .setFormat(
+                taken.stream().anyMatch(w -> w.batch().getHasCompressed())
+                    ? LogEntryApplier.COMPRESSED_FORMAT
+                    : LogEntryApplier.FORMAT)
             .setMakesRoom(taken.stream().allMatch(QueuedWrite::makesRoom));
     taken.forEach(w -> entry.addBatches(w.batch()));
     byte[] data = entry.build().toByteArray();

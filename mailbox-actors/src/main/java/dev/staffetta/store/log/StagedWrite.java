@@ -17,7 +17,8 @@ import java.util.concurrent.CompletionStage;
  * nobody reads; then one small batch makes the state machine reassemble them and apply them
  * atomically. The next leader deletes any parts left by a crash.
  */
-record StagedWrite(ByteString id, ByteString data, boolean makesRoom, int partitions) {
+record StagedWrite(
+    ByteString id, ByteString data, boolean makesRoom, int partitions, boolean hasCompressed) {
   /** Half an entry, so that others find room in it. */
   private static final int PIECE_BYTES = PartitionWriter.MAX_ENTRY_BYTES / 2;
 
@@ -31,7 +32,8 @@ record StagedWrite(ByteString id, ByteString data, boolean makesRoom, int partit
                 .array()),
         batch.toProto().toByteString(),
         batch.freesSpace(),
-        batch.toProto().getPartitions());
+        batch.toProto().getPartitions(),
+        batch.toProto().getHasCompressed());
   }
 
   /** Completes as the whole batch does. */
@@ -58,6 +60,9 @@ record StagedWrite(ByteString id, ByteString data, boolean makesRoom, int partit
   }
 
   private Batch whole(int pieces) {
-    return Batch.newBuilder().setStaged(Staged.newBuilder().setId(id).setPieces(pieces)).build();
+    return Batch.newBuilder()
+        .setStaged(Staged.newBuilder().setId(id).setPieces(pieces))
+        .setHasCompressed(hasCompressed)
+        .build();
   }
 }

@@ -8,9 +8,13 @@ public record ChunkChecksum(int length, int crc) {
   static final int BYTES = Long.BYTES;
 
   public static ChunkChecksum of(byte[] value) {
+    return of(value, 0, value.length);
+  }
+
+  public static ChunkChecksum of(byte[] bytes, int from, int to) {
     CRC32C crc = new CRC32C();
-    crc.update(value);
-    return new ChunkChecksum(value.length, (int) crc.getValue());
+    crc.update(bytes, from, to - from);
+    return new ChunkChecksum(to - from, (int) crc.getValue());
   }
 
   /** The inverse of {@link #toLong}. */

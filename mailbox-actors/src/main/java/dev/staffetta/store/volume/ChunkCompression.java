@@ -8,6 +8,7 @@ import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -48,14 +49,21 @@ public final class ChunkCompression {
     return Math.toIntExact(Zstd.compressBound(plainBytes));
   }
 
+  /** The bytes between two indexes: compressed, or a plain copy if that gains nothing. */
+  public static byte[] compressIfShorter(byte[] plain, int from, int to) {
+    byte[] target = new byte[maxCompressedBytes(to - from)];
+    int length = compress(plain, from, to, target, 0);
+    return length < to - from ? Arrays.copyOf(target, length) : Arrays.copyOfRange(plain, from, to);
+  }
+
   /** Returns the number of bytes written to {@code target}. */
-  static int compress(byte[] plain, byte[] target, int offset) {
+  static int compress(byte[] plain, int from, int to, byte[] target, int offset) {
     ZstdCompressCtx context =
         Optional.ofNullable(COMPRESSORS.poll())
             .orElseGet(() -> new ZstdCompressCtx().setLevel(LEVEL));
     try {
       return context.compressByteArray(
-          target, offset, target.length - offset, plain, 0, plain.length);
+          target, offset, target.length - offset, plain, from, to - from);
     } finally {
       COMPRESSORS.add(context);
     }

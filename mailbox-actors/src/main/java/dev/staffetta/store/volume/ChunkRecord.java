@@ -1,5 +1,6 @@
 package dev.staffetta.store.volume;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -43,12 +44,20 @@ public final class ChunkRecord {
   /** Encodes a chunk, compressed unless that gains nothing. */
   public static ChunkRecord of(byte[] key, byte[] value) {
     byte[] bytes = new byte[HEADER_BYTES + ChunkCompression.maxCompressedBytes(value.length)];
-    int compressed = ChunkCompression.compress(value, bytes, HEADER_BYTES);
+    int compressed = ChunkCompression.compress(value, 0, value.length, bytes, HEADER_BYTES);
     if (compressed < value.length) {
       return sealed(bytes, compressed, ZSTD, key, ChunkChecksum.of(value));
     }
     System.arraycopy(value, 0, bytes, HEADER_BYTES, value.length);
     return sealed(bytes, value.length, PLAIN, key, ChunkChecksum.of(value));
+  }
+
+  /** Wraps a payload that {@link ChunkCompression#compressIfShorter} has made. */
+  static ChunkRecord ofPayload(byte[] key, ChunkChecksum checksum, ByteString payload) {
+    byte[] bytes = new byte[HEADER_BYTES + payload.size()];
+    payload.copyTo(bytes, HEADER_BYTES);
+    return sealed(
+        bytes, payload.size(), payload.size() == checksum.length() ? PLAIN : ZSTD, key, checksum);
   }
 
   public static ChunkRecord placeholder(ChunkVersion chunk) {

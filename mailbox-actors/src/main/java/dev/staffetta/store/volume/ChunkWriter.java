@@ -94,20 +94,21 @@ final class ChunkWriter implements Closeable {
   }
 
   /** Applies a log entry: its chunks (empty: deleted), and the other changes in the batch. */
-  void apply(TermIndex entry, LevelDbBatch batch, Map<byte[], Optional<byte[]>> chunks)
+  void apply(TermIndex entry, LevelDbBatch batch, Map<byte[], Optional<ChunkValue>> chunks)
       throws IOException {
     synchronized (writeLock) {
       level.requireOpen();
       if (chunks.isEmpty() || !options.usesVolumes().getAsBoolean()) {
         chunks.forEach(
             (key, value) ->
-                value.ifPresentOrElse(bytes -> batch.put(key, bytes), () -> batch.delete(key)));
+                value.ifPresentOrElse(
+                    chunk -> batch.put(key, chunk.plain()), () -> batch.delete(key)));
         level.apply(entry, batch);
         return;
       }
       ChunkIndex.Update update = index.update(batch);
       boolean hasAppended = false;
-      for (Map.Entry<byte[], Optional<byte[]>> chunk : chunks.entrySet()) {
+      for (Map.Entry<byte[], Optional<ChunkValue>> chunk : chunks.entrySet()) {
         byte[] key = chunk.getKey();
         Optional<ChunkPointer> current = update.current(key);
         if (chunk.getValue().isEmpty()) {
@@ -117,7 +118,7 @@ final class ChunkWriter implements Closeable {
             rollIfFull(applied).ifPresent(full -> update.change(full, VolumeStats::sealed));
             hasAppended = true;
           }
-          update.put(current, applied.append(ChunkRecord.of(key, chunk.getValue().get())));
+          update.put(current, applied.append(chunk.getValue().get().record(key)));
         }
       }
       batch.put(LocalKeys.tail(), applied.tail().toBytes());
@@ -126,11 +127,9 @@ final class ChunkWriter implements Closeable {
   }
 
   /** A small message is written once for each of its recipients. */
-  private boolean hasValue(Optional<ChunkPointer> current, byte[] value) {
+  private boolean hasValue(Optional<ChunkPointer> current, ChunkValue value) {
     return current
-        .filter(
-            pointer ->
-                isUsable(pointer) && pointer.chunk().checksum().equals(ChunkChecksum.of(value)))
+        .filter(pointer -> isUsable(pointer) && pointer.chunk().checksum().equals(value.checksum()))
         .isPresent();
   }
 

@@ -12,7 +12,7 @@ public final class ReplicaChanges {
   private final LevelDbBatch batch;
 
   /** Empty: deleted. */
-  private final Map<byte[], Optional<byte[]>> chunks = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<byte[], Optional<ChunkValue>> chunks = new TreeMap<>(Arrays::compareUnsigned);
 
   private boolean requestsVerification;
   private boolean changesShare;
@@ -23,12 +23,16 @@ public final class ReplicaChanges {
 
   public void put(byte[] key, byte[] value) {
     if (StoreKeys.isChunk(key)) {
-      chunks.put(key, Optional.of(value));
+      putChunk(key, ChunkValue.of(value));
     } else {
       batch.put(key, value);
       requestsVerification |= Arrays.equals(key, StoreKeys.verificationRequest());
       changesShare |= Arrays.equals(key, StoreKeys.share());
     }
+  }
+
+  public void putChunk(byte[] key, ChunkValue value) {
+    chunks.put(key, Optional.of(value));
   }
 
   public void delete(byte[] key) {
@@ -52,7 +56,7 @@ public final class ReplicaChanges {
     return batch;
   }
 
-  Map<byte[], Optional<byte[]>> chunks() {
+  Map<byte[], Optional<ChunkValue>> chunks() {
     return chunks;
   }
 }

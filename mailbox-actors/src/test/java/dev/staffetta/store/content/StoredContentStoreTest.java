@@ -16,6 +16,7 @@ import dev.staffetta.store.TestStores;
 import dev.staffetta.store.keys.RequirementNotMetException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.volume.ReplicaView;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -28,6 +29,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -46,6 +49,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredContentStoreTest {
   private static final AccountId ALICE = new AccountId("alice@example.com");
@@ -64,6 +69,7 @@ class StoredContentStoreTest {
   @BeforeAll
   static void open() {
     store = TestStores.at(directory).open();
+    store.setAcceptsCompressedChunks(true);
     system = ActorSystem.create("contents");
     contents =
         new StoredContentStore(
@@ -251,6 +257,66 @@ class StoredContentStoreTest {
     await(contents.write(ALICE, message));
     assertThat(store.traffic().appliedBytes() - before).isBetween(3_000_000L, 3_100_000L);
     assertThat(read(message.content(), 0, Long.MAX_VALUE)).isEqualTo(message.all());
+  }
+
+  @Test
+  void aContentOfUpToHalfAMegabyteTakesOneEntryAndNoRead() {
+    Spooled message = Spooled.mail(900, 500_000);
+    long entries = appliedIndex();
+    long reads = store.quorumReads();
+    await(contents.write(ALICE, message));
+
+    assertThat(appliedIndex() - entries).isOne();
+    assertThat(store.quorumReads()).isEqualTo(reads);
+    assertThat(read(message.content(), 0, Long.MAX_VALUE)).isEqualTo(message.all());
+  }
+
+  /** A derived id may have other bytes at a later attempt, which any node may make. */
+  @ParameterizedTest
+  @ValueSource(ints = {200_000, 524_288, 524_289, 3_000_000})
+  void anotherUploadOfAStoredContentChangesNothing(int size) {
+    Spooled first = Spooled.of(size, 10_000);
+    await(contents.write(ALICE, first));
+    Spooled other = Spooled.of(size + 1, 10_000);
+    StoredContentStore elsewhere =
+        new StoredContentStore(
+            store, TestStores.settings().contents(), Materializer.matFromSystem(system));
+    long before = store.traffic().appliedBytes();
+    await(elsewhere.keep(ALICE, new Spooled(first.content(), other.all(), 10_000, other.size())));
+
+    assertThat(store.traffic().appliedBytes() - before).isLessThan(600_000);
+    assertThat(read(first.content(), 0, Long.MAX_VALUE)).isEqualTo(first.all());
+    assertThat(await(contents.summaryIfOwned(ALICE, first.content()))).contains(first.summary());
+  }
+
+  @Test
+  void aContentThatWasSweptIsUploadedAgain() {
+    Spooled message = Spooled.of(700_000, 10_000);
+    await(contents.write(ALICE, message));
+    startSweeping();
+    now.updateAndGet(t -> t.plus(GRACE).plusSeconds(60));
+    Awaitility.await().until(() -> keysOf(message.content()) == 0);
+    sweeper.close();
+
+    await(contents.write(ALICE, message));
+    assertThat(read(message.content(), 0, Long.MAX_VALUE)).isEqualTo(message.all());
+  }
+
+  @Test
+  void anUploadThatIsSweptHalfwayIsNotFinished() {
+    Spooled message = Spooled.of(1_500_000, 10_000);
+    CompletableFuture<Source<ByteString, NotUsed>> rest = new CompletableFuture<>();
+    Source<ByteString, NotUsed> halting =
+        Source.single(message.all().take(600_000)).concat(Source.completionStageSource(rest));
+    CompletionStage<?> upload = contents.write(ALICE, new Streamed(message, halting));
+    Awaitility.await().until(() -> keysOf(message.content()) > 0);
+    startSweeping();
+    now.updateAndGet(t -> t.plus(GRACE).plusSeconds(60));
+    Awaitility.await().until(() -> keysOf(message.content()) == 0);
+    rest.complete(Source.single(message.all().drop(600_000)));
+
+    assertThatThrownBy(() -> await(upload)).isInstanceOf(RequirementNotMetException.class);
+    assertThat(isThere(message.content())).isFalse();
   }
 
   /** As contents are that older releases stored. */
@@ -444,6 +510,12 @@ class StoredContentStoreTest {
             .runWith(Sink.fold(ByteString.emptyByteString(), ByteString::concat), system));
   }
 
+  private static long appliedIndex() {
+    try (ReplicaView view = store.view(partition)) {
+      return view.applied().orElseThrow().getIndex();
+    }
+  }
+
   private static boolean isThere(ContentId content) {
     return store.reader(partition).get(StoreKeys.content(content)).isPresent();
   }
@@ -503,6 +575,27 @@ class StoredContentStoreTest {
     public Source<ByteString, NotUsed> bytes() {
       return Source.range(0, Math.max(0, (all.size() - 1) / piece))
           .map(i -> all.slice(i * piece, Math.min(all.size(), (i + 1) * piece)));
+    }
+
+    @Override
+    public void release() {}
+  }
+
+  private record Streamed(Spooled message, Source<ByteString, NotUsed> bytes)
+      implements SpooledMessage {
+    @Override
+    public ContentId content() {
+      return message.content();
+    }
+
+    @Override
+    public long size() {
+      return message.size();
+    }
+
+    @Override
+    public MessageSummary summary() {
+      return message.summary();
     }
 
     @Override

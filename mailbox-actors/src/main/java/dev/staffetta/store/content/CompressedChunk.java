@@ -1,0 +1,31 @@
+package dev.staffetta.store.content;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.staffetta.store.proto.CompressedValue;
+import dev.staffetta.store.volume.ChunkChecksum;
+import dev.staffetta.store.volume.ChunkCompression;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A chunk of a content, in the form that it keeps between nodes, in the Raft log and in volumes.
+ *
+ * @param length of the plain bytes
+ * @param crc their CRC-32C
+ * @param payload the plain bytes if compression gains nothing
+ */
+public record CompressedChunk(int length, int crc, ByteString payload) {
+  static CompressedChunk of(byte[] plain, int from, int to) {
+    return new CompressedChunk(
+        to - from,
+        ChunkChecksum.of(plain, from, to).crc(),
+        ByteString.fromArrayUnsafe(ChunkCompression.compressIfShorter(plain, from, to)));
+  }
+
+  CompressedValue toProto() {
+    return CompressedValue.newBuilder()
+        .setLength(length)
+        .setCrc(crc)
+        .setPayload(UnsafeByteOperations.unsafeWrap(payload.toArrayUnsafe()))
+        .build();
+  }
+}

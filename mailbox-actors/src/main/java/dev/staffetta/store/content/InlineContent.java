@@ -1,0 +1,14 @@
+package dev.staffetta.store.content;
+
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.ContentId;
+
+/** A content that is small enough to be written together with the event that refers to it. */
+public sealed interface InlineContent permits SmallContent, CompressedContent {
+  ContentId id();
+
+  MessageSummary summary();
+
+  /** About how much memory it takes. */
+  int weightInBytes();
+}
