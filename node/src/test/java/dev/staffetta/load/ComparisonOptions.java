@@ -15,8 +15,6 @@ import picocli.CommandLine.Option;
 
 /** The benchmark's options that compare servers, and the start of those servers. */
 final class ComparisonOptions {
-  private static final Duration MAX_SETTLE = Duration.ofSeconds(2);
-
   @Option(
       names = "--beside-postfix-dovecot",
       description =
@@ -49,6 +47,14 @@ final class ComparisonOptions {
           "of a comparison: in the mailbox of the rows large-select and large-flags (default ${DEFAULT-VALUE})",
       defaultValue = "250000")
   private int largeMessages;
+
+  @Option(
+      names = "--settle",
+      paramLabel = "SECONDS",
+      description =
+          "of a comparison: the longest wait before each turn for the servers to be idle (default ${DEFAULT-VALUE})",
+      defaultValue = "2")
+  private int settleSeconds;
 
   boolean isRequested() {
     return besidePostfixDovecot || baseline.isPresent() || !rows.isEmpty();
@@ -105,7 +111,10 @@ final class ComparisonOptions {
             "Postfix + Dovecot",
             new PostfixDovecot(directories.get(2), accounts, StaffettaServer.PASSWORD));
       }
-      comparison.run(chosen, new Procedure.Timing(warmUp, round, MAX_SETTLE), System.out::println);
+      comparison.run(
+          chosen,
+          new Procedure.Timing(warmUp, round, Duration.ofSeconds(settleSeconds)),
+          System.out::println);
     }
     for (Path directory : directories) {
       MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);

@@ -11,7 +11,7 @@ final class FilledInbox {
   /** The messages that {@link #copied} multiplies. */
   private static final int ORIGINALS = 1_000;
 
-  /** Enough single deliveries for a server to write a snapshot or an index, as it would in use. */
+  /** Enough single deliveries for Staffetta to write a snapshot, as it would in use. */
   private static final int DELIVERED_LAST = 1_500;
 
   private static final int MAX_PER_COPY = 16_000;
@@ -58,7 +58,7 @@ final class FilledInbox {
 
   private static void fillByCopy(ComparedServer server, String account, int messages)
       throws Exception {
-    int last = Math.min(DELIVERED_LAST, messages / 10);
+    int last = server.scansMailboxOnDelivery() ? 0 : Math.min(DELIVERED_LAST, messages / 10);
     int count = Math.min(ORIGINALS, messages / 10 + 1);
     MailboxFiller.deliver(server, List.of(account), count);
     try (TimedImapSession imap = new TimedImapSession(server, account)) {

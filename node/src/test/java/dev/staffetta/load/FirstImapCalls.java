@@ -14,6 +14,10 @@ record FirstImapCalls(FilledInbox inbox, String command, boolean afterRestart)
   @Override
   public void prepare(ComparedServer server) throws Exception {
     inbox.fill(server);
+  }
+
+  @Override
+  public void beforeTurn(ComparedServer server) throws Exception {
     if (afterRestart) {
       server.restart();
     }

@@ -172,6 +172,11 @@ final class PostfixDovecot implements ComparedServer {
   }
 
   @Override
+  public boolean scansMailboxOnDelivery() {
+    return true;
+  }
+
+  @Override
   public Duration warmUp(Duration requested) {
     return Comparators.min(requested, MAX_WARM_UP);
   }
