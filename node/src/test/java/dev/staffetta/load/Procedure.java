@@ -8,6 +8,8 @@ interface Procedure {
   int ROUNDS = 3;
 
   /**
+   * The durations of a comparison.
+   *
    * @param warmUp how long Staffetta runs a workload before it is measured
    * @param round how long each round takes
    * @param maxSettle how long to wait before a round for the servers' background work

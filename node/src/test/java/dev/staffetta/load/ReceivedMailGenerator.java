@@ -5,7 +5,7 @@ import java.util.Base64;
 import java.util.Random;
 
 /**
- * Messages with the headers of a real inbox, of 1.5 to 5 KB: in equal parts from a small server, a
+ * Messages with the headers of a real inbox, of 1 to 4.5 KB: in equal parts from a small server, a
  * large provider, a mailing list and a newsletter. One subject in five is encoded (RFC 2047). The
  * same number gives the same message.
  */
