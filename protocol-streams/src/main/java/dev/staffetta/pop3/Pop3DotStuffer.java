@@ -1,5 +1,7 @@
 package dev.staffetta.pop3;
 
+import dev.staffetta.mime.OctetSearch;
+import java.io.ByteArrayOutputStream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -31,37 +33,32 @@ final class Pop3DotStuffer {
       return chunk;
     }
     byte[] bytes = chunk.toArrayUnsafe();
-    int dots = dotsAtLineStart(bytes);
-    ByteString sent = dots == 0 ? chunk : ByteString.fromArrayUnsafe(stuffed(bytes, dots));
+    int first = nextLeadingDot(bytes, 0);
+    ByteString sent = first == bytes.length ? chunk : stuffed(bytes, first);
     beforeLast = bytes.length > 1 ? bytes[bytes.length - 2] : last;
     last = bytes[bytes.length - 1];
     return sent;
   }
 
-  private int dotsAtLineStart(byte[] bytes) {
-    int dots = 0;
-    byte before = last;
-    for (byte b : bytes) {
-      if (b == '.' && before == '\n') {
-        dots++;
-      }
-      before = b;
+  /** Looks for dots, not line ends: Base64 has none. The length if there is no more. */
+  private int nextLeadingDot(byte[] bytes, int from) {
+    int at = OctetSearch.first('.', bytes, from, bytes.length);
+    while (at < bytes.length && (at == 0 ? last : bytes[at - 1]) != '\n') {
+      at = OctetSearch.first('.', bytes, at + 1, bytes.length);
     }
-    return dots;
+    return at;
   }
 
-  private byte[] stuffed(byte[] bytes, int dots) {
-    byte[] sent = new byte[bytes.length + dots];
-    int at = 0;
-    byte before = last;
-    for (byte b : bytes) {
-      if (b == '.' && before == '\n') {
-        sent[at++] = '.';
-      }
-      sent[at++] = b;
-      before = b;
+  private ByteString stuffed(byte[] bytes, int firstDot) {
+    ByteArrayOutputStream sent = new ByteArrayOutputStream(bytes.length + 64);
+    int from = 0;
+    for (int dot = firstDot; dot < bytes.length; dot = nextLeadingDot(bytes, dot + 1)) {
+      sent.write(bytes, from, dot - from);
+      sent.write('.');
+      from = dot;
     }
-    return sent;
+    sent.write(bytes, from, bytes.length - from);
+    return ByteString.fromArrayUnsafe(sent.toByteArray());
   }
 
   /** What comes after the message's last byte. */

@@ -61,15 +61,23 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
   }
 
   private static SessionOutput listing(Maildrop maildrop, IntFunction<String> line) {
-    return new SessionOutput.Streamed(
-        Source.single(okLine(maildrop.summary()))
-            .concat(
-                Source.range(1, maildrop.messages().size())
-                    .filter(number -> !maildrop.isMarked(number))
-                    .map(line::apply)
-                    .grouped(LINES_PER_CHUNK)
-                    .map(lines -> ByteString.fromString(String.join("", lines))))
-            .concat(Source.single(line("."))));
+    int count = maildrop.messages().size();
+    IntFunction<ByteString> chunk =
+        first -> {
+          StringBuilder text =
+              new StringBuilder(first == 1 ? "+OK " + maildrop.summary() + "\r\n" : "");
+          int last = Math.min(count, first + LINES_PER_CHUNK - 1);
+          for (int number = first; number <= last; number++) {
+            if (!maildrop.isMarked(number)) {
+              text.append(line.apply(number));
+            }
+          }
+          return ByteString.fromString(text.append(last == count ? ".\r\n" : "").toString());
+        };
+    return count <= LINES_PER_CHUNK
+        ? new SessionOutput.Bytes(chunk.apply(1))
+        : new SessionOutput.Streamed(
+            Source.range(1, count, LINES_PER_CHUNK).map(chunk::apply).filter(ByteString::nonEmpty));
   }
 
   @Override
@@ -92,7 +100,21 @@ final class Pop3ReplyRenderer implements Pop3Reply.Visitor<SessionOutput> {
     Pop3DotStuffer stuffing = new Pop3DotStuffer();
     ByteString lines = stuffing.stuff(NulReplacer.withoutNul(content.message()));
     return new SessionOutput.Bytes(
-        okLine(content.message().size() + " octets").concat(lines).concat(stuffing.end()));
+        joined(okLine(content.message().size() + " octets"), lines, stuffing.end()));
+  }
+
+  /** In one array, which costs less to build and send than a list of pieces. */
+  private static ByteString joined(ByteString... pieces) {
+    int size = 0;
+    for (ByteString piece : pieces) {
+      size += piece.size();
+    }
+    byte[] all = new byte[size];
+    int at = 0;
+    for (ByteString piece : pieces) {
+      at += piece.copyToArray(all, at, piece.size());
+    }
+    return ByteString.fromArrayUnsafe(all);
   }
 
   /** What is small is read in one go, which costs a fraction of a stream. */

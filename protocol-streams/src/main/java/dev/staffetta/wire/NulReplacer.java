@@ -15,8 +15,8 @@ public final class NulReplacer {
    * told how long the message is, and where its parts begin.
    */
   public static ByteString withoutNul(ByteString octets) {
-    int first = octets.indexOf((byte) 0);
-    if (first < 0) {
+    int first = OctetSearch.first('\0', octets.toArrayUnsafe(), 0, octets.size());
+    if (first == octets.size()) {
       return octets;
     }
     byte[] clean = octets.toArray();
