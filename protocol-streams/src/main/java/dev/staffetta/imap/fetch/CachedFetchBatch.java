@@ -38,6 +38,7 @@ final class CachedFetchBatch {
   private final byte[][] values;
 
   private int unknown;
+  private long sizeInBytes;
 
   CachedFetchBatch(
       ContentStore contents, AccountId account, ItemColumn[] columns, ContentId[] ids) {
@@ -55,7 +56,11 @@ final class CachedFetchBatch {
     for (int s = 0; s < columns.length; s++) {
       byte[] value = columns[s].column().get(ids[message]).orElse(null);
       values[message * columns.length + s] = value;
-      unknown += value == null ? 1 : 0;
+      if (value == null) {
+        unknown++;
+      } else {
+        sizeInBytes += value.length;
+      }
     }
   }
 
@@ -71,7 +76,7 @@ final class CachedFetchBatch {
   }
 
   boolean isComplete(int message) {
-    return !lacks(message, CachedFetchItem.class);
+    return unknown == 0 || !lacks(message, CachedFetchItem.class);
   }
 
   /** Of a message that is complete. */
@@ -81,11 +86,7 @@ final class CachedFetchBatch {
 
   /** The size of all values together. */
   long sizeInBytes() {
-    long size = 0;
-    for (byte[] value : values) {
-      size += value == null ? 0 : value.length;
-    }
-    return size;
+    return sizeInBytes;
   }
 
   private boolean lacks(int message, Class<? extends CachedFetchItem> kind) {
@@ -209,5 +210,6 @@ final class CachedFetchBatch {
   private void set(int message, int column, byte[] value) {
     values[message * columns.length + column] = columns[column].column().put(ids[message], value);
     unknown--;
+    sizeInBytes += value.length;
   }
 }

@@ -16,8 +16,9 @@ import java.util.TreeSet;
  * clients usually ask for, so that all of a user's clients share it. A request that names other
  * fields too, as Thunderbird's does for its filters, gets a column of its own. Immutable.
  *
- * <p>A value is the fields in their original order and bytes, and the empty line, each as: the
- * number of its name (1), its length (2), its bytes.
+ * <p>A value is the size of its index (2), the index, and then the fields and the empty line in
+ * their original order and bytes. The index has for each of them the number of its name (1) and its
+ * length (2).
  */
 final class CachedHeaderFields {
   /** Longer headers are not cached. */
@@ -59,7 +60,8 @@ final class CachedHeaderFields {
   /** The number of the empty line. Those of names are lower, so that a set of them is a long. */
   private static final int END_OF_HEADER = Long.SIZE - 1;
 
-  private static final int PREFIX_BYTES = 3;
+  private static final int INDEX_AT = 2;
+  private static final int ENTRY_BYTES = 3;
 
   private final String columnName;
   private final Map<String, Integer> numbers = new HashMap<>();
@@ -99,50 +101,55 @@ final class CachedHeaderFields {
 
   /** The value to cache for a header of at most {@link #MAX_HEADER_BYTES}. */
   byte[] extract(byte[] header) {
-    Extractor extractor = new Extractor(header.length);
+    Extractor extractor = new Extractor();
     HeaderReader reader = new HeaderReader(extractor);
     reader.offer(header, 0, header.length);
     reader.finish();
     return extractor.value();
   }
 
-  /** Writes the requested fields of a cached value as a literal. */
+  /** Writes the requested fields of a cached value as a literal. Adjacent ones are one copy. */
   void write(ImapResponseWriter out, byte[] value) {
+    int indexEnd = INDEX_AT + shortAt(value, 0);
     int total = 0;
-    for (int at = 0; at < value.length; ) {
-      int length = lengthAt(value, at);
-      total += isRequested(value[at]) ? length : 0;
-      at += PREFIX_BYTES + length;
+    for (int entry = INDEX_AT; entry < indexEnd; entry += ENTRY_BYTES) {
+      if ((requested & (1L << value[entry])) != 0) {
+        total += shortAt(value, entry + 1);
+      }
     }
     out.literalHeader(total);
-    for (int at = 0; at < value.length; ) {
-      int length = lengthAt(value, at);
-      if (isRequested(value[at])) {
-        out.bytes(value, at + PREFIX_BYTES, length);
+    int from = indexEnd;
+    if (total < value.length - indexEnd) {
+      int at = indexEnd;
+      for (int entry = INDEX_AT; entry < indexEnd; entry += ENTRY_BYTES) {
+        int end = at + shortAt(value, entry + 1);
+        if ((requested & (1L << value[entry])) == 0) {
+          out.bytes(value, from, at - from);
+          from = end;
+        }
+        at = end;
       }
-      at += PREFIX_BYTES + length;
     }
+    out.bytes(value, from, value.length - from);
   }
 
-  private boolean isRequested(byte number) {
-    return (requested & (1L << number)) != 0;
+  private static int shortAt(byte[] bytes, int at) {
+    return ((bytes[at] & 0xff) << Byte.SIZE) | (bytes[at + 1] & 0xff);
   }
 
-  private static int lengthAt(byte[] value, int at) {
-    return ((value[at + 1] & 0xff) << Byte.SIZE) | (value[at + 2] & 0xff);
+  private static void putShort(byte[] bytes, int at, int number) {
+    bytes[at] = (byte) (number >> Byte.SIZE);
+    bytes[at + 1] = (byte) number;
   }
 
   /** Builds one value. */
   private final class Extractor implements HeaderReader.Listener {
-    private byte[] value;
-    private int size;
+    private final ImapResponseWriter text = new ImapResponseWriter(768);
+    private byte[] index = new byte[INDEX_AT + 20 * ENTRY_BYTES];
+    private int indexEnd = INDEX_AT;
 
-    /** Where the current field's prefix is; negative if the field is left out. */
+    /** Where the current field begins in the text; negative if the field is left out. */
     private int fieldAt = -1;
-
-    Extractor(int headerBytes) {
-      value = new byte[Math.min(headerBytes, 1024)];
-    }
 
     @Override
     public void field(String name, byte[] bytes, int from, int to) {
@@ -157,16 +164,10 @@ final class CachedHeaderFields {
 
     @Override
     public void more(byte[] bytes, int from, int to) {
-      if (fieldAt < 0) {
-        return;
+      if (fieldAt >= 0) {
+        text.bytes(bytes, from, to - from);
+        putShort(index, indexEnd - Short.BYTES, text.size() - fieldAt);
       }
-      ensure(to - from);
-      System.arraycopy(bytes, from, value, size, to - from);
-      NulReplacer.replaceIn(value, size, size + to - from);
-      size += to - from;
-      int length = size - fieldAt - PREFIX_BYTES;
-      value[fieldAt + 1] = (byte) (length >> Byte.SIZE);
-      value[fieldAt + 2] = (byte) length;
     }
 
     @Override
@@ -176,20 +177,20 @@ final class CachedHeaderFields {
     }
 
     private void begin(int number) {
-      ensure(PREFIX_BYTES);
-      fieldAt = size;
-      value[size] = (byte) number;
-      size += PREFIX_BYTES;
-    }
-
-    private void ensure(int bytes) {
-      if (value.length - size < bytes) {
-        value = Arrays.copyOf(value, 2 * (size + bytes));
+      if (indexEnd + ENTRY_BYTES > index.length) {
+        index = Arrays.copyOf(index, 2 * index.length);
       }
+      index[indexEnd] = (byte) number;
+      indexEnd += ENTRY_BYTES;
+      fieldAt = text.size();
     }
 
     byte[] value() {
-      return Arrays.copyOf(value, size);
+      putShort(index, 0, indexEnd - INDEX_AT);
+      byte[] value = Arrays.copyOf(index, indexEnd + text.size());
+      text.toByteString().copyToArray(value, indexEnd, text.size());
+      NulReplacer.replaceIn(value, indexEnd, value.length);
+      return value;
     }
   }
 }
