@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Looks up charsets by the names used in mail, and decodes text that declares none. */
 final class Charsets {
@@ -15,6 +16,12 @@ final class Charsets {
   static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
 
   private static final int MAX_NAME_LENGTH = 80;
+
+  private static final Pattern PUNCTUATION = Pattern.compile("[^a-z0-9]");
+  private static final Pattern X_PREFIX = Pattern.compile("^x(?=[a-z])");
+  private static final Pattern CODE_PAGE_PREFIX =
+      Pattern.compile("^(dos|ibm|codepage|pc)(?=[0-9])");
+  private static final Pattern WINDOWS_PREFIX = Pattern.compile("^win(?=[0-9])");
 
   private static final Map<String, Charset> BY_NAME = new HashMap<>();
 
@@ -67,10 +74,10 @@ final class Charsets {
    * and {@code x-cp850} are one.
    */
   private static String shortened(String name) {
-    return name.replaceAll("[^a-z0-9]", "")
-        .replaceFirst("^x(?=[a-z])", "")
-        .replaceFirst("^(dos|ibm|codepage|pc)(?=[0-9])", "cp")
-        .replaceFirst("^win(?=[0-9])", "windows");
+    String plain = PUNCTUATION.matcher(name).replaceAll("");
+    plain = X_PREFIX.matcher(plain).replaceFirst("");
+    plain = CODE_PAGE_PREFIX.matcher(plain).replaceFirst("cp");
+    return WINDOWS_PREFIX.matcher(plain).replaceFirst("windows");
   }
 
   /**
