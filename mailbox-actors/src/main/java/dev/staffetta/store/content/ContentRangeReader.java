@@ -7,6 +7,7 @@ import dev.staffetta.ports.ContentStore.SmallRange;
 import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.keys.StoreKeys;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -44,12 +45,8 @@ final class ContentRangeReader {
   /** A stretch; empty where the content does not exist. */
   static Optional<ByteString> existing(ReplicaReader reader, SmallRange stretch) {
     try {
-      return Optional.of(
-          small(
-              reader,
-              ContentRangeScanner.unread(reader, StoreKeys::header),
-              unread(reader),
-              stretch));
+      return inHeader(ContentRangeScanner.unread(reader, StoreKeys::header), stretch)
+          .or(() -> Optional.of(small(reader, stretch)));
     } catch (Refusal refusal) {
       if (refusal.code() == Refusal.Code.NONEXISTENT) {
         return Optional.empty();
@@ -62,19 +59,23 @@ final class ContentRangeReader {
   static List<ByteString> small(ReplicaReader reader, List<SmallRange> stretches) {
     ContentRangeScanner headers =
         ContentRangeScanner.read(reader, ofHeaders(stretches), StoreKeys::header);
+    List<Optional<ByteString>> inHeaders = new ArrayList<>(stretches.size());
+    List<ContentId> others = new ArrayList<>();
+    for (SmallRange stretch : stretches) {
+      Optional<ByteString> inHeader = inHeader(headers, stretch);
+      inHeaders.add(inHeader);
+      if (inHeader.isEmpty() && isInFirstChunk(stretch)) {
+        others.add(stretch.content());
+      }
+    }
     ContentRangeScanner beginnings =
-        ContentRangeScanner.read(
-            reader,
-            stretches.stream()
-                .filter(stretch -> !stretch.isOfHeader() && isInFirstChunk(stretch))
-                .map(SmallRange::content)
-                .toList(),
-            ContentRangeReader::firstChunk);
-    return stretches.stream()
-        .map(
-            stretch ->
-                small(reader, headers, stretch.isOfHeader() ? unread(reader) : beginnings, stretch))
-        .toList();
+        ContentRangeScanner.read(reader, others, ContentRangeReader::firstChunk);
+    List<ByteString> read = new ArrayList<>(stretches.size());
+    for (int i = 0; i < stretches.size(); i++) {
+      Optional<ByteString> inHeader = inHeaders.get(i);
+      read.add(inHeader.isPresent() ? inHeader.get() : small(reader, beginnings, stretches.get(i)));
+    }
+    return read;
   }
 
   private static byte[] firstChunk(ContentId content) {
@@ -95,22 +96,12 @@ final class ContentRangeReader {
     return stretches.stream().filter(SmallRange::isOfHeader).map(SmallRange::content).toList();
   }
 
-  /**
-   * A stretch.
-   *
-   * @param headers of the contents whose header it is of
-   * @param beginnings the first chunks of contents
-   */
-  private static ByteString small(
-      ReplicaReader reader,
-      ContentRangeScanner headers,
-      ContentRangeScanner beginnings,
-      SmallRange stretch) {
+  /** A stretch from the header that is stored apart; empty if it is not there. */
+  private static Optional<ByteString> inHeader(ContentRangeScanner headers, SmallRange stretch) {
     long end = stretch.offset() + stretch.length();
     return (stretch.isOfHeader() ? headers.get(stretch.content()) : Optional.<byte[]>empty())
         .filter(header -> stretch.offset() >= 0 && end <= header.length)
-        .map(header -> part(header, (int) stretch.offset(), (int) end))
-        .orElseGet(() -> small(reader, beginnings, stretch));
+        .map(header -> part(header, (int) stretch.offset(), (int) end));
   }
 
   /** A stretch that may lie anywhere. */
