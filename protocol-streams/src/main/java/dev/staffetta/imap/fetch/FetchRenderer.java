@@ -50,6 +50,9 @@ public final class FetchRenderer {
    */
   public Source<ByteString, NotUsed> responses(
       FetchRequest request, IntConsumer missing, IntConsumer undecodable) {
+    if (FlagResponses.canAnswer(request)) {
+      return Source.fromIterator(() -> new FlagResponses(request));
+    }
     if (request.items().stream().allMatch(FetchItem::isFromTable)) {
       return Source.fromIterator(() -> new TableResponses(request));
     }
