@@ -63,11 +63,10 @@ final class EventCodec {
     return batch.build();
   }
 
-  /** An event as it was written. */
-  PersistentRepr event(String persistenceId, KeyValueScan.Pair pair) {
-    StoredEvent stored;
+  /** The record of an event. */
+  static StoredEvent parse(String persistenceId, KeyValueScan.Pair pair) {
     try {
-      stored = StoredEvent.parseFrom(pair.value());
+      return StoredEvent.parseFrom(pair.value());
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException(
           "event "
@@ -77,6 +76,11 @@ final class EventCodec {
               + " cannot be read",
           e);
     }
+  }
+
+  /** An event as it was written. */
+  PersistentRepr event(String persistenceId, KeyValueScan.Pair pair) {
+    StoredEvent stored = parse(persistenceId, pair);
     PersistentRepr event =
         PersistentRepr.apply(
                 payloads.read(stored.getPayload()),

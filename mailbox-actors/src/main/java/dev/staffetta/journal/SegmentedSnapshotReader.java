@@ -20,12 +20,12 @@ final class SegmentedSnapshotReader {
    * @param read is told each segment, and where it lies
    */
   static Object assemble(
+      Object root,
       PayloadCodec payloads,
       ReplicaReader reader,
       String persistenceId,
       StoredSnapshot stored,
       BiConsumer<Object, SegmentAddress> read) {
-    Object root = payloads.read(stored.getRoot());
     return stored.getSegmented()
         ? ((SegmentedSnapshot.Root) root)
             .withSegments(segments(payloads, reader, persistenceId, stored, read))

@@ -1,6 +1,7 @@
 package dev.staffetta.journal;
 
 import com.google.common.collect.MapMaker;
+import dev.staffetta.journal.proto.SegmentAddress;
 import dev.staffetta.journal.proto.StoredSnapshot;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.persistence.SelectedSnapshot;
@@ -26,7 +28,8 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * Pekko's snapshot store plugin over the store. The saves and deletions of one entity run one at a
- * time; a {@link SegmentedSnapshot} is written in segments.
+ * time; a {@link SegmentedSnapshot} is written in segments. A {@link LazySnapshotRoot} is loaded
+ * together with the events after it, as a snapshot at the last of them.
  *
  * <p>If the newest matching snapshot is unreadable, that is logged and the previous one is tried.
  * If none is readable, loading fails, because the earlier events may have been deleted.
@@ -120,17 +123,7 @@ public final class SnapshotStorePlugin extends SnapshotStore {
       }
       try {
         return Optional.of(
-            SelectedSnapshot.create(
-                metadata,
-                SegmentedSnapshotReader.assemble(
-                    payloads,
-                    reader,
-                    persistenceId,
-                    root.getValue(),
-                    (segment, address) ->
-                        known.put(
-                            segment,
-                            new SegmentedSnapshotWriter.KnownSegment(persistenceId, address)))));
+            load(reader, metadata, root.getValue(), criteria.maxSequenceNr() == Long.MAX_VALUE));
       } catch (RuntimeException e) {
         log.error("Snapshot {} of {} cannot be read", root.getKey(), persistenceId, e);
         failure = Optional.of(e);
@@ -140,6 +133,28 @@ public final class SnapshotStorePlugin extends SnapshotStore {
       throw failure.get();
     }
     return Optional.empty();
+  }
+
+  /**
+   * @param isForLatest whether the entity recovers up to its last event
+   */
+  private SelectedSnapshot load(
+      ReplicaReader reader, SnapshotMetadata metadata, StoredSnapshot stored, boolean isForLatest) {
+    String persistenceId = metadata.persistenceId();
+    BiConsumer<Object, SegmentAddress> located =
+        (segment, address) ->
+            known.put(segment, new SegmentedSnapshotWriter.KnownSegment(persistenceId, address));
+    Object root = payloads.read(stored.getRoot());
+    if (isForLatest && root instanceof LazySnapshotRoot lazy) {
+      LazySnapshotReader.Recovered recovered =
+          new LazySnapshotReader(store, payloads, persistenceId)
+              .recover(reader, metadata.sequenceNr(), stored, lazy, located);
+      return SelectedSnapshot.create(
+          metadata(persistenceId, recovered.sequenceNumber(), stored), recovered.state());
+    }
+    return SelectedSnapshot.create(
+        metadata,
+        SegmentedSnapshotReader.assemble(root, payloads, reader, persistenceId, stored, located));
   }
 
   private SnapshotMetadata metadata(String persistenceId, long number, StoredSnapshot stored) {

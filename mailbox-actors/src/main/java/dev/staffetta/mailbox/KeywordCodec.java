@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.staffetta.mailbox.proto.MailboxProto.KeywordSets;
 import dev.staffetta.model.Keywords;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Keywords of messages to and from the {@code KeywordSets} of {@code mailbox.proto}. */
@@ -47,7 +47,7 @@ final class KeywordCodec {
   /** The keywords of each of so many messages. */
   static List<Keywords> keywords(KeywordSets sets, int count) {
     if (sets.getSetsCount() == 0) {
-      return IntStream.range(0, count).mapToObj(i -> Keywords.NONE).toList();
+      return Collections.nCopies(count, Keywords.NONE);
     }
     List<Keywords> distinct =
         Stream.concat(

@@ -47,10 +47,14 @@ final class LegacyKeywordConverter {
   }
 
   private static MessageSegment named(MessageSegment segment, List<String> list) {
-    return IntStream.range(0, segment.size()).noneMatch(i -> hasFormer(segment.flags(i)))
-        ? segment
-        : MessageSegment.of(
-            named(IntStream.range(0, segment.size()).mapToObj(segment::get).toList(), list));
+    long allFlags = 0;
+    for (int i = 0; i < segment.size(); i++) {
+      allFlags |= segment.flags(i);
+    }
+    return hasFormer(allFlags)
+        ? MessageSegment.of(
+            named(IntStream.range(0, segment.size()).mapToObj(segment::get).toList(), list))
+        : segment;
   }
 
   private static boolean hasFormer(long flags) {

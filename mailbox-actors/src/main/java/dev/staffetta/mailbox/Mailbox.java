@@ -46,6 +46,10 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
  * mailbox. It also asks if it has written nothing since the store was restored from a backup,
  * because the account then has a new UIDVALIDITY for it.
  *
+ * <p><b>Loading.</b> A large mailbox recovers from the root of its snapshot and the segments that
+ * later events touch. That serves SELECT, STATUS and deliveries; other commands wait in {@link
+ * MessageLoadGate} until the rest is read. If that fails, the actor stops and recovers anew.
+ *
  * <p><b>Moves.</b> A move persists its intent ({@code MoveStarted}), copies to the target under its
  * operation id, and only then removes the messages ({@code MoveFinished}). After a crash, an
  * unfinished move is repeated from the copy step, which the target deduplicates by that id.
@@ -71,6 +75,7 @@ public final class Mailbox
   private final MailboxExistenceCheck existence;
   private final PendingReplies waits = new PendingReplies();
   private final MessageTransferSender offers;
+  private final MessageLoadGate loading;
   private final MailboxSubscribers subscribers = new MailboxSubscribers();
 
   /** What subscribers are told once it is written. */
@@ -101,6 +106,7 @@ public final class Mailbox
     this.timers = start.timers();
     this.existence = new MailboxExistenceCheck(neighbours.place().recoveryEpoch());
     this.offers = new MessageTransferSender(neighbours, context);
+    this.loading = new MessageLoadGate(context);
     context.setReceiveTimeout(settings.idleTimeout(), Signal.IDLE);
   }
 
@@ -156,6 +162,9 @@ public final class Mailbox
       CommandBatch<MailboxState, MailboxChange, MailboxContext> batch,
       EntityCommand<MailboxState, MailboxChange, MailboxContext, ?> command) {
     Change<?> change = (Change<?>) command;
+    if (loading.holds(change, batch.state())) {
+      return;
+    }
     if (change.isForOpenMailbox() && !existence.isOpen(batch.state())) {
       askAccount(change);
     } else if (change.mustWait(batch.state())) {
@@ -225,6 +234,9 @@ public final class Mailbox
       StateQuery<MailboxState, MailboxContext, R> question,
       MailboxState state,
       MailboxContext circumstances) {
+    if (loading.holds((Read<?>) question, state)) {
+      return;
+    }
     if (!existence.isOpen(state)) {
       askAccount((Read<?>) question);
       return;
@@ -260,6 +272,11 @@ public final class Mailbox
       // Who had it deleted has died before the account heard of it.
       var unused = neighbours.notifyDeleted(id);
     }
+    resume(state, commands);
+  }
+
+  /** Takes up commands that had to wait. */
+  private void resume(MailboxState state, List<MailboxCommand> commands) {
     for (MailboxCommand command : commands) {
       if (command instanceof Read<?> question) {
         answer(question, state, decisionContext(0));
@@ -312,6 +329,11 @@ public final class Mailbox
     } else if (message == Signal.REMIND) {
       askAccount();
       goOn(state);
+    } else if (message == Signal.LOADED) {
+      resume(state, loading.release());
+    } else if (message == Signal.NOT_LOADED) {
+      loading.refuseAll();
+      requestPassivation();
     } else if (message == Signal.IDLE) {
       leaveIfIdle(state);
     }
@@ -326,6 +348,7 @@ public final class Mailbox
     if (isIdle()
         && subscribers.isEmpty()
         && existence.isIdle()
+        && loading.isIdle()
         && state.moves().isEmpty()
         && (state.stage() == Stage.OPEN || state.messages().isEmpty())) {
       requestPassivation();
@@ -337,5 +360,6 @@ public final class Mailbox
   protected void ended() {
     waits.refuseAll();
     existence.refuseAll();
+    loading.refuseAll();
   }
 }

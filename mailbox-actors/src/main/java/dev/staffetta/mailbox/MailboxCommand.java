@@ -486,6 +486,10 @@ public sealed interface MailboxCommand extends EntityMessage {
     UNANSWERED,
     /** Ask the account, and the targets of moves, again. */
     REMIND,
+    /** The messages are loaded. */
+    LOADED,
+    /** The messages cannot be loaded. */
+    NOT_LOADED,
     /** Nobody has said anything for long. */
     IDLE,
     /** Leave. */

@@ -328,7 +328,7 @@ final class MailboxDecisions {
   /** What has \Deleted is no mail to who asks (RFC 8621 2.5), and goes with the mailbox. */
   static CommandDecision<MailboxChange, Boolean> deleteEmpty(MailboxState state) {
     requireOpen(state);
-    return state.messages().countWithout(SystemFlags.DELETED) > 0
+    return state.messages().countDeleted() < state.messages().size()
         ? CommandDecision.answer(false)
         : CommandDecision.answer(true, List.of(new MailboxChange.Deleted()));
   }

@@ -108,13 +108,8 @@ public final class MailboxSerializer extends VersionedSerializer {
         "snapshot-root.1",
         MailboxSnapshotRoot.class,
         MailboxSnapshotCodec::head,
-        MailboxProto.Head.parser(),
-        MailboxSnapshotCodec::head);
+        SnapshotRootDecoder::decode);
     registerCodec(
-        "segment.1",
-        MessageSegment.class,
-        MailboxSnapshotCodec::segment,
-        MailboxProto.Segment.parser(),
-        MailboxSnapshotCodec::segment);
+        "segment.1", MessageSegment.class, MailboxSnapshotCodec::segment, SegmentDecoder::decode);
   }
 }

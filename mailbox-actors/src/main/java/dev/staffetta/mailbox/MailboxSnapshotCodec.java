@@ -3,6 +3,7 @@ package dev.staffetta.mailbox;
 import com.google.protobuf.ByteString;
 import dev.staffetta.mailbox.MailboxState.Move;
 import dev.staffetta.mailbox.MailboxState.Stage;
+import dev.staffetta.mailbox.proto.MailboxProto;
 import dev.staffetta.mailbox.proto.MailboxProto.Head;
 import dev.staffetta.mailbox.proto.MailboxProto.Segment;
 import dev.staffetta.model.AccountId;
@@ -12,6 +13,7 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.sharding.IdempotencyLog;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -79,14 +81,12 @@ final class MailboxSnapshotCodec {
     if (!state.imports().equals(ImportState.NONE)) {
       head.setImports(ImportCodec.state(state.imports()));
     }
+    root.summaries().forEach(summary -> head.addSummaries(summary(summary)));
     return head.build();
   }
 
-  static MailboxSnapshotRoot head(Head head) {
-    AppendDeduplicationIndex placed = AppendDeduplicationIndex.NONE;
-    for (Head.Placed entry : head.getPlacedList()) {
-      placed = placed.plus(MailboxChangeCodec.id(entry.getContent()), entry.getUid());
-    }
+  /** The head's own {@code placed} is not read. */
+  static MailboxSnapshotRoot head(Head head, AppendDeduplicationIndex placed) {
     List<IdempotencyLog.Entry<TransferResult>> transfers = new ArrayList<>();
     for (Head.Transfer transfer : head.getTransfersList()) {
       transfers.add(
@@ -104,6 +104,10 @@ final class MailboxSnapshotCodec {
       moves.put(
           MailboxChangeCodec.id(move.getOperation()),
           new Move(MailboxChangeCodec.uids(move.getUids()), move.getTarget()));
+    }
+    List<SegmentSummary> summaries = new ArrayList<>(head.getSummariesCount());
+    for (MailboxProto.SegmentSummary summary : head.getSummariesList()) {
+      summaries.add(summary(summary));
     }
     return new MailboxSnapshotRoot(
         new MailboxState(
@@ -128,15 +132,41 @@ final class MailboxSnapshotCodec {
                                 MailboxChangeCodec.stored(store)))
                     .toList()),
             head.getEpoch(),
-            ImportCodec.state(head.getImports())));
+            ImportCodec.state(head.getImports())),
+        summaries);
+  }
+
+  static MailboxProto.SegmentSummary summary(SegmentSummary summary) {
+    return MailboxProto.SegmentSummary.newBuilder()
+        .setMessages(summary.messages())
+        .setFirstUid(summary.firstUid())
+        .setLastUid(summary.lastUid())
+        .setHighestModseq(summary.highestModseq())
+        .setUnseen(summary.unseen())
+        .setFirstUnseen(summary.firstUnseen())
+        .setDeleted(summary.deleted())
+        .setSize(summary.sizeInBytes())
+        .setDeletedSize(summary.deletedInBytes())
+        .setKeywordBytes(summary.keywordBytes())
+        .build();
+  }
+
+  static SegmentSummary summary(MailboxProto.SegmentSummary summary) {
+    return new SegmentSummary(
+        summary.getMessages(),
+        summary.getFirstUid(),
+        summary.getLastUid(),
+        summary.getHighestModseq(),
+        summary.getUnseen(),
+        summary.getFirstUnseen(),
+        summary.getDeleted(),
+        summary.getSize(),
+        summary.getDeletedSize(),
+        summary.getKeywordBytes());
   }
 
   static Segment segment(MessageSegment segment) {
     return rows(segment.size(), segment::get);
-  }
-
-  static MessageSegment segment(Segment segment) {
-    return MessageSegment.of(rows(segment));
   }
 
   /** Any number of messages, in the same columns. */

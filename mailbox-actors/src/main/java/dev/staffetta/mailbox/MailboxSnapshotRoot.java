@@ -1,22 +1,66 @@
 package dev.staffetta.mailbox;
 
-import dev.staffetta.journal.SegmentedSnapshot;
+import dev.staffetta.journal.LazySnapshotRoot;
+import dev.staffetta.journal.StoredSegments;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SegmentLoader;
+import dev.staffetta.model.SegmentSummary;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A mailbox's snapshot without its messages, which are written in segments.
  *
  * @param state without messages
+ * @param summaries of the segments, in order; none in a snapshot of an earlier version
  */
-record MailboxSnapshotRoot(MailboxState state) implements SegmentedSnapshot.Root {
+record MailboxSnapshotRoot(MailboxState state, List<SegmentSummary> summaries)
+    implements LazySnapshotRoot {
+  MailboxSnapshotRoot {
+    summaries = List.copyOf(summaries);
+  }
+
   @Override
   public MailboxState withSegments(List<Object> segments) {
+    List<MessageSegment> typed = new ArrayList<>(segments.size());
+    for (Object segment : segments) {
+      typed.add((MessageSegment) segment);
+    }
+    MessageTable table = MessageTable.ofSegments(typed);
+    // Whoever wrote summaries had converted the keywords already.
     return state.withMessages(
-        LegacyKeywordConverter.named(
-            MessageTable.ofSegments(segments.stream().map(MessageSegment.class::cast).toList()),
-            state.keywords()),
+        summaries.isEmpty() ? LegacyKeywordConverter.named(table, state.keywords()) : table,
         state.highestModseq());
+  }
+
+  /** A view that fits into one message between nodes is sent at once, so it must be loaded. */
+  @Override
+  public Optional<List<Object>> placeholders(StoredSegments stored) {
+    if (summaries.size() != stored.count()
+        || summaries.size() <= MailboxViewChunkedReply.SEGMENTS_PER_CHUNK) {
+      return Optional.empty();
+    }
+    return Optional.of(List.copyOf(SegmentLoader.unloaded(summaries, new Source(stored))));
+  }
+
+  @Override
+  public MailboxState recover(List<Object> segments, Iterator<Object> events) {
+    return MailboxRecovery.recover(withSegments(segments), events);
+  }
+
+  private record Source(StoredSegments stored) implements SegmentLoader.Source {
+    @Override
+    public MessageSegment read(int number) {
+      return (MessageSegment) stored.read(number);
+    }
+
+    @Override
+    public CompletionStage<Void> run(Runnable reads) {
+      return stored.run(reads);
+    }
   }
 }

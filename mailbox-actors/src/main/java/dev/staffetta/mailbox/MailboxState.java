@@ -103,7 +103,9 @@ record MailboxState(
 
   @Override
   public MailboxSnapshotRoot root() {
-    return new MailboxSnapshotRoot(withMessages(MessageTable.EMPTY, highestModseq));
+    return new MailboxSnapshotRoot(
+        withMessages(MessageTable.EMPTY, highestModseq),
+        segments().stream().map(MessageSegment::summary).toList());
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.staffetta.mailbox.MailboxCommand.Subscribed;
 import dev.staffetta.mailbox.MailboxCommand.Unsubscribe;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxView;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
@@ -19,8 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.RecipientRef;
@@ -47,6 +51,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   private static final int MAX_EARLY = 1000;
 
   private final RecipientRef<MailboxCommand> mailbox;
+  private final Supplier<CompletionStage<MailboxView>> currentView;
   private final PartitionLeaderWatch lead;
   private final Runnable stopFollowingLead;
   private final Mailboxes.Access access;
@@ -80,12 +85,14 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   private record NotOpened() {}
 
   /**
+   * @param currentView asks the mailbox, wherever it runs, for all its messages
    * @param listener hears of every change, one at a time
    * @param opened completes with the first subscription, or fails
    * @param renewAfter before the subscription is renewed although nothing seems to have happened
    */
   static Behavior<Object> create(
       RecipientRef<MailboxCommand> mailbox,
+      Supplier<CompletionStage<MailboxView>> currentView,
       PartitionLeaderWatch lead,
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
@@ -100,6 +107,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
                         context,
                         timers,
                         mailbox,
+                        currentView,
                         lead,
                         access,
                         listener,
@@ -112,6 +120,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
       RecipientRef<MailboxCommand> mailbox,
+      Supplier<CompletionStage<MailboxView>> currentView,
       PartitionLeaderWatch lead,
       Mailboxes.Access access,
       Consumer<MailboxEvent> listener,
@@ -121,6 +130,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
     super(context);
     this.timers = timers;
     this.mailbox = mailbox;
+    this.currentView = currentView;
     this.lead = lead;
     this.access = access;
     this.listener = listener;
@@ -140,7 +150,7 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         .onMessage(MailboxNotification.EventOccurred.class, this::onTold)
         .onMessage(MailboxNotification.ResyncRequired.class, this::onStands)
         .onMessage(MailboxNotification.MailboxDeleted.class, gone -> end())
-        .onMessage(EntityReply.Done.class, done -> onSubscribed((Subscribed) done.value()))
+        .onMessage(EntityReply.Done.class, done -> onAnswer((Subscribed) done.value()))
         .onMessage(EntityReply.Chunked.class, this::onParcel)
         .onMessage(EntityReply.Refused.class, this::onRefused)
         .onMessage(NotOpened.class, failed -> onNotOpened())
@@ -176,6 +186,12 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   /** What comes while the answer is put together counts after it. */
   private Behavior<Object> onParcel(EntityReply.Chunked<?> parcel) {
+    if (known.isEmpty()
+        && !isOpening
+        && parcel.label() instanceof SubscribedChunkedReply.FullViewHeader header
+        && header.outline().isPresent()) {
+      return onOutline(parcel, header);
+    }
     isOpening = true;
     timers.cancel(Signal.SUBSCRIBE);
     getContext()
@@ -184,6 +200,47 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
             (subscribed, failure) ->
                 failure == null ? new EntityReply.Done<>(subscribed) : new NotOpened());
     return this;
+  }
+
+  /** The session need not wait for the messages of a mailbox on another node. */
+  private Behavior<Object> onOutline(
+      EntityReply.Chunked<?> parcel, SubscribedChunkedReply.FullViewHeader header) {
+    ActorSystem<?> system = getContext().getSystem();
+    MailboxView view =
+        DeferredView.of(
+            header.head(),
+            header.outline().orElseThrow(),
+            () ->
+                ChunkedReplySender.assemble(parcel, timeout.attempt(), system)
+                    .thenApply(
+                        whole ->
+                            ((InitialState.FullView) ((Subscribed) whole).standing())
+                                .view()
+                                .messages()),
+            currentView);
+    return onSubscribed(
+        new Subscribed(new InitialState.FullView(view), header.recentFrom(), header.mailbox()));
+  }
+
+  /** A mailbox on this node may answer before it has loaded its messages. */
+  private Behavior<Object> onAnswer(Subscribed answer) {
+    if (!(answer.standing() instanceof InitialState.FullView whole)
+        || whole.view().messages().isLoaded()) {
+      return onSubscribed(answer);
+    }
+    if (known.isPresent()) {
+      // The late answer to a repeated first request. Listeners are given only loaded views.
+      return subscribe();
+    }
+    MessageTable table = whole.view().messages();
+    MailboxView view =
+        DeferredView.of(
+            whole.view(),
+            TableOutline.of(table, answer.recentFrom()),
+            () -> table.load().thenApply(loaded -> table),
+            currentView);
+    return onSubscribed(
+        new Subscribed(new InitialState.FullView(view), answer.recentFrom(), answer.mailbox()));
   }
 
   private Behavior<Object> onNotOpened() {

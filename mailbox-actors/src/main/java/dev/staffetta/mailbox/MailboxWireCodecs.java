@@ -2,16 +2,19 @@ package dev.staffetta.mailbox;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.staffetta.mailbox.proto.MailboxProto;
 import dev.staffetta.mailbox.proto.MailboxProto.Segment;
 import dev.staffetta.mailbox.proto.MailboxProto.Uids;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.sharding.ValueCodecs;
+import dev.staffetta.sharding.VersionedSerializer;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 
@@ -23,11 +26,12 @@ public final class MailboxWireCodecs extends ValueCodecs {
   private static final long serialVersionUID = 1;
 
   public MailboxWireCodecs() {
+    stored(MessageSegment.class, MailboxSnapshotCodec::segment, SegmentDecoder::decode);
     stored(
-        MessageSegment.class,
-        MailboxSnapshotCodec::segment,
-        Segment.parser(),
-        MailboxSnapshotCodec::segment);
+        SegmentSummary.class,
+        MailboxSnapshotCodec::summary,
+        MailboxProto.SegmentSummary.parser(),
+        MailboxSnapshotCodec::summary);
     stored(
         Message.class,
         message -> MailboxSnapshotCodec.rows(List.of(message)),
@@ -50,13 +54,20 @@ public final class MailboxWireCodecs extends ValueCodecs {
 
   private <T, P extends MessageLite> void stored(
       Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
+    stored(type, write, bytes -> read.apply(parser.parseFrom(bytes)));
+  }
+
+  private <T> void stored(
+      Class<T> type,
+      Function<T, ? extends MessageLite> write,
+      VersionedSerializer.Decoder<T> read) {
     registerCodec(
         type,
         value -> write.apply(value).toByteArray(),
         bytes -> {
           try {
-            return read.apply(parser.parseFrom(bytes));
-          } catch (InvalidProtocolBufferException e) {
+            return read.decode(bytes);
+          } catch (IOException e) {
             throw new IllegalArgumentException("not a " + type.getSimpleName(), e);
           }
         });

@@ -45,6 +45,9 @@ final class MissedChanges {
   private static List<Message> changedSince(MessageTable table, long modseq) {
     List<Message> changed = new ArrayList<>();
     for (MessageSegment segment : table.segments()) {
+      if (segment.summary().highestModseq() <= modseq) {
+        continue;
+      }
       for (int i = 0; i < segment.size(); i++) {
         if (segment.modseq(i) > modseq) {
           changed.add(segment.get(i));

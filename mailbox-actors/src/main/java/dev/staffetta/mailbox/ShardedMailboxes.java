@@ -87,7 +87,14 @@ public final class ShardedMailboxes implements Mailboxes {
     EntityRef<MailboxCommand> mailbox = entity(id);
     system.systemActorOf(
         MailboxSubscription.create(
-            mailbox, shards.leaderWatch(mailbox), access, listener, opened, timeout, renewAfter),
+            mailbox,
+            () -> view(id),
+            shards.leaderWatch(mailbox),
+            access,
+            listener,
+            opened,
+            timeout,
+            renewAfter),
         "subscription-" + UUID.randomUUID(),
         Props.empty());
     return opened;

@@ -13,6 +13,8 @@ import dev.staffetta.sharding.EntityMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The reply to a subscription, sent in chunks: either a full view or the missed changes. */
@@ -24,8 +26,14 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
   @Override
   public Header<Subscribed> header() {
     if (value.standing() instanceof InitialState.FullView whole) {
+      MessageTable table = whole.view().messages();
       return new FullViewHeader(
-          MailboxViewChunkedReply.headOf(whole.view()), value.recentFrom(), value.mailbox());
+          MailboxViewChunkedReply.headOf(whole.view()),
+          value.recentFrom(),
+          value.mailbox(),
+          parts() > 1 && table.segments().size() <= TableOutline.MAX_SEGMENTS
+              ? Optional.of(TableOutline.of(table, value.recentFrom()))
+              : Optional.empty());
     }
     InitialState.Delta missed = missed();
     MailboxEvent.Missed event = missed.event();
@@ -48,6 +56,13 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
     return value.standing() instanceof InitialState.FullView whole
         ? MailboxViewChunkedReply.chunkCount(whole.view().messages())
         : partsOfChanged() + (leftRanges().size() + RANGES_PER_CHUNK - 1) / RANGES_PER_CHUNK;
+  }
+
+  @Override
+  public CompletionStage<Void> prepare() {
+    return value.standing() instanceof InitialState.FullView whole
+        ? whole.view().messages().load()
+        : CompletableFuture.completedStage(null);
   }
 
   /** What changed comes first, then what is left. */
@@ -80,9 +95,17 @@ record SubscribedChunkedReply(Subscribed value) implements ChunkedReply<Subscrib
     return missed().event().left().map(UidSet::ranges).orElse(List.of());
   }
 
-  /** All of the mailbox. */
+  /**
+   * All of the mailbox.
+   *
+   * @param outline lets a session answer SELECT before it has fetched the parts
+   */
   @JsonTypeName("SubscribedParcel.WholeLabel")
-  record FullViewHeader(MailboxView head, long recentFrom, ActorRef<MailboxCommand> mailbox)
+  record FullViewHeader(
+      MailboxView head,
+      long recentFrom,
+      ActorRef<MailboxCommand> mailbox,
+      Optional<TableOutline> outline)
       implements Header<Subscribed> {
     @Override
     public Subscribed assemble(List<EntityMessage> parts) {

@@ -2,6 +2,8 @@ package dev.staffetta.sharding;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A reply that may be too large for one message between nodes: it is split into a header and
@@ -21,6 +23,11 @@ public interface ChunkedReply<R> {
 
   /** How many parts. */
   int parts();
+
+  /** Completes when the parts can be made. Not waited for if there is only one. */
+  default CompletionStage<Void> prepare() {
+    return CompletableFuture.completedStage(null);
+  }
 
   /** The part with this number, from 0; made when it is asked for. */
   EntityMessage chunk(int number);

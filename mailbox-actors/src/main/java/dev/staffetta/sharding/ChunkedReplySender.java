@@ -120,7 +120,11 @@ public final class ChunkedReplySender extends AbstractBehavior<ChunkedReplySende
     if (command.number() < 0 || command.number() >= parcel.parts()) {
       return Behaviors.stopped();
     }
-    command.replyTo().tell(EntityReply.done(parcel.chunk(command.number())));
+    parcel
+        .prepare()
+        .thenApply(ready -> EntityReply.done(parcel.chunk(command.number())))
+        .exceptionally(failure -> EntityReply.unavailable())
+        .thenAccept(command.replyTo()::tell);
     return command.number() == parcel.parts() - 1 ? Behaviors.stopped() : this;
   }
 }

@@ -1,8 +1,8 @@
 package dev.staffetta.sharding;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,22 +27,30 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
     this.identifier = identifier;
   }
 
+  /** Reads a value from the bytes of its protobuf message. */
+  @FunctionalInterface
+  public interface Decoder<T> {
+    T decode(byte[] bytes) throws IOException;
+  }
+
   /** How one class is written and read. */
   private record VersionedCodec<T, P extends MessageLite>(
-      String manifest, Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
+      String manifest, Class<T> type, Function<T, P> write, Decoder<T> read) {
     byte[] bytes(Object value) {
       return write.apply(type.cast(value)).toByteArray();
-    }
-
-    T value(byte[] bytes) throws InvalidProtocolBufferException {
-      return read.apply(parser.parseFrom(bytes));
     }
   }
 
   /** Adds a form; of two for one class the later is written. */
   protected final <T, P extends MessageLite> void registerCodec(
       String manifest, Class<T> type, Function<T, P> write, Parser<P> parser, Function<P, T> read) {
-    VersionedCodec<T, P> form = new VersionedCodec<>(manifest, type, write, parser, read);
+    registerCodec(manifest, type, write, bytes -> read.apply(parser.parseFrom(bytes)));
+  }
+
+  /** The same for a form that is not read by its generated parser. */
+  protected final <T, P extends MessageLite> void registerCodec(
+      String manifest, Class<T> type, Function<T, P> write, Decoder<T> read) {
+    VersionedCodec<T, P> form = new VersionedCodec<>(manifest, type, write, read);
     byClass.put(type, form);
     byManifest.put(manifest, form);
   }
@@ -75,8 +83,8 @@ public abstract class VersionedSerializer extends SerializerWithStringManifest {
           "'" + manifest + "' is not of this version, which knows " + byManifest.keySet());
     }
     try {
-      return form.value(bytes);
-    } catch (InvalidProtocolBufferException e) {
+      return form.read().decode(bytes);
+    } catch (IOException e) {
       throw new IllegalArgumentException("the bytes of '" + manifest + "' are damaged", e);
     }
   }

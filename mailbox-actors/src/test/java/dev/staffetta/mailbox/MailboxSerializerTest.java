@@ -100,7 +100,7 @@ class MailboxSerializerTest {
           Map.entry("deleted.1", new MailboxChange.Deleted()),
           Map.entry(
               "segment.1", MessageSegment.of(List.of(message(1), message(5), message(70_000)))),
-          Map.entry("snapshot-root.1", new MailboxSnapshotRoot(state())));
+          Map.entry("snapshot-root.1", state().root()));
 
   private static MailboxState state() {
     return new MailboxState(

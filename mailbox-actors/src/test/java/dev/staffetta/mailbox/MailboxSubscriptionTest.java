@@ -1,6 +1,7 @@
 package dev.staffetta.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.mailbox.MailboxCommand.Subscribe;
 import dev.staffetta.mailbox.MailboxCommand.Subscribed;
@@ -9,9 +10,11 @@ import dev.staffetta.model.ContentId;
 import dev.staffetta.model.FlagSet;
 import dev.staffetta.model.MailboxEvent;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.OpenMailbox;
@@ -28,8 +31,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
@@ -84,6 +91,7 @@ class MailboxSubscriptionTest {
     final Random random;
     Optional<ActorRef<MailboxCommand>> incarnation = Optional.empty();
     int incarnations;
+    long recentFrom = 1;
 
     Movable(long seed) {
       random = new Random(seed);
@@ -121,7 +129,7 @@ class MailboxSubscriptionTest {
                             new SubscribedChunkedReply(
                                 new Subscribed(
                                     MissedChanges.initialState(view, command.known()),
-                                    1,
+                                    recentFrom,
                                     incarnation.get())));
                         return Behaviors.same();
                       })
@@ -131,6 +139,7 @@ class MailboxSubscriptionTest {
                         subscribers.remove(command.subscriber());
                         return Behaviors.same();
                       })
+                  .onMessageEquals(MailboxCommand.Signal.STOP, Behaviors::stopped)
                   .build());
     }
 
@@ -292,6 +301,88 @@ class MailboxSubscriptionTest {
     Awaitility.await().until(LEAD.followers::isEmpty);
   }
 
+  @Test
+  void aLargeMailboxIsOpenBeforeItsMessagesAreFetched() throws Exception {
+    Movable movable = large();
+    MailboxView before = movable.view;
+    ActorRef<Object> there =
+        SYSTEMS.there().systemActorOf(movable.behavior(), "large", Props.empty());
+    Listener listener = new Listener();
+
+    OpenMailbox open =
+        openUnloaded(
+            there, listener, Duration.ofHours(1), () -> CompletableFuture.completedStage(before));
+
+    assertThat(MailboxStatus.of(open.view(), open.recentFrom()))
+        .isEqualTo(MailboxStatus.of(before, 2500));
+    assertThat(open.view().messages().segments()).filteredOn(s -> s.isLoaded()).hasSize(1);
+    for (int i = 0; i < 20; i++) {
+      there.tell(new Do(() -> movable.change(false)));
+    }
+    MailboxView after = await(there, () -> movable.view);
+    load(open);
+    MissedChangesTest.assertSame(open.view(), before);
+    listener.opened(open.view());
+    Awaitility.await().until(() -> listener.view().highestModseq() == after.highestModseq());
+    MissedChangesTest.assertSame(listener.view(), after);
+    open.close();
+  }
+
+  @Test
+  void ifTheMailboxDiesBeforeItsMessagesAreFetchedTheyComeFromItsSuccessor() throws Exception {
+    MailboxView before = large().view;
+    MessageTable grown = before.messages().append(List.of(message(5001, 2)));
+
+    OpenMailbox open = openAndStop("succeeded", MailboxViewChunkedReply.with(before, grown));
+
+    load(open);
+    MissedChangesTest.assertSame(open.view(), before);
+    open.close();
+  }
+
+  @Test
+  void messagesThatTheSuccessorHasChangedAreNotTakenForTheOldOnes() throws Exception {
+    MailboxView before = large().view;
+    List<MessageTable> changed =
+        List.of(
+            before.messages().without(UidSet.of(77)),
+            before.messages().withFlags(List.of(message(77, 2))));
+    for (MessageTable table : changed) {
+      OpenMailbox open =
+          openAndStop("changed-" + table.size(), MailboxViewChunkedReply.with(before, table));
+
+      assertThatThrownBy(() -> load(open)).hasRootCauseInstanceOf(Refusal.class);
+      open.close();
+    }
+  }
+
+  /** Opens a large mailbox whose actor then stops, with the one that holds the messages. */
+  private static OpenMailbox openAndStop(String name, MailboxView successor) throws Exception {
+    ActorRef<Object> there = SYSTEMS.there().systemActorOf(large().behavior(), name, Props.empty());
+    OpenMailbox open =
+        openUnloaded(
+            there,
+            new Listener(),
+            Duration.ofHours(1),
+            () -> CompletableFuture.completedStage(successor));
+    there.tell(MailboxCommand.Signal.STOP);
+    TestProbe.create(SYSTEMS.there()).expectTerminated(there, Duration.ofMinutes(1));
+    return open;
+  }
+
+  private static Movable large() {
+    Movable movable = new Movable(3);
+    List<Message> messages =
+        LongStream.rangeClosed(1, 5000).mapToObj(uid -> message(uid, 1)).toList();
+    movable.view = new MailboxView(ID, 5, 5001, 1, List.of(), MessageTable.of(messages));
+    movable.recentFrom = 2500;
+    return movable;
+  }
+
+  private static Message message(long uid, long modseq) {
+    return new Message(uid, uid % 16, modseq, uid, Instant.EPOCH, new ContentId(1, uid));
+  }
+
   /** Something happens in the mailbox, and nobody is told. */
   private static void changeUnheard(ActorRef<Object> there, Movable movable) throws Exception {
     await(
@@ -305,12 +396,29 @@ class MailboxSubscriptionTest {
 
   private static OpenMailbox open(ActorRef<Object> there, Listener listener, Duration renewAfter)
       throws Exception {
+    OpenMailbox open = openUnloaded(there, listener, renewAfter, CompletableFuture::new);
+    load(open);
+    listener.opened(open.view());
+    return open;
+  }
+
+  private static void load(OpenMailbox open) throws Exception {
+    open.view().messages().load().toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+
+  private static OpenMailbox openUnloaded(
+      ActorRef<Object> there,
+      Listener listener,
+      Duration renewAfter,
+      Supplier<CompletionStage<MailboxView>> currentView)
+      throws Exception {
     CompletableFuture<OpenMailbox> opened = new CompletableFuture<>();
     SYSTEMS
         .here()
         .systemActorOf(
             MailboxSubscription.create(
                 SYSTEMS.fromHere(there).narrow(),
+                currentView,
                 LEAD,
                 Mailboxes.Access.READ_ONLY,
                 listener::on,
@@ -319,13 +427,10 @@ class MailboxSubscriptionTest {
                 renewAfter),
             "subscription-" + java.util.UUID.randomUUID(),
             Props.empty());
-    OpenMailbox open = opened.get(60, TimeUnit.SECONDS);
-    listener.opened(open.view());
-    return open;
+    return opened.get(60, TimeUnit.SECONDS);
   }
 
-  private static <T> T await(ActorRef<Object> there, java.util.function.Supplier<T> what)
-      throws Exception {
+  private static <T> T await(ActorRef<Object> there, Supplier<T> what) throws Exception {
     CompletableFuture<T> done = new CompletableFuture<>();
     there.tell(new Do(() -> done.complete(what.get())));
     return done.get(60, TimeUnit.SECONDS);

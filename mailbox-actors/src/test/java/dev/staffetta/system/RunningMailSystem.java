@@ -8,10 +8,17 @@ import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.config.MailboxSettings;
 import dev.staffetta.config.RelaySettings;
 import dev.staffetta.config.StoreSettings;
+import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.imap.ImapFixture;
+import dev.staffetta.imap.ImapFixture.Client;
+import dev.staffetta.imap.ImapPorts;
+import dev.staffetta.imap.ImapProtocol;
 import dev.staffetta.journal.StoreExtension;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.ShardedRelayQueues;
@@ -154,6 +161,29 @@ public final class RunningMailSystem implements AutoCloseable {
         .join();
     await(mail.directory().addAccount(account, "secret of " + address));
     return account;
+  }
+
+  /** An IMAP session in memory, logged in to an account that {@link #account} made. */
+  public Client imapClient(AccountId account) {
+    ImapPorts ports =
+        new ImapPorts(
+            mail.accounts(MailProtocol.IMAP),
+            mail.folders(),
+            mail.sharing(),
+            mail.directory(),
+            mail.notes(),
+            mail.mailboxes(),
+            mail.emailIndex(),
+            mail.contents(),
+            mail.spool(),
+            mail.changeFeed(),
+            QuotaAdministration.NONE);
+    ImapProtocol protocol =
+        new ImapProtocol(ImapFixture.settings(""), ports, ImapFixture.materializer());
+    Client client =
+        new Client(InMemoryConnection.open(protocol, InMemoryConnection.fromLoopback()).patient());
+    client.ok("LOGIN " + account + " \"secret of " + account + "\"");
+    return client;
   }
 
   /** Puts a text into the spool. */

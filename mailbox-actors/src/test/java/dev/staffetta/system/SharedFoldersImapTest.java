@@ -3,17 +3,12 @@ package dev.staffetta.system;
 import static dev.staffetta.system.RunningMailSystem.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.imap.ImapFixture;
 import dev.staffetta.imap.ImapFixture.Client;
-import dev.staffetta.imap.ImapPorts;
-import dev.staffetta.imap.ImapProtocol;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.model.MailProtocol;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.Mailboxes;
-import dev.staffetta.ports.QuotaAdministration;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -153,24 +148,6 @@ class SharedFoldersImapTest {
   }
 
   private static Client login(AccountId account) {
-    ImapPorts ports =
-        new ImapPorts(
-            mail.accounts(MailProtocol.IMAP),
-            mail.folders(),
-            mail.sharing(),
-            mail.directory(),
-            mail.notes(),
-            mail.mailboxes(),
-            mail.emailIndex(),
-            mail.contents(),
-            mail.spool(),
-            mail.changeFeed(),
-            QuotaAdministration.NONE);
-    ImapProtocol protocol =
-        new ImapProtocol(ImapFixture.settings(""), ports, ImapFixture.materializer());
-    Client client =
-        new Client(InMemoryConnection.open(protocol, InMemoryConnection.fromLoopback()).patient());
-    client.ok("LOGIN " + account + " \"secret of " + account + "\"");
-    return client;
+    return running.imapClient(account);
   }
 }

@@ -183,12 +183,19 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
         .open(mailbox, access, follower::onEvent)
         .thenApply(
             open -> {
-              follower.onOpened(open);
+              if (open.view().messages().isLoaded()) {
+                follower.onOpened(open);
+              }
               if (isClosed) {
                 open.close();
               }
               return open;
             });
+  }
+
+  @Override
+  public void follow(long subscription, OpenMailbox open) {
+    followers.get(subscription).onOpened(open);
   }
 
   @Override

@@ -30,10 +30,10 @@ public record MailboxStatus(
         view.uidNext(),
         view.highestModseq(),
         messages.size(),
-        messages.countWithout(SystemFlags.SEEN),
-        messages.size() - messages.countWithout(SystemFlags.DELETED),
+        messages.countUnseen(),
+        messages.countDeleted(),
         messages.size() - messages.countBelow(recentFrom),
         messages.totalSize(),
-        messages.sizeWithFlags(SystemFlags.DELETED));
+        messages.deletedSize());
   }
 }

@@ -2,9 +2,8 @@ package dev.staffetta.model;
 
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Up to {@link #CAPACITY} neighbouring messages of a {@link MessageTable} in columns: 56 bytes a
@@ -13,59 +12,46 @@ import java.util.Map;
  * <p>Immutable; a table that changes shares all segments that did not. So two tables of one mailbox
  * differ just where their segments are not the same object, and whoever stores segments need write
  * only those.
+ *
+ * <p>A segment may begin with nothing but its {@link #summary}. Reading a message then blocks until
+ * it is loaded, so callers on a dispatcher wait for {@link MessageTable#load} first. Thread-safe.
  */
 public final class MessageSegment {
   /** Messages in a full segment. */
   public static final int CAPACITY = 1024;
 
-  /** Years have four digits in UTC, too (RFC 9051 9, date-year; RFC 8620 1.4, UTCDate). */
-  private static final long FIRST_DATE = Instant.parse("0000-01-01T00:00:00Z").getEpochSecond();
-
-  private static final long LAST_DATE = Instant.parse("9999-12-31T23:59:59Z").getEpochSecond();
-
   /** No messages: the only segment without any, and in no table. */
-  static final MessageSegment NONE =
-      new MessageSegment(
-          new long[0],
-          new long[0],
-          KeywordColumn.NONE,
-          new long[0],
-          new long[0],
-          new long[0],
-          new long[0],
-          new int[0]);
+  static final MessageSegment NONE = new MessageSegment(MessageColumns.NONE);
 
-  private final long[] uids;
-  private final long[] flags;
-  private final KeywordColumn keywords;
-  private final long[] modseqs;
-  private final long[] sizes;
+  private record Unloaded(SegmentLoader loader, int number) {}
 
-  /** In seconds since 1970; negative before, for imported mail may have any year. */
-  private final long[] dates;
+  private final int size;
+  private final long firstUid;
+  private final long lastUid;
 
-  private final long[] contents;
+  /** Null until loaded. Threads may race to set it and the next: both have only final fields. */
+  private MessageColumns columns;
 
-  /** In seconds since 1970, unsigned. 0, or no element at all: the internal date. */
-  private final int[] saveDates;
+  /** Null until it is first asked for. */
+  private SegmentSummary summary;
 
-  private MessageSegment(
-      long[] uids,
-      long[] flags,
-      KeywordColumn keywords,
-      long[] modseqs,
-      long[] sizes,
-      long[] dates,
-      long[] contents,
-      int[] saveDates) {
-    this.uids = uids;
-    this.flags = flags;
-    this.keywords = keywords;
-    this.modseqs = modseqs;
-    this.sizes = sizes;
-    this.dates = dates;
-    this.contents = contents;
-    this.saveDates = saveDates;
+  /** Emptied after the columns are set. */
+  private volatile Optional<Unloaded> unloaded;
+
+  MessageSegment(MessageColumns columns) {
+    this.size = columns.uids.length;
+    this.firstUid = size == 0 ? 0 : columns.uids[0];
+    this.lastUid = size == 0 ? 0 : columns.uids[size - 1];
+    this.columns = columns;
+    this.unloaded = Optional.empty();
+  }
+
+  MessageSegment(SegmentSummary summary, SegmentLoader loader, int number) {
+    this.size = summary.messages();
+    this.firstUid = summary.firstUid();
+    this.lastUid = summary.lastUid();
+    this.summary = summary;
+    this.unloaded = Optional.of(new Unloaded(loader, number));
   }
 
   /** The segment of these messages, 1 to {@link #CAPACITY}, ascending by UID. */
@@ -78,69 +64,103 @@ public final class MessageSegment {
 
   /** This segment and, behind it, messages with higher UIDs, as many as there is room for. */
   MessageSegment append(List<Message> messages) {
-    int size = uids.length;
     int n = size + messages.size();
     if (n > CAPACITY) {
       throw new IllegalArgumentException(
           "a segment holds at most " + CAPACITY + " messages, not " + n);
     }
-    MessageSegment result =
-        new MessageSegment(
-            Arrays.copyOf(uids, n),
-            Arrays.copyOf(flags, n),
-            hasKeywords(messages)
-                ? KeywordColumn.of(
-                    n, i -> i < size ? keywords(i) : messages.get(i - size).keywords())
-                : keywords,
-            Arrays.copyOf(modseqs, n),
-            Arrays.copyOf(sizes, n),
-            Arrays.copyOf(dates, n),
-            Arrays.copyOf(contents, 2 * n),
-            messages.stream().anyMatch(Message::hasOwnSaveDate)
-                ? Arrays.copyOf(saveDates, n)
-                : saveDates);
-    for (int i = size; i < n; i++) {
-      result.set(i, messages.get(i - size));
-    }
-    return result;
+    return new MessageSegment(columns().append(messages));
   }
 
-  /** Whether any message here has keywords, or any of these. */
-  private boolean hasKeywords(List<Message> messages) {
-    return !keywords.isEmpty() || messages.stream().anyMatch(m -> !m.keywords().isEmpty());
+  /** This segment with the flags and modseqs of these rows, which are all here. */
+  MessageSegment withFlags(List<Message> rows) {
+    return new MessageSegment(columns().withFlags(rows));
   }
 
-  /** Writes a row of a segment that nobody else has seen yet. */
-  private void set(int index, Message message) {
-    if (index > 0 && message.uid() <= uids[index - 1]) {
-      throw new IllegalArgumentException("UID " + message.uid() + " after " + uids[index - 1]);
+  /** This segment without these UIDs: itself if it has none of them, empty if it has no other. */
+  Optional<MessageSegment> without(UidSet uids) {
+    if (!uids.intersects(firstUid, lastUid)) {
+      return Optional.of(this);
     }
-    uids[index] = message.uid();
-    flags[index] = message.flags();
-    modseqs[index] = message.modseq();
-    sizes[index] = message.size();
-    dates[index] =
-        Math.max(FIRST_DATE, Math.min(message.internalDate().getEpochSecond(), LAST_DATE));
-    contents[2 * index] = message.content().high();
-    contents[2 * index + 1] = message.content().low();
-    if (message.hasOwnSaveDate()) {
-      saveDates[index] = (int) message.saveDate().getEpochSecond();
+    MessageColumns kept = columns().without(uids);
+    if (kept.uids.length == size) {
+      return Optional.of(this);
     }
+    return kept.uids.length == 0 ? Optional.empty() : Optional.of(new MessageSegment(kept));
   }
 
-  /** Messages in it, at least 1. */
+  /** Messages in it, at least 1. Never blocks. */
   public int size() {
-    return uids.length;
+    return size;
+  }
+
+  /** The lowest UID. Never blocks. */
+  public long firstUid() {
+    return firstUid;
+  }
+
+  /** The highest UID. Never blocks. */
+  public long lastUid() {
+    return lastUid;
+  }
+
+  /** Whether it has UIDs both below this one and not below it. Never blocks. */
+  public boolean isDividedAt(long uid) {
+    return firstUid < uid && uid <= lastUid;
+  }
+
+  /** Its counters. Never blocks. */
+  public SegmentSummary summary() {
+    SegmentSummary known = summary;
+    if (known == null) {
+      known = columns().summarize();
+      summary = known;
+    }
+    return known;
+  }
+
+  /** Whether its messages can be read without blocking. */
+  public boolean isLoaded() {
+    return unloaded.isEmpty();
+  }
+
+  /** Loads its messages unless they are loaded. Blocks. */
+  public void loadNow() {
+    Optional<Unloaded> pending = unloaded;
+    if (pending.isEmpty()) {
+      return;
+    }
+    MessageSegment read = pending.get().loader().read(pending.get().number());
+    if (read.size != size || read.firstUid != firstUid || read.lastUid != lastUid) {
+      throw new IllegalStateException(
+          "the segment of UIDs " + firstUid + ":" + lastUid + " does not match its summary");
+    }
+    columns = read.columns();
+    unloaded = Optional.empty();
+  }
+
+  /** Empty if it is loaded. */
+  Optional<SegmentLoader> loader() {
+    return unloaded.map(Unloaded::loader);
+  }
+
+  private MessageColumns columns() {
+    MessageColumns known = columns;
+    if (known == null) {
+      loadNow();
+      known = columns;
+    }
+    return known;
   }
 
   /** The message at {@code index}, from 0. */
   public Message get(int index) {
     return new Message(
-        uids[index],
-        flags[index],
+        uid(index),
+        flags(index),
         keywords(index),
-        modseqs[index],
-        sizes[index],
+        modseq(index),
+        sizeOf(index),
         internalDate(index),
         content(index),
         saveDate(index));
@@ -148,63 +168,55 @@ public final class MessageSegment {
 
   /** The UID at {@code index}. */
   public long uid(int index) {
-    return uids[index];
+    return columns().uids[index];
   }
 
   /** The system flags at {@code index}. */
   public long flags(int index) {
-    return flags[index];
+    return columns().flags[index];
   }
 
   /** The keywords at {@code index}. */
   public Keywords keywords(int index) {
-    return keywords.get(index);
+    return columns().keywords.get(index);
   }
 
-  /** About how much memory the different sets of keywords here take. */
+  /** About how much memory the different sets of keywords here take. Never blocks. */
   int keywordBytes() {
-    return keywords.weightInBytes();
+    return isLoaded() ? columns().keywords.weightInBytes() : summary().keywordBytes();
   }
 
   /** The modseq at {@code index}. */
   public long modseq(int index) {
-    return modseqs[index];
+    return columns().modseqs[index];
   }
 
   /** The size of the message at {@code index}, in bytes. */
   long sizeOf(int index) {
-    return sizes[index];
+    return columns().sizes[index];
   }
 
   Instant internalDate(int index) {
-    return Instant.ofEpochSecond(dates[index]);
+    return Instant.ofEpochSecond(columns().dates[index]);
   }
 
   Instant saveDate(int index) {
+    int[] saveDates = columns().saveDates;
     return index < saveDates.length && saveDates[index] != 0
         ? Instant.ofEpochSecond(Integer.toUnsignedLong(saveDates[index]))
         : internalDate(index);
   }
 
   ContentId content(int index) {
+    long[] contents = columns().contents;
     return new ContentId(contents[2 * index], contents[2 * index + 1]);
-  }
-
-  /** The lowest UID. */
-  public long firstUid() {
-    return uids[0];
-  }
-
-  /** The highest UID. */
-  public long lastUid() {
-    return uids[uids.length - 1];
   }
 
   /**
    * The index of a UID; negative when it is not here, as {@link Arrays#binarySearch(long[], long)}.
    */
   public int indexOf(long uid) {
-    return Arrays.binarySearch(uids, uid);
+    return Arrays.binarySearch(columns().uids, uid);
   }
 
   /** Where the row of UIDs ends, at {@code limit} at last, that begins at {@code from}. */
@@ -227,24 +239,7 @@ public final class MessageSegment {
 
   /** Whether no UID is left out between two indexes. */
   private boolean isRow(int from, int last) {
+    long[] uids = columns().uids;
     return uids[last] - uids[from] == last - from;
-  }
-
-  /** This segment with the flags and modseqs of these rows, which are all here. */
-  MessageSegment withFlags(List<Message> rows) {
-    long[] f = flags.clone();
-    long[] m = modseqs.clone();
-    Map<Integer, Keywords> changed = new HashMap<>();
-    for (Message row : rows) {
-      int index = indexOf(row.uid());
-      f[index] = row.flags();
-      m[index] = row.modseq();
-      changed.put(index, row.keywords());
-    }
-    KeywordColumn k =
-        hasKeywords(rows)
-            ? KeywordColumn.of(uids.length, i -> changed.getOrDefault(i, keywords(i)))
-            : keywords;
-    return new MessageSegment(uids, f, k, m, sizes, dates, contents, saveDates);
   }
 }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -18,6 +20,10 @@ import java.util.stream.Stream;
  *
  * <p>Sequence numbers count from 1 (RFC 9051 2.3.1.2) and are this table's: a session that has not
  * yet told its client of a change goes on with the table from before.
+ *
+ * <p>The table of a mailbox that was just recovered may not be {@linkplain #isLoaded loaded}. Its
+ * size, counts and sums are known all the same; reading a message may block until {@link #load}
+ * completes.
  */
 public final class MessageTable {
   /** No messages. */
@@ -54,6 +60,29 @@ public final class MessageTable {
   /** Its segments, ascending. */
   public List<MessageSegment> segments() {
     return List.of(segments);
+  }
+
+  /** Whether all messages can be read without blocking. */
+  public boolean isLoaded() {
+    for (MessageSegment segment : segments) {
+      if (!segment.isLoaded()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Loads the messages that are not loaded yet, in the background. */
+  public CompletionStage<Void> load() {
+    Set<SegmentLoader> loaders = new HashSet<>();
+    List<CompletableFuture<Void>> loads = new ArrayList<>();
+    for (MessageSegment segment : segments) {
+      Optional<SegmentLoader> loader = segment.loader();
+      if (loader.isPresent() && loaders.add(loader.get())) {
+        loads.add(loader.get().loadAll());
+      }
+    }
+    return CompletableFuture.allOf(loads.toArray(new CompletableFuture<?>[0]));
   }
 
   /** How many messages. */
@@ -98,6 +127,9 @@ public final class MessageTable {
     int segment = segmentWith(uid);
     if (segment == segments.length) {
       return size();
+    }
+    if (uid <= segments[segment].firstUid()) {
+      return starts[segment];
     }
     int index = segments[segment].indexOf(uid);
     return starts[segment] + (index < 0 ? -index - 1 : index);
@@ -187,26 +219,40 @@ public final class MessageTable {
                     .mapToLong(s::uid));
   }
 
-  /** How many messages lack all of these flag bits. */
-  public int countWithout(long flags) {
+  /**
+   * The UIDs of messages with a higher modseq, ascending. Reads only the segments that have any.
+   */
+  public LongStream uidsChangedSince(long modseq) {
+    return Arrays.stream(segments)
+        .filter(s -> s.summary().highestModseq() > modseq)
+        .flatMapToLong(
+            s -> IntStream.range(0, s.size()).filter(i -> s.modseq(i) > modseq).mapToLong(s::uid));
+  }
+
+  /** How many messages lack \Seen. */
+  public int countUnseen() {
     int count = 0;
-    for (MessageSegment s : segments) {
-      for (int i = 0; i < s.size(); i++) {
-        if ((s.flags(i) & flags) == 0) {
-          count++;
-        }
-      }
+    for (MessageSegment segment : segments) {
+      count += segment.summary().unseen();
     }
     return count;
   }
 
-  /** The sequence number of the first message that lacks all of these flag bits; 0: none does. */
-  public int firstWithout(long flags) {
-    for (int segment = 0; segment < segments.length; segment++) {
-      for (int i = 0; i < segments[segment].size(); i++) {
-        if ((segments[segment].flags(i) & flags) == 0) {
-          return starts[segment] + i + 1;
-        }
+  /** How many messages have \Deleted. */
+  public int countDeleted() {
+    int count = 0;
+    for (MessageSegment segment : segments) {
+      count += segment.summary().deleted();
+    }
+    return count;
+  }
+
+  /** The sequence number of the first message that lacks \Seen; 0: none does. */
+  public int firstUnseen() {
+    for (int i = 0; i < segments.length; i++) {
+      SegmentSummary summary = segments[i].summary();
+      if (summary.unseen() > 0) {
+        return starts[i] + summary.firstUnseen() + 1;
       }
     }
     return 0;
@@ -235,18 +281,18 @@ public final class MessageTable {
 
   /** The sum of all sizes, in bytes. */
   public long totalSize() {
-    return stream().mapToLong(Message::size).sum();
+    long size = 0;
+    for (MessageSegment segment : segments) {
+      size += segment.summary().sizeInBytes();
+    }
+    return size;
   }
 
-  /** The sum of the sizes of messages that have all of these flag bits, in bytes. */
-  public long sizeWithFlags(long flags) {
+  /** The sum of the sizes of messages with \Deleted, in bytes. */
+  public long deletedSize() {
     long size = 0;
-    for (MessageSegment s : segments) {
-      for (int i = 0; i < s.size(); i++) {
-        if ((s.flags(i) & flags) == flags) {
-          size += s.get(i).size();
-        }
-      }
+    for (MessageSegment segment : segments) {
+      size += segment.summary().deletedInBytes();
     }
     return size;
   }
@@ -313,10 +359,11 @@ public final class MessageTable {
     }
     List<MessageSegment> result = new ArrayList<>(segments.length);
     for (MessageSegment segment : segments) {
-      MessageSegment rest = without(segment, uids);
-      if (rest == null) {
+      Optional<MessageSegment> kept = segment.without(uids);
+      if (kept.isEmpty()) {
         continue;
       }
+      MessageSegment rest = kept.get();
       int last = result.size() - 1;
       if (last >= 0
           && (rest != segment || result.get(last).size() < MessageSegment.CAPACITY / 4)
@@ -329,22 +376,6 @@ public final class MessageTable {
       }
     }
     return new MessageTable(result.toArray(MessageSegment[]::new));
-  }
-
-  private static MessageSegment without(MessageSegment segment, UidSet uids) {
-    if (!uids.intersects(segment.firstUid(), segment.lastUid())) {
-      return segment;
-    }
-    List<Message> kept = new ArrayList<>(segment.size());
-    for (int i = 0; i < segment.size(); i++) {
-      if (!uids.contains(segment.uid(i))) {
-        kept.add(segment.get(i));
-      }
-    }
-    if (kept.size() == segment.size()) {
-      return segment;
-    }
-    return kept.isEmpty() ? null : MessageSegment.of(kept);
   }
 
   private static List<Message> rows(MessageSegment segment) {

@@ -7,7 +7,11 @@ import dev.staffetta.model.MailboxView;
  * notified of each change.
  */
 public interface OpenMailbox {
-  /** How it stood at opening; every change since then reaches the listener. */
+  /**
+   * How it stood at opening; every change since then reaches the listener. The messages of a large
+   * mailbox may still have to be {@linkplain dev.staffetta.model.MessageTable#load loaded}; its
+   * counts, those of \Recent messages too, are there at once.
+   */
   MailboxView view();
 
   /**

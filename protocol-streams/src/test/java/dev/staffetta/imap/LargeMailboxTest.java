@@ -17,7 +17,11 @@ import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SegmentLoader;
+import dev.staffetta.model.SegmentSummary;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.OpenMailbox;
 import dev.staffetta.wire.ConnectionLogin;
@@ -27,6 +31,8 @@ import dev.staffetta.wire.SessionStep;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,6 +63,10 @@ class LargeMailboxTest {
     follow(session.start(InMemoryConnection.fromLoopback(), NOW));
     say("a LOGIN alice@example.com secret");
     answer(new ConnectionLogin(fixture.alice, () -> {}, true, "password"));
+    open();
+  }
+
+  private void open() {
     say("a SELECT INBOX");
     answer(
         new VisibleFoldersReader(fixture.mail.folders(), fixture.mail.sharing(), fixture.notes)
@@ -91,6 +101,35 @@ class LargeMailboxTest {
     assertThat(fetched.request().sequenceNumbers()).hasSize(MESSAGES);
     assertThat(fetched.request().sequenceNumbers().get(99_998)).isEqualTo(99_999);
     assertThat(fetched.request().table()).isSameAs(view.messages());
+  }
+
+  @Test
+  void selectIsAnsweredBeforeTheMessagesAreLoadedAndEndsTheSessionIfTheyCannotBe() {
+    SegmentLoader.Source unreadable =
+        new SegmentLoader.Source() {
+          @Override
+          public MessageSegment read(int number) {
+            throw new AssertionError("segment " + number + " was read");
+          }
+
+          @Override
+          public CompletionStage<Void> run(Runnable reads) {
+            return new CompletableFuture<>();
+          }
+        };
+    List<SegmentSummary> summaries =
+        view.messages().segments().stream().map(MessageSegment::summary).toList();
+    MessageTable unloaded = MessageTable.ofSegments(SegmentLoader.unloaded(summaries, unreadable));
+    view = new MailboxView(view.id(), 1, MESSAGES + 1, 1, List.of(), unloaded);
+
+    open();
+
+    assertThat(replies.stream().map(LargeMailboxTest::text))
+        .contains("* 100000 EXISTS\r\n", "a OK [READ-WRITE] SELECT completed\r\n");
+    PendingEffect<ImapStepBuilder, ImapEnvironment, ?> load = effects.get(effects.size() - 1);
+    on(turn -> load.refused().resume(turn, new Refusal(Refusal.Code.UNAVAILABLE, "gone")));
+    assertThat(text(replies.get(0))).startsWith("* BYE [UNAVAILABLE]");
+    assertThat(state.isClosing()).isTrue();
   }
 
   @Test

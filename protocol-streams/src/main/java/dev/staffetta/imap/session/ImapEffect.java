@@ -12,6 +12,7 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.SpecialUse;
 import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.UidSet;
@@ -177,6 +178,23 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     @Override
     public CompletionStage<OpenMailbox> run(ImapEnvironment surroundings) {
       return surroundings.open(mailbox, access, subscription);
+    }
+  }
+
+  /** Waits until the messages of a table can be read without blocking. */
+  record LoadMessages(MessageTable messages) implements ImapEffect<Done> {
+    @Override
+    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+      return messages.load().thenApply(loaded -> Done.done());
+    }
+  }
+
+  /** Lets the events of a mailbox in, whose messages were loaded after it was opened. */
+  record FollowMailbox(long subscription, OpenMailbox open) implements ImapEffect<Done> {
+    @Override
+    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+      surroundings.follow(subscription, open);
+      return CompletableFuture.completedFuture(Done.done());
     }
   }
 

@@ -63,8 +63,14 @@ public interface ImapEnvironment {
 
   ContentStore contents();
 
-  /** Opens a mailbox whose events become the session's inputs. */
+  /**
+   * Opens a mailbox whose events become the session's inputs. If its messages are not loaded, the
+   * events wait for {@link #follow}.
+   */
   CompletionStage<OpenMailbox> open(MailboxId mailbox, Mailboxes.Access access, long subscription);
+
+  /** The messages of a mailbox that was opened without them are loaded now. */
+  void follow(long subscription, OpenMailbox open);
 
   /**
    * Starts a message, which is discarded if the connection ends before it is placed.

@@ -28,7 +28,7 @@ final class QresyncHandler {
   static void begin(ImapStepBuilder turn, SelectParameters.QresyncState known) {
     SelectedMailbox selection = turn.selection();
     MailboxView view = selection.current();
-    if (known.uidValidity() != view.uidValidity() || known.modseq() >= view.highestModseq()) {
+    if (!isOutdated(known, view)) {
       return;
     }
     SequenceSet uids = known.uids().orElse(SequenceSet.of(1, SequenceSet.STAR));
@@ -51,6 +51,11 @@ final class QresyncHandler {
                     .iterator()));
   }
 
+  /** Whether the client has cached this mailbox, and it has changed since. */
+  static boolean isOutdated(SelectParameters.QresyncState known, MailboxView view) {
+    return known.uidValidity() == view.uidValidity() && known.modseq() < view.highestModseq();
+  }
+
   /** Tells which of these UIDs no message has any more. */
   static void sendVanished(ImapStepBuilder turn, SequenceSet uids) {
     SelectedMailbox selection = turn.selection();
@@ -62,8 +67,7 @@ final class QresyncHandler {
 
   /** Those of the UIDs whose messages have a higher modseq. */
   static UidSet changedSince(MessageTable messages, UidSet uids, long modseq) {
-    return UidSet.ofAscending(
-        messages.stream(uids).filter(m -> m.modseq() > modseq).mapToLong(m -> m.uid()));
+    return UidSet.ofAscending(messages.uidsChangedSince(modseq).filter(uids::contains));
   }
 
   /** Those of the UIDs that were given and are in use no more. */

@@ -8,10 +8,10 @@ import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
 import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
 import dev.staffetta.model.Rights;
-import dev.staffetta.model.SystemFlags;
 import dev.staffetta.ports.Mailboxes;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +65,45 @@ final class SelectHandler {
         });
   }
 
+  /**
+   * A large mailbox may be open before its messages are loaded. They are loaded behind the reply,
+   * unless that needs them; the next command is not read until then.
+   */
+  private static void opened(
+      ImapStepBuilder turn,
+      SelectedMailbox selection,
+      Optional<SelectParameters.QresyncState> known) {
+    MailboxView view = selection.current();
+    turn.select(selection);
+    if (view.messages().isLoaded()) {
+      reply(turn, selection, known);
+      return;
+    }
+    ImapEffect.LoadMessages load = new ImapEffect.LoadMessages(view.messages());
+    ImapEffect.FollowMailbox follow =
+        new ImapEffect.FollowMailbox(selection.subscription(), selection.open());
+    if (known.filter(k -> QresyncHandler.isOutdated(k, view)).isPresent()
+        || view.keywords().size() >= Keywords.MAX_IN_MAILBOX) {
+      turn.ask(
+          load,
+          (t, loaded) -> {
+            t.start(follow);
+            reply(t, selection, known);
+          },
+          (t, refusal) -> {
+            t.unselect();
+            t.no(refusal);
+          });
+    } else {
+      reply(turn, selection, known);
+      turn.ask(
+          load,
+          (t, loaded) -> t.start(follow),
+          (t, refusal) ->
+              t.bye(ImapResponseCode.UNAVAILABLE, "The selected mailbox could not be loaded"));
+    }
+  }
+
   /** A mailbox can be selected without the l right, and is not in the tree then. */
   private static String listLine(ImapStepBuilder turn, FolderTree tree, String name) {
     return tree.mailbox(name).isPresent()
@@ -72,13 +111,12 @@ final class SelectHandler {
         : "* LIST " + ListHandler.attributes(List.of()) + turn.formatMailboxName(name);
   }
 
-  private static void opened(
+  private static void reply(
       ImapStepBuilder turn,
       SelectedMailbox selection,
       Optional<SelectParameters.QresyncState> known) {
     MailboxView view = selection.current();
     MessageTable messages = view.messages();
-    turn.select(selection);
     if (turn.isSharedSelected()) {
       FolderAccess folder = new FolderAccess(view.id(), selection.rights());
       turn.start(new ImapEffect.WatchRights(turn.account(), folder, selection.subscription()));
@@ -88,7 +126,7 @@ final class SelectHandler {
     if (!turn.state().isRev2()) {
       // RFC 9051 E: neither is told any more.
       turn.send("* " + selection.recent().count(messages) + " RECENT");
-      int unseen = messages.firstWithout(SystemFlags.SEEN);
+      int unseen = messages.firstUnseen();
       if (unseen > 0 && !turn.state().isUidOnly()) {
         turn.send("* OK [UNSEEN " + unseen + "] First unseen message");
       }

@@ -8,7 +8,6 @@ import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Message;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
-import dev.staffetta.model.SystemFlags;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Folders;
 import java.util.ArrayList;
@@ -116,7 +115,7 @@ final class MemoryFolders implements Folders {
           boolean isEmpty =
               mailbox
                   .map(id -> owner.mailboxes.get(id.number()).view().messages())
-                  .filter(messages -> messages.countWithout(SystemFlags.DELETED) > 0)
+                  .filter(messages -> messages.countDeleted() < messages.size())
                   .isEmpty();
           if (!isEmpty && !withMessages) {
             return false;

@@ -1,0 +1,93 @@
+package dev.staffetta.mailbox;
+
+import dev.staffetta.mailbox.MailboxCommand.Append;
+import dev.staffetta.mailbox.MailboxCommand.GetModseq;
+import dev.staffetta.mailbox.MailboxCommand.GetStatus;
+import dev.staffetta.mailbox.MailboxCommand.Signal;
+import dev.staffetta.mailbox.MailboxCommand.Subscribe;
+import dev.staffetta.mailbox.MailboxCommand.TakeRecent;
+import dev.staffetta.model.FlagSet;
+import java.util.List;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the commands that read messages while a recovered mailbox's are not loaded, and has them
+ * loaded in the background. Opening the mailbox, its status and plain appends pass. Owned by the
+ * mailbox's actor and used only on its thread.
+ */
+final class MessageLoadGate {
+  private static final Logger log = LoggerFactory.getLogger(MessageLoadGate.class);
+
+  private final ActorContext<MailboxCommand> context;
+  private final CommandStash<MailboxCommand> waiting = new CommandStash<>();
+  private boolean isLoading;
+
+  /** Only recovery makes segments that are not loaded, so this never changes back. */
+  private boolean isLoaded;
+
+  MessageLoadGate(ActorContext<MailboxCommand> context) {
+    this.context = context;
+  }
+
+  /**
+   * Whether the command has to wait. If so it is held, and the actor is told {@link Signal#LOADED}
+   * or {@link Signal#NOT_LOADED}.
+   */
+  boolean holds(MailboxCommand command, MailboxState state) {
+    // While a load runs all wait, so that commands keep their order.
+    if (!isLoading) {
+      isLoaded = isLoaded || state.messages().isLoaded();
+      if (isLoaded || !readsMessages(command)) {
+        return false;
+      }
+      load(state);
+    }
+    waiting.hold(command);
+    return true;
+  }
+
+  /** The load has ended; returns the commands that waited for it. */
+  List<MailboxCommand> release() {
+    isLoading = false;
+    return waiting.release();
+  }
+
+  boolean isIdle() {
+    return !isLoading;
+  }
+
+  /** The load has failed, or the actor ends. */
+  void refuseAll() {
+    isLoading = false;
+    waiting.refuseAll();
+  }
+
+  private void load(MailboxState state) {
+    isLoading = true;
+    context.pipeToSelf(
+        state.messages().load(),
+        (loaded, failure) -> {
+          if (failure == null) {
+            return Signal.LOADED;
+          }
+          log.warn("Cannot load the messages of mailbox {}: {}", state.id(), failure.toString());
+          return Signal.NOT_LOADED;
+        });
+  }
+
+  /** True unless the command is known not to. */
+  static boolean readsMessages(MailboxCommand command) {
+    if (command instanceof Append append) {
+      // A new keyword may start a search for those that are no longer in use.
+      return append.replaced() > 0 || !FlagSet.of(append.flags()).keywords().isEmpty();
+    }
+    if (command instanceof Subscribe subscribe) {
+      return subscribe.known().isPresent();
+    }
+    return !(command instanceof GetStatus
+        || command instanceof GetModseq
+        || command instanceof TakeRecent);
+  }
+}

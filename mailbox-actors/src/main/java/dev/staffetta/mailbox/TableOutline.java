@@ -1,0 +1,36 @@
+package dev.staffetta.mailbox;
+
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SegmentSummary;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Enough of a mailbox's table to answer SELECT.
+ *
+ * @param summaries of the segments that are left out, ascending
+ * @param segments the others, ascending: the one in which the \Recent messages begin, if any
+ */
+record TableOutline(List<SegmentSummary> summaries, List<MessageSegment> segments) {
+  /** At some 40 bytes a summary, the outline of so many fits into a message between nodes. */
+  static final int MAX_SEGMENTS = 8192;
+
+  TableOutline {
+    summaries = List.copyOf(summaries);
+    segments = List.copyOf(segments);
+  }
+
+  static TableOutline of(MessageTable table, long recentFrom) {
+    List<SegmentSummary> summaries = new ArrayList<>();
+    List<MessageSegment> segments = new ArrayList<>();
+    for (MessageSegment segment : table.segments()) {
+      if (segment.isDividedAt(recentFrom)) {
+        segments.add(segment);
+      } else {
+        summaries.add(segment.summary());
+      }
+    }
+    return new TableOutline(summaries, segments);
+  }
+}

@@ -1,0 +1,286 @@
+package dev.staffetta.mailbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.journal.StoredSegments;
+import dev.staffetta.mailbox.MailboxChange.FlagsChanged;
+import dev.staffetta.mailbox.proto.MailboxProto.Head;
+import dev.staffetta.mailbox.proto.MailboxProto.Segment;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.FlagSet;
+import dev.staffetta.model.Keywords;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.MailboxStatus;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageSegment;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.SystemFlags;
+import dev.staffetta.model.UidSet;
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
+
+/** A mailbox that recovers from the root of its snapshot is the one that applied every event. */
+class LazyRecoveryTest {
+  private static final MailboxId ID = new MailboxId(new AccountId("alice@example.com"), 1);
+  private static final MailboxSerializer SERIALIZER = new MailboxSerializer();
+  private static final MailboxLimits LIMITS = new MailboxLimits(1_000_000, 1000, 1000, 1000);
+  private static final List<Keywords> KEYWORDS =
+      List.of(Keywords.NONE, Keywords.of(List.of("$Work")), Keywords.of(List.of("$Work", "later")));
+
+  @Property(tries = 25, shrinking = ShrinkingMode.OFF)
+  void itEqualsTheEagerStateAndAnswersStatusWithoutReading(@ForAll long seed) throws IOException {
+    History history = new History(seed);
+    history.change(history.random.nextInt(600));
+    Snapshot snapshot = new Snapshot(history.state);
+    List<Object> events = history.change(history.random.nextInt(history.random.nextInt(300) + 1));
+    MailboxState eager = history.state;
+    List<Message> rows = eager.messages().stream().toList();
+
+    MailboxState lazy = snapshot.recover(snapshot.root, events);
+
+    int reads = snapshot.reads;
+    assertThat(MailboxStatus.of(lazy.view(), lazy.recentFrom())).isEqualTo(status(eager, rows));
+    assertThat(lazy.messages().firstUnseen()).isEqualTo(firstUnseen(rows));
+    assertThat(lazy.messages().keywordBytes()).isEqualTo(eager.messages().keywordBytes());
+    assertThat(SERIALIZER.toBinary(lazy.root())).isEqualTo(SERIALIZER.toBinary(eager.root()));
+    MailboxCommand.Append delivery = delivery(Set.of("\\Seen"));
+    assertThat(MessageLoadGate.readsMessages(delivery)).isFalse();
+    delivery.decide(lazy, LIMITS).changes().forEach(change -> change.applyTo(lazy));
+    assertThat(snapshot.reads).as("reads after the recovery").isEqualTo(reads);
+
+    lazy.messages().load().toCompletableFuture().join();
+    assertThat(lazy.messages().isLoaded()).isTrue();
+    assertThat(snapshot.reads).as("each is read once").isEqualTo(snapshot.count());
+    assertThat(lazy.messages().stream().toList()).isEqualTo(rows);
+    eager.placed().forEach((id, uid) -> assertThat(lazy.placed().uid(id)).hasValue(uid));
+
+    // What an earlier version writes, also during a rolling upgrade.
+    byte[] earlier =
+        Head.parseFrom(snapshot.root).toBuilder().clearSummaries().build().toByteArray();
+    MailboxState whole = snapshot.recover(earlier, events);
+    assertThat(whole.messages().isLoaded()).isTrue();
+    assertThat(whole.messages().stream().toList()).isEqualTo(rows);
+  }
+
+  @Property(tries = 10, shrinking = ShrinkingMode.OFF)
+  void segmentsDecodeAsByTheGeneratedParser(@ForAll long seed) throws IOException {
+    History history = new History(seed);
+    history.change(50);
+    for (byte[] bytes : new Snapshot(history.state).segments) {
+      assertThat(MessageTable.ofSegments(List.of(SegmentDecoder.decode(bytes))).stream().toList())
+          .isEqualTo(MailboxSnapshotCodec.rows(Segment.parseFrom(bytes)));
+      byte[] truncated = Arrays.copyOf(bytes, history.random.nextInt(bytes.length / 2));
+      assertThatThrownBy(() -> SERIALIZER.fromBinary(truncated, "segment.1"))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  @Example
+  void deliveriesAfterTheSnapshotReadOnlyTheLastSegment() {
+    History history = new History(1);
+    history.apply(new MailboxChange.RecentTaken(history.state.uidNext()));
+    Snapshot snapshot = new Snapshot(history.state);
+    List<Object> events = new ArrayList<>();
+    for (int i = 0; i < 999; i++) {
+      events.add(history.apply(history.append()));
+    }
+
+    MailboxState lazy = snapshot.recover(snapshot.root, events);
+
+    assertThat(snapshot.reads).isLessThanOrEqualTo(1);
+    assertThat(lazy.messages().size()).isEqualTo(history.state.messages().size());
+  }
+
+  @Example
+  void anUnfinishedMoveOrDeletionHasAllLoaded() {
+    Snapshot snapshot = new Snapshot(new History(2).state);
+    for (MailboxChange change :
+        List.of(
+            new MailboxChange.MoveStarted(ContentId.random(), UidSet.of(1), 2),
+            new MailboxChange.Deleted())) {
+      assertThat(snapshot.recover(snapshot.root, List.of(change)).messages().isLoaded()).isTrue();
+    }
+  }
+
+  @Example
+  void anAppendWithAKeywordWaitsForTheMessages() {
+    assertThat(MessageLoadGate.readsMessages(delivery(Set.of("$Junk")))).isTrue();
+  }
+
+  private static MailboxCommand.Append delivery(Set<String> flags) {
+    return new MailboxCommand.Append(
+        ContentId.random(),
+        5,
+        Optional.empty(),
+        Optional.empty(),
+        flags,
+        Instant.EPOCH,
+        0,
+        StubActorRef.ref());
+  }
+
+  private static MailboxStatus status(MailboxState state, List<Message> rows) {
+    List<Message> deleted =
+        rows.stream().filter(row -> (row.flags() & SystemFlags.DELETED) != 0).toList();
+    return new MailboxStatus(
+        state.uidValidity(),
+        state.uidNext(),
+        state.highestModseq(),
+        rows.size(),
+        (int) rows.stream().filter(row -> (row.flags() & SystemFlags.SEEN) == 0).count(),
+        deleted.size(),
+        (int) rows.stream().filter(row -> row.uid() >= state.recentFrom()).count(),
+        rows.stream().mapToLong(Message::size).sum(),
+        deleted.stream().mapToLong(Message::size).sum());
+  }
+
+  private static int firstUnseen(List<Message> rows) {
+    return IntStream.range(0, rows.size())
+            .filter(i -> (rows.get(i).flags() & SystemFlags.SEEN) == 0)
+            .findFirst()
+            .orElse(-1)
+        + 1;
+  }
+
+  private static Object decode(byte[] bytes, String manifest) {
+    try {
+      return SERIALIZER.fromBinary(bytes, manifest);
+    } catch (NotSerializableException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** The bytes of a snapshot; counts the reads of its segments. */
+  private static final class Snapshot implements StoredSegments {
+    final byte[] root;
+    final List<byte[]> segments;
+    int reads;
+
+    Snapshot(MailboxState state) {
+      root = SERIALIZER.toBinary(state.root());
+      segments = state.segments().stream().map(SERIALIZER::toBinary).toList();
+    }
+
+    MailboxState recover(byte[] rootBytes, List<Object> events) {
+      MailboxSnapshotRoot decoded = (MailboxSnapshotRoot) decode(rootBytes, "snapshot-root.1");
+      return decoded.recover(
+          decoded
+              .placeholders(this)
+              .orElseGet(() -> IntStream.range(0, count()).mapToObj(this::read).toList()),
+          events.iterator());
+    }
+
+    @Override
+    public int count() {
+      return segments.size();
+    }
+
+    @Override
+    public Object read(int number) {
+      reads++;
+      return decode(segments.get(number), "segment.1");
+    }
+
+    @Override
+    public CompletionStage<Void> run(Runnable task) {
+      return CompletableFuture.runAsync(task, Runnable::run);
+    }
+  }
+
+  /** A mailbox of several segments that applies random events one by one. */
+  private static final class History {
+    final Random random;
+    MailboxState state = MailboxState.absent(ID);
+
+    History(long seed) {
+      random = new Random(seed);
+      apply(new MailboxChange.Created(7));
+      apply(new MailboxChange.KeywordsAdded(List.of("$Work", "later"), List.of()));
+      apply(copy(5 * MessageSegment.CAPACITY + random.nextInt(3000)));
+    }
+
+    MailboxChange apply(MailboxChange change) {
+      state = change.applyTo(state);
+      return change;
+    }
+
+    List<Object> change(int count) {
+      List<Object> events = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        events.add(apply(next()));
+      }
+      return events;
+    }
+
+    private MailboxChange next() {
+      long modseq = state.highestModseq() + 1;
+      return switch (random.nextInt(60)) {
+        case 0 -> copy(1 + random.nextInt(700));
+        case 1 -> new MailboxChange.RecentTaken(state.uidNext());
+        case 2, 3 -> new MailboxChange.Expunged(modseq, someUids(), List.of(), 0);
+        case 4, 5, 6 ->
+            new FlagsChanged(modseq, List.of(new FlagsChanged.Group(someUids(), flags())));
+        default -> append();
+      };
+    }
+
+    MailboxChange append() {
+      return new MailboxChange.Appended(message(state.uidNext(), flags()), List.of());
+    }
+
+    /** Mostly read, so that the first unseen message may be anywhere. */
+    private MailboxChange copy(int count) {
+      FlagSet seen = new FlagSet(SystemFlags.SEEN, Keywords.NONE);
+      List<Message> messages =
+          IntStream.range(0, count)
+              .mapToObj(
+                  i -> message(state.uidNext() + i, random.nextInt(3000) == 0 ? flags() : seen))
+              .toList();
+      return new MailboxChange.Copied(
+          id(), false, UidSet.of(1), 1, state.highestModseq() + 1, messages);
+    }
+
+    private Message message(long uid, FlagSet flags) {
+      Instant date = Instant.ofEpochSecond(random.nextInt());
+      return new Message(
+          uid,
+          flags.system(),
+          flags.keywords(),
+          state.highestModseq() + 1,
+          random.nextLong(1L << (1 + random.nextInt(33))),
+          date,
+          id(),
+          random.nextInt(2000) == 0 ? PureMailbox.NOW : date);
+    }
+
+    private FlagSet flags() {
+      return new FlagSet(random.nextInt(32), KEYWORDS.get(random.nextInt(KEYWORDS.size())));
+    }
+
+    private UidSet someUids() {
+      long first = 1 + random.nextLong(state.uidNext());
+      long last = first + (random.nextInt(8) == 0 ? random.nextInt(1500) : random.nextInt(3));
+      return state.messages().existing(new UidSet(List.of(new UidSet.Range(first, last))));
+    }
+
+    private ContentId id() {
+      return new ContentId(random.nextLong(), random.nextLong());
+    }
+  }
+}

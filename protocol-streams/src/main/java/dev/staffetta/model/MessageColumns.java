@@ -1,0 +1,286 @@
+package dev.staffetta.model;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The messages of a {@link MessageSegment}, one array for each attribute. Immutable once it is
+ * shared; a changed copy shares the arrays that did not change.
+ */
+public final class MessageColumns {
+  /** Years have four digits in UTC, too (RFC 9051 9, date-year; RFC 8620 1.4, UTCDate). */
+  private static final long FIRST_DATE = Instant.parse("0000-01-01T00:00:00Z").getEpochSecond();
+
+  private static final long LAST_DATE = Instant.parse("9999-12-31T23:59:59Z").getEpochSecond();
+
+  static final MessageColumns NONE =
+      new MessageColumns(
+          new long[0],
+          new long[0],
+          KeywordColumn.NONE,
+          new long[0],
+          new long[0],
+          new long[0],
+          new long[0],
+          new int[0]);
+
+  final long[] uids;
+  final long[] flags;
+  final KeywordColumn keywords;
+  final long[] modseqs;
+  final long[] sizes;
+
+  /** In seconds since 1970; negative before, for imported mail may have any year. */
+  final long[] dates;
+
+  /** Two elements a message: the high and the low half. */
+  final long[] contents;
+
+  /** In seconds since 1970, unsigned. 0, or no element at all: the internal date. */
+  final int[] saveDates;
+
+  private MessageColumns(
+      long[] uids,
+      long[] flags,
+      KeywordColumn keywords,
+      long[] modseqs,
+      long[] sizes,
+      long[] dates,
+      long[] contents,
+      int[] saveDates) {
+    this.uids = uids;
+    this.flags = flags;
+    this.keywords = keywords;
+    this.modseqs = modseqs;
+    this.sizes = sizes;
+    this.dates = dates;
+    this.contents = contents;
+    this.saveDates = saveDates;
+  }
+
+  /**
+   * A segment that takes these arrays over; the caller must not use them again.
+   *
+   * @param keywords empty: no message has any
+   * @param dates in seconds since 1970
+   * @param contents for each message the high half of the id, then the low half
+   * @param saveDates in seconds since 1970; empty: the same as the dates
+   */
+  public static MessageSegment wrap(
+      long[] uids,
+      long[] flags,
+      List<Keywords> keywords,
+      long[] modseqs,
+      long[] sizes,
+      long[] dates,
+      long[] contents,
+      long[] saveDates) {
+    int n = uids.length;
+    if (n == 0
+        || n > MessageSegment.CAPACITY
+        || flags.length != n
+        || (!keywords.isEmpty() && keywords.size() != n)
+        || modseqs.length != n
+        || sizes.length != n
+        || dates.length != n
+        || contents.length != 2 * n
+        || (saveDates.length != 0 && saveDates.length != n)) {
+      throw new IllegalArgumentException("the columns are not those of a segment of " + n);
+    }
+    int[] ownSaveDates = ownSaveDates(dates, saveDates);
+    requireAscending(uids);
+    for (int i = 0; i < n; i++) {
+      if (dates[i] < FIRST_DATE || dates[i] > LAST_DATE) {
+        dates[i] = clamp(dates[i]);
+      }
+    }
+    return new MessageSegment(
+        new MessageColumns(
+            uids,
+            flags,
+            keywords.isEmpty() ? KeywordColumn.NONE : KeywordColumn.of(n, keywords::get),
+            modseqs,
+            sizes,
+            dates,
+            contents,
+            ownSaveDates));
+  }
+
+  private static int[] ownSaveDates(long[] dates, long[] saveDates) {
+    int[] own = new int[saveDates.length];
+    for (int i = 0; i < own.length; i++) {
+      own[i] = saveDates[i] == dates[i] ? 0 : (int) saveDates[i];
+    }
+    return own;
+  }
+
+  private static void requireAscending(long[] uids) {
+    for (int i = 1; i < uids.length; i++) {
+      if (uids[i] <= uids[i - 1]) {
+        throw new IllegalArgumentException("UID " + uids[i] + " after " + uids[i - 1]);
+      }
+    }
+  }
+
+  private static long clamp(long date) {
+    return Math.max(FIRST_DATE, Math.min(date, LAST_DATE));
+  }
+
+  /** These and, behind them, messages with higher UIDs. */
+  MessageColumns append(List<Message> messages) {
+    int size = uids.length;
+    int n = size + messages.size();
+    MessageColumns result =
+        new MessageColumns(
+            Arrays.copyOf(uids, n),
+            Arrays.copyOf(flags, n),
+            hasKeywords(messages)
+                ? KeywordColumn.of(
+                    n, i -> i < size ? keywords.get(i) : messages.get(i - size).keywords())
+                : keywords,
+            Arrays.copyOf(modseqs, n),
+            Arrays.copyOf(sizes, n),
+            Arrays.copyOf(dates, n),
+            Arrays.copyOf(contents, 2 * n),
+            hasOwnSaveDates(messages) ? Arrays.copyOf(saveDates, n) : saveDates);
+    for (int i = size; i < n; i++) {
+      result.set(i, messages.get(i - size));
+    }
+    return result;
+  }
+
+  /** Whether any message here has keywords, or any of these. */
+  private boolean hasKeywords(List<Message> messages) {
+    for (Message message : messages) {
+      if (!message.keywords().isEmpty()) {
+        return true;
+      }
+    }
+    return !keywords.isEmpty();
+  }
+
+  private static boolean hasOwnSaveDates(List<Message> messages) {
+    for (Message message : messages) {
+      if (message.hasOwnSaveDate()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Writes a row of columns that nobody else has seen yet. */
+  private void set(int index, Message message) {
+    if (index > 0 && message.uid() <= uids[index - 1]) {
+      throw new IllegalArgumentException("UID " + message.uid() + " after " + uids[index - 1]);
+    }
+    uids[index] = message.uid();
+    flags[index] = message.flags();
+    modseqs[index] = message.modseq();
+    sizes[index] = message.size();
+    dates[index] = clamp(message.internalDate().getEpochSecond());
+    contents[2 * index] = message.content().high();
+    contents[2 * index + 1] = message.content().low();
+    if (message.hasOwnSaveDate()) {
+      saveDates[index] = (int) message.saveDate().getEpochSecond();
+    }
+  }
+
+  /** These with the flags and modseqs of these rows, which are all here. */
+  MessageColumns withFlags(List<Message> rows) {
+    long[] f = flags.clone();
+    long[] m = modseqs.clone();
+    Map<Integer, Keywords> changed = new HashMap<>();
+    for (Message row : rows) {
+      int index = Arrays.binarySearch(uids, row.uid());
+      f[index] = row.flags();
+      m[index] = row.modseq();
+      if (!row.keywords().isEmpty() || !keywords.get(index).isEmpty()) {
+        changed.put(index, row.keywords());
+      }
+    }
+    KeywordColumn k =
+        changed.isEmpty()
+            ? keywords
+            : KeywordColumn.of(uids.length, i -> changed.getOrDefault(i, keywords.get(i)));
+    return new MessageColumns(uids, f, k, m, sizes, dates, contents, saveDates);
+  }
+
+  /** These without the messages that have these UIDs; the same object if none has. */
+  MessageColumns without(UidSet gone) {
+    int[] kept = new int[uids.length];
+    int n = 0;
+    for (int i = 0; i < uids.length; i++) {
+      if (!gone.contains(uids[i])) {
+        kept[n++] = i;
+      }
+    }
+    if (n == uids.length) {
+      return this;
+    }
+    MessageColumns result =
+        new MessageColumns(
+            new long[n],
+            new long[n],
+            keywords.isEmpty() || n == 0
+                ? KeywordColumn.NONE
+                : KeywordColumn.of(n, i -> keywords.get(kept[i])),
+            new long[n],
+            new long[n],
+            new long[n],
+            new long[2 * n],
+            new int[saveDates.length == 0 ? 0 : n]);
+    for (int i = 0; i < n; i++) {
+      result.copyRow(i, this, kept[i]);
+    }
+    return result;
+  }
+
+  private void copyRow(int index, MessageColumns source, int from) {
+    uids[index] = source.uids[from];
+    flags[index] = source.flags[from];
+    modseqs[index] = source.modseqs[from];
+    sizes[index] = source.sizes[from];
+    dates[index] = source.dates[from];
+    contents[2 * index] = source.contents[2 * from];
+    contents[2 * index + 1] = source.contents[2 * from + 1];
+    if (from < source.saveDates.length) {
+      saveDates[index] = source.saveDates[from];
+    }
+  }
+
+  SegmentSummary summarize() {
+    int n = uids.length;
+    long highestModseq = 0;
+    int unseen = 0;
+    int firstUnseen = n;
+    int deleted = 0;
+    long size = 0;
+    long deletedSize = 0;
+    for (int i = n - 1; i >= 0; i--) {
+      highestModseq = Math.max(highestModseq, modseqs[i]);
+      size += sizes[i];
+      if ((flags[i] & SystemFlags.SEEN) == 0) {
+        unseen++;
+        firstUnseen = i;
+      }
+      if ((flags[i] & SystemFlags.DELETED) != 0) {
+        deleted++;
+        deletedSize += sizes[i];
+      }
+    }
+    return new SegmentSummary(
+        n,
+        uids[0],
+        uids[n - 1],
+        highestModseq,
+        unseen,
+        firstUnseen,
+        deleted,
+        size,
+        deletedSize,
+        keywords.weightInBytes());
+  }
+}
