@@ -158,7 +158,10 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   @Override
   public void start() throws IOException {
-    listener.start();
+    // No peer can be told a port that differs at each start.
+    if (listener.address().getPort() != 0) {
+      listener.start();
+    }
   }
 
   @Override
