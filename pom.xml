@@ -231,6 +231,8 @@
           <configuration>
             <argLine>${test.jvm.arguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- For the nodes that the tests start. -->
+            <environmentVariables><STAFFETTA_WARM_UP>false</STAFFETTA_WARM_UP></environmentVariables>
           </configuration>
         </plugin>
         <plugin>

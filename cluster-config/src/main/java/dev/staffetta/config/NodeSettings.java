@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
  * @param shutdownDeadline how long an orderly stop may take
  * @param zone its rack or site; empty: none
  * @param isTiebreaker it holds replicas, but neither leads nor serves clients
+ * @param warmsUp whether it exercises the mail protocols on synthetic mail after its start
  */
 public record NodeSettings(
     String name,
@@ -23,7 +24,8 @@ public record NodeSettings(
     Duration shutdownDeadline,
     LogFormat logFormat,
     String zone,
-    boolean isTiebreaker) {
+    boolean isTiebreaker,
+    boolean warmsUp) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
 
   /** RFC 5321 4.1.2, Domain. */
@@ -72,7 +74,8 @@ public record NodeSettings(
         section.getDuration("shutdown-deadline"),
         PerDomainSections.choice(section, "log-format", LogFormat.TEXT),
         section.getString("zone"),
-        section.getBoolean("tiebreaker"));
+        section.getBoolean("tiebreaker"),
+        section.getBoolean("warm-up"));
   }
 
   /** The node's own directory: its store, its certificate, its log. */

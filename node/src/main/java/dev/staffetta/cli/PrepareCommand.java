@@ -44,6 +44,7 @@ final class PrepareCommand implements Callable<Integer> {
         admin.status();
         new ProtocolWarmUp(node.listeners()).run();
         backUp(node, directory);
+        node.warmUp().toCompletableFuture().join();
       } finally {
         node.stop();
       }

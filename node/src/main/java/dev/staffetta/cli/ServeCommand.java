@@ -78,6 +78,9 @@ final class ServeCommand implements Callable<Integer> {
           .createIfPending(() -> new AdminClient(node.adminUrl(), node.token()));
     }
     out.flush();
+    if (settings.node().warmsUp() && !settings.node().isTiebreaker()) {
+      var unused = node.warmUp();
+    }
     Optional<String> failure = node.awaitEnd();
     if (failure.isPresent()) {
       throw new CommandFailedException(failure.get());

@@ -58,6 +58,19 @@ public final class ActorSystemFactory {
     }
   }
 
+  /** Starts one that can only be a cluster of itself, logs nothing, and stops without leaving. */
+  public static ActorSystem<Void> startSocketless(String name, Settings settings) {
+    Map<String, Object> overrides = overrides(settings, false);
+    overrides.put("pekko.actor.provider", SocketlessProvider.class.getName());
+    overrides.put("pekko.loglevel", "OFF");
+    overrides.put("pekko.cluster.jmx.enabled", false);
+    overrides.put("pekko.coordinated-shutdown.run-by-actor-system-terminate", false);
+    Config config =
+        ConfigFactory.parseMap(overrides)
+            .withFallback(ConfigFactory.parseResources("actor-system.conf"));
+    return ActorSystem.create(Behaviors.empty(), name, ConfigFactory.load(config));
+  }
+
   /** From the start on: a node may wait for its cluster until its certificate is renewed. */
   private static void watch(
       PeerCertificateProvider certificates, Duration every, ActorSystem<?> system) {

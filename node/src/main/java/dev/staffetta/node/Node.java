@@ -9,6 +9,8 @@ import dev.staffetta.listen.Listeners;
 import dev.staffetta.listen.ServerCertificateProvider;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.api.DiskState;
+import dev.staffetta.warmup.WarmUp;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +35,12 @@ import org.slf4j.LoggerFactory;
 public final class Node {
   /** How long a node may take to start on much data. */
   public static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+
+  /** In bytes. A smaller heap has no room for a second server. */
+  private static final long MIN_HEAP_FOR_WARM_UP = 200L << 20;
+
+  private static final Duration WARM_UP_LIMIT = Duration.ofSeconds(10);
+  private static final Duration WARM_UP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -50,6 +59,9 @@ public final class Node {
 
   /** The life that it lives, or the last one; written by the node's thread only. */
   private volatile NodeIncarnation run;
+
+  /** Guarded by this. */
+  private Optional<WarmUp> warmUp = Optional.empty();
 
   private Node(Settings settings, NodeDirectory directory, boolean isClosed)
       throws NodeStartException {
@@ -82,6 +94,7 @@ public final class Node {
     }
     NodeDirectory directory = NodeDirectory.open(settings.node().directory());
     try {
+      WarmUp.deleteLeftovers(directory.path());
       Node node = new Node(settings, directory, isClosed);
       node.living.start();
       return node;
@@ -175,6 +188,7 @@ public final class Node {
       reason = Optional.of("unexpected failure: " + e);
       cannotStart = Optional.of(e);
     } finally {
+      stopWarmUp().ifPresent(this::awaitWarmUp);
       close(directory);
       cannotStart.ifPresent(started::completeExceptionally);
       ended.complete(reason);
@@ -225,6 +239,7 @@ public final class Node {
   private List<String> stopRun() {
     LOG.info("{} stops", settings.node().name());
     long begin = System.nanoTime();
+    stopWarmUp();
     List<String> open = run.stop();
     LOG.info(
         "{} has stopped after {} ms",
@@ -255,6 +270,45 @@ public final class Node {
       Thread.currentThread().interrupt();
       throw new NodeStartException("interrupted", e);
     }
+  }
+
+  /**
+   * Starts the warm-up in the background, once the node has started. It runs at most once.
+   *
+   * @return completes with whether all of it ran; never fails
+   */
+  public synchronized CompletionStage<Boolean> warmUp() {
+    if (warmUp.isEmpty() && !stopAsked.isDone() && !ended.isDone() && hasRoomToWarmUp()) {
+      warmUp =
+          Optional.of(
+              WarmUp.start(
+                  directory.path(),
+                  scratch -> ScratchNode.start(settings, scratch),
+                  setup.certificates(),
+                  new NodeLoadProbe(run.store(), run::listeners),
+                  WARM_UP_LIMIT));
+    }
+    return warmUp.map(WarmUp::ended).orElse(CompletableFuture.completedStage(false));
+  }
+
+  private boolean hasRoomToWarmUp() {
+    return Runtime.getRuntime().maxMemory() >= MIN_HEAP_FOR_WARM_UP
+        && run.store().diskState() == DiskState.ROOMY;
+  }
+
+  private synchronized Optional<WarmUp> stopWarmUp() {
+    warmUp.ifPresent(WarmUp::stop);
+    return warmUp;
+  }
+
+  /** Its files are in the directory that is about to be unlocked. */
+  private void awaitWarmUp(WarmUp stopped) {
+    stopped
+        .ended()
+        .toCompletableFuture()
+        .copy()
+        .completeOnTimeout(false, WARM_UP_STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .join();
   }
 
   /** Whether its directory was made by this start. */

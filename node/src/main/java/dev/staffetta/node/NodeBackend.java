@@ -111,7 +111,7 @@ record NodeBackend(Store store, MailSystem mail) {
     return new NodeBackend(store, mail);
   }
 
-  private static java.util.concurrent.Executor readers(ActorSystem<Void> system) {
+  static java.util.concurrent.Executor readers(ActorSystem<Void> system) {
     return system.dispatchers().lookup(DispatcherSelector.fromConfig(STORE_DISPATCHER));
   }
 
@@ -135,6 +135,17 @@ record NodeBackend(Store store, MailSystem mail) {
     }
   }
 
+  static MailSystem.Settings mailSettings(Settings settings, String hostName) {
+    return new MailSystem.Settings(
+        hostName,
+        settings.accounts(),
+        settings.mailboxes(),
+        settings.delivery(),
+        settings.relay(),
+        settings.incoming(),
+        NodeProfile.of(settings.node(), settings.store()));
+  }
+
   private static MailSystem startMail(
       Settings settings,
       Path directory,
@@ -151,14 +162,7 @@ record NodeBackend(Store store, MailSystem mail) {
       MailSystem mail =
           MailSystem.start(
               system,
-              new MailSystem.Settings(
-                  HostName.of(settings.node()),
-                  settings.accounts(),
-                  settings.mailboxes(),
-                  settings.delivery(),
-                  settings.relay(),
-                  settings.incoming(),
-                  NodeProfile.of(settings.node(), settings.store())),
+              mailSettings(settings, HostName.of(settings.node())),
               store,
               contents,
               spool,

@@ -18,6 +18,7 @@ import dev.staffetta.model.MailProtocol;
 import dev.staffetta.pop3.Pop3Protocol;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.QuotaAdministration;
 import dev.staffetta.setup.PublicServices;
 import dev.staffetta.smtp.SmtpRole;
 import dev.staffetta.smtp.SmtpService;
@@ -33,6 +34,7 @@ import dev.staffetta.wire.RunningSession;
 import dev.staffetta.wire.SessionProtocol;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -58,6 +60,26 @@ final class SessionFactories {
       MailSystem mail,
       PublicServices desk,
       AdminServer admin,
+      ActorSystem<?> system,
+      MeterRegistry meters) {
+    QuotaAdministration quotas =
+        admin.quotaAdministration(SystemMaterializer.get(system).materializer());
+    Map<ListenerService, SessionFactory> all =
+        ofMailProtocols(settings, hostName, mail, quotas, system, meters);
+    WebContext web = web(settings, mail, desk, system, meters);
+    Route adminApi = admin.httpsRoute();
+    for (ListenerService service : List.of(ListenerService.WEB, ListenerService.HTTP)) {
+      all.put(service, WebService.of(service, web, adminApi));
+    }
+    return all;
+  }
+
+  /** The same without the web services. */
+  static Map<ListenerService, SessionFactory> ofMailProtocols(
+      Settings settings,
+      String hostName,
+      MailSystem mail,
+      QuotaAdministration quotas,
       ActorSystem<?> system,
       MeterRegistry meters) {
     Materializer materializer = SystemMaterializer.get(system).materializer();
@@ -88,7 +110,7 @@ final class SessionFactories {
             mail.contents(),
             mail.spool(),
             mail.changeFeed(),
-            admin.quotaAdministration(materializer));
+            quotas);
     ProtocolFactory imap =
         factory(
             mail,
@@ -101,22 +123,16 @@ final class SessionFactories {
             mail,
             "BYE (TRYLATER) \"no more connections now, try again later\"\r\n",
             connection -> new ManageSieveProtocol(settings.imap(), sieveAccounts, mail.scripts()));
-    WebContext web = web(settings, mail, desk, system, meters);
-    Route adminApi = admin.httpsRoute();
     Map<ListenerService, SessionFactory> all = new EnumMap<>(ListenerService.class);
-    for (ListenerService service : ListenerService.values()) {
-      all.put(
-          service,
-          switch (service) {
-            case SMTP -> receive;
-            case LMTP -> smtp(SmtpRole.LMTP, settings, hostName, mail, "lmtp", meters);
-            case SUBMISSION, SUBMISSIONS -> submission;
-            case POP3, POP3S -> pop3;
-            case IMAP, IMAPS -> imap;
-            case SIEVE -> sieve;
-            case WEB, HTTP -> WebService.of(service, web, adminApi);
-          });
-    }
+    all.put(ListenerService.SMTP, receive);
+    all.put(ListenerService.LMTP, smtp(SmtpRole.LMTP, settings, hostName, mail, "lmtp", meters));
+    all.put(ListenerService.SUBMISSION, submission);
+    all.put(ListenerService.SUBMISSIONS, submission);
+    all.put(ListenerService.POP3, pop3);
+    all.put(ListenerService.POP3S, pop3);
+    all.put(ListenerService.IMAP, imap);
+    all.put(ListenerService.IMAPS, imap);
+    all.put(ListenerService.SIEVE, sieve);
     return all;
   }
 

@@ -88,6 +88,7 @@ final class ListenersTest {
         Duration.ofSeconds(1),
         NodeSettings.LogFormat.TEXT,
         "",
+        false,
         false);
   }
 

@@ -50,6 +50,7 @@ final class ServerCertificateProviderTest {
         Duration.ofSeconds(1),
         NodeSettings.LogFormat.TEXT,
         "",
+        false,
         false);
   }
 

@@ -74,6 +74,7 @@ class LayersTest {
     "dev.staffetta.backup..",
     "dev.staffetta.migrate..",
     "dev.staffetta.setup..",
+    "dev.staffetta.warmup..",
     "dev.staffetta.cli..",
     "dev.staffetta.cluster.."
   };

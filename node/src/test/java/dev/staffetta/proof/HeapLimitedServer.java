@@ -67,6 +67,7 @@ final class HeapLimitedServer implements AutoCloseable {
             Stream.of(
                 "staffetta.node.data-directory = \"" + data + "\"",
                 "staffetta.node.host-name = mail.example.com",
+                "staffetta.node.warm-up = false",
                 "staffetta.admin.port = 0"),
             Stream.of(ListenerService.values())
                 .map(s -> "staffetta.listeners." + s.key() + " { address = 127.0.0.1, port = 0 }"))

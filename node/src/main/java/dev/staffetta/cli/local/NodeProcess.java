@@ -99,6 +99,8 @@ public final class NodeProcess {
       if (size > 1) {
         builder.environment().putIfAbsent("STAFFETTA_HEAP", HEAP_PER_NODE);
         if (Runtime.getRuntime().availableProcessors() < PROCESSORS_PER_NODE * size) {
+          // The warm-ups of all nodes would occupy these few cores for longer than they save.
+          builder.environment().putIfAbsent("STAFFETTA_WARM_UP", "false");
           builder.environment().putIfAbsent("STAFFETTA_JAVA_OPTIONS", LOW_CPU_JVM_OPTIONS);
         }
       }

@@ -1,0 +1,153 @@
+package dev.staffetta.node;
+
+import com.typesafe.config.ConfigUtil;
+import dev.staffetta.cluster.ActorSystemFactory;
+import dev.staffetta.config.InvalidSettingsException;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.config.Settings;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.listen.SessionFactory;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.QuotaAdministration;
+import dev.staffetta.relay.ShardedRelayQueues;
+import dev.staffetta.relay.route.Route;
+import dev.staffetta.sharding.PartitionLeaderRegistry;
+import dev.staffetta.smtp.client.RemoteReply;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.content.StoredContentStore;
+import dev.staffetta.system.MailSystem;
+import dev.staffetta.warmup.ScratchServer;
+import dev.staffetta.warmup.SyntheticDns;
+import dev.staffetta.warmup.WarmUp;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+
+/**
+ * The warm-up's server: an actor system, a store and a mail system of its own. It has no listeners
+ * and no way out, and of the operator's settings it takes only the choice of LevelDB.
+ */
+final class ScratchNode implements ScratchServer {
+  private static final String HOST_NAME = "warm-up.invalid";
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /** Mailboxes leave memory at once and few headers are cached, so that cold paths run too. */
+  private static final String SETTINGS =
+      """
+      staffetta {
+        node { name = warm-up, data-directory = %s }
+        store { partitions = 1, leveldb.native = %s, leveldb.write-buffer-bytes = 1M }
+        store.contents.header-cache-bytes = 64k
+        accounts.passwords { memory = 8 KiB, passes = 1, threads = 1 }
+        mailboxes { snapshot-every = 5, idle-timeout = 50ms }
+      }
+      """;
+
+  private final ActorSystem<Void> system;
+  private final ShutdownSteps steps;
+  private final MailSystem mail;
+  private final Map<ListenerService, SessionFactory> sessions;
+
+  private ScratchNode(Settings settings, Path directory, ShutdownSteps steps) throws IOException {
+    this.steps = steps;
+    this.system = ActorSystemFactory.startSocketless(WarmUp.NAME, settings);
+    CompletableFuture<Void> up = new CompletableFuture<>();
+    steps.add("warm-up actors", left -> terminate(system));
+    Cluster cluster = Cluster.get(system);
+    cluster.registerOnMemberUp(() -> up.complete(null));
+    cluster.join(cluster.selfAddress());
+    Store store =
+        Store.at(directory.resolve("store"), settings.store(), NodeBackend.readers(system))
+            .node(settings.node().name())
+            .listener(PartitionLeaderRegistry.of(system).listening(why -> {}))
+            .open();
+    steps.addClosing("warm-up store", store::close);
+    store.enableVolumes();
+    StoreExtension.of(system).install(store, settings.store());
+    up.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    MeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    steps.addClosing("warm-up metrics", meters::close);
+    this.mail =
+        MailSystem.start(
+            system,
+            NodeBackend.mailSettings(settings, HOST_NAME),
+            store,
+            new StoredContentStore(store, settings.store().contents(), materializer()),
+            directory.resolve("spool"),
+            noNetwork(),
+            new ShardedRelayQueues.Metering(meters, 1));
+    steps.addClosing("warm-up mail system", mail::close);
+    this.sessions =
+        SessionFactories.ofMailProtocols(
+            settings, HOST_NAME, mail, QuotaAdministration.NONE, system, meters);
+  }
+
+  /**
+   * See {@link ScratchServer.Starter}.
+   *
+   * @param node the real node's settings
+   */
+  static ScratchServer start(Settings node, Path directory)
+      throws IOException, InvalidSettingsException {
+    Settings settings =
+        SettingsLoader.parse(
+            SETTINGS.formatted(
+                ConfigUtil.quoteString(directory.toString()),
+                node.store().levelDb().nativeLibrary()));
+    ShutdownSteps steps = new ShutdownSteps();
+    try {
+      return new ScratchNode(settings, directory, steps);
+    } catch (IOException | RuntimeException | LinkageError e) {
+      steps.run(TIMEOUT);
+      throw e;
+    }
+  }
+
+  @Override
+  public Directory directory() {
+    return mail.directory();
+  }
+
+  @Override
+  public SessionFactory sessions(ListenerService service) {
+    return sessions.get(service);
+  }
+
+  @Override
+  public Materializer materializer() {
+    return SystemMaterializer.get(system).materializer();
+  }
+
+  @Override
+  public void close() {
+    steps.run(TIMEOUT);
+  }
+
+  private static CompletionStage<?> terminate(ActorSystem<Void> system) {
+    system.terminate();
+    return system.getWhenTerminated();
+  }
+
+  private static MailSystem.ExternalServices noNetwork() {
+    String why = "the warm-up sends no mail";
+    return new MailSystem.ExternalServices(
+        (domain, tls) ->
+            CompletableFuture.completedStage(new Route.None(new RemoteReply(0, "4.4.4", why))),
+        hop -> CompletableFuture.failedStage(new IOException(why)),
+        new SyntheticDns(),
+        Clock.systemUTC());
+  }
+}

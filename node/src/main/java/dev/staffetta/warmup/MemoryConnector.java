@@ -1,0 +1,91 @@
+package dev.staffetta.warmup;
+
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.listen.ServerCertificateProvider;
+import dev.staffetta.wire.ConnectionFlow;
+import dev.staffetta.wire.ConnectionInfo;
+import dev.staffetta.wire.ConnectionLimits;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
+
+/** Connects clients to the scratch server by joining their streams, with TLS but without TCP. */
+final class MemoryConnector {
+  private static final ConnectionLimits LIMITS =
+      new ConnectionLimits(Pacer.TIME_LIMIT, Pacer.TIME_LIMIT, Duration.ofSeconds(1));
+
+  private final ScratchServer server;
+  private final Pacer pacer;
+  private final ConnectionFlow serverSide;
+  private final ConnectionFlow clientSide;
+
+  MemoryConnector(ScratchServer server, ServerCertificateProvider certificates, Pacer pacer)
+      throws GeneralSecurityException, IOException {
+    this.server = server;
+    this.pacer = pacer;
+    Executor handshakes = server.materializer().executionContext();
+    SSLContext trust = trusting(certificates.certificate());
+    this.serverSide = new ConnectionFlow(certificates::engine, handshakes, LIMITS);
+    this.clientSide = new ConnectionFlow(() -> clientEngine(trust), handshakes, LIMITS);
+  }
+
+  /**
+   * Opens a session.
+   *
+   * @param client the address that the session is told; nothing is sent to it
+   */
+  Dialogue connect(ListenerService service, InetAddress client) {
+    ConnectionInfo connection =
+        new ConnectionInfo(
+            WarmUp.NAME,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+            new InetSocketAddress(client, 1),
+            service.startsWithTls(),
+            service.canStartTls());
+    return Dialogue.open(
+        pacer,
+        text -> {
+          Flow<ByteString, ByteString, Runnable> stream = text.mapMaterializedValue(this::noEnd);
+          clientSide
+              .bytes(connection, stream)
+              .join(server.sessions(service).session(serverSide, connection))
+              .run(server.materializer());
+        },
+        server.materializer());
+  }
+
+  /** A client ends by logging out, or with the scratch server. */
+  private Runnable noEnd(NotUsed unused) {
+    return () -> {};
+  }
+
+  private static SSLEngine clientEngine(SSLContext trust) {
+    SSLEngine engine = trust.createSSLEngine();
+    engine.setUseClientMode(true);
+    return engine;
+  }
+
+  private static SSLContext trusting(X509Certificate certificate)
+      throws GeneralSecurityException, IOException {
+    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+    trusted.load(null, null);
+    trusted.setCertificateEntry("node", certificate);
+    TrustManagerFactory managers =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    managers.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, managers.getTrustManagers(), null);
+    return context;
+  }
+}

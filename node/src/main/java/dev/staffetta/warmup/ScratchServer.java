@@ -1,0 +1,32 @@
+package dev.staffetta.warmup;
+
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.listen.SessionFactory;
+import dev.staffetta.ports.Directory;
+import java.nio.file.Path;
+import org.apache.pekko.stream.Materializer;
+
+/** An empty mail server that runs the node's code, but shares no data with it and has no socket. */
+public interface ScratchServer extends AutoCloseable {
+  /** Starts one. */
+  @FunctionalInterface
+  interface Starter {
+    /**
+     * Blocks until it accepts mail; on failure nothing is left running.
+     *
+     * @param directory for all of its files
+     */
+    ScratchServer start(Path directory) throws Exception;
+  }
+
+  Directory directory();
+
+  /** The sessions of a mail protocol. */
+  SessionFactory sessions(ListenerService service);
+
+  Materializer materializer();
+
+  /** Blocks until its threads have stopped and its files are closed. */
+  @Override
+  void close();
+}
