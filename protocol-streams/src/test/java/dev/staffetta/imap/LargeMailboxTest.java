@@ -1,5 +1,6 @@
 package dev.staffetta.imap;
 
+import org.apache.pekko.Done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dialogue.InMemoryConnection;
@@ -126,6 +127,7 @@ class LargeMailboxTest {
 
     assertThat(replies.stream().map(LargeMailboxTest::text))
         .contains("* 100000 EXISTS\r\n", "a OK [READ-WRITE] SELECT completed\r\n");
+    answer(Done.done());
     PendingEffect<ImapStepBuilder, ImapEnvironment, ?> load = effects.get(effects.size() - 1);
     on(turn -> load.refused().resume(turn, new Refusal(Refusal.Code.UNAVAILABLE, "gone")));
     assertThat(text(replies.get(0))).startsWith("* BYE [UNAVAILABLE]");

@@ -181,6 +181,14 @@ public sealed interface ImapEffect<T> extends SessionEffect<ImapEnvironment, T> 
     }
   }
 
+  /** Does nothing; like any result, its own arrives once the replies before it were sent. */
+  record AwaitSent() implements ImapEffect<Done> {
+    @Override
+    public CompletionStage<Done> run(ImapEnvironment surroundings) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+  }
+
   /** Waits until the messages of a table can be read without blocking. */
   record LoadMessages(MessageTable messages) implements ImapEffect<Done> {
     @Override

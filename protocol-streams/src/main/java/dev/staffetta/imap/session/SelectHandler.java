@@ -96,12 +96,18 @@ final class SelectHandler {
           });
     } else {
       reply(turn, selection, known);
-      turn.ask(
-          load,
-          (t, loaded) -> t.start(follow),
-          (t, refusal) ->
-              t.bye(ImapResponseCode.UNAVAILABLE, "The selected mailbox could not be loaded"));
+      // The load would compete with the reply for the processors.
+      turn.ask(new ImapEffect.AwaitSent(), (t, sent) -> loadAfterReply(t, load, follow));
     }
+  }
+
+  private static void loadAfterReply(
+      ImapStepBuilder turn, ImapEffect.LoadMessages load, ImapEffect.FollowMailbox follow) {
+    turn.ask(
+        load,
+        (t, loaded) -> t.start(follow),
+        (t, refusal) ->
+            t.bye(ImapResponseCode.UNAVAILABLE, "The selected mailbox could not be loaded"));
   }
 
   /** A mailbox can be selected without the l right, and is not in the tree then. */
