@@ -1,5 +1,6 @@
 package dev.staffetta.warmup;
 
+import java.util.ArrayList;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
@@ -59,6 +60,15 @@ final class Workload {
           "STORE 1 +FLAGS (\\Deleted)",
           "EXPUNGE");
 
+  /** Only a folder of some thousand messages opens before they are loaded. */
+  private static final int DOUBLINGS = 4;
+
+  /** Enough changes for the scratch server to write a snapshot. */
+  private static final int CHANGES_FOR_SNAPSHOT = 5;
+
+  private static final List<String> OPEN_LARGE =
+      List.of("SELECT " + FOLDER, "UID FETCH 1:* (FLAGS)", "FETCH 1:* (FLAGS)");
+
   private final Directory directory;
   private final MemoryConnector connector;
 
@@ -95,8 +105,22 @@ final class Workload {
           List.of());
     }
     file(CHANGES);
+    file(enlargeFolder());
     download(ListenerService.POP3S, DELIVERED, false);
+    file(OPEN_LARGE);
     download(ListenerService.POP3, APPENDED, true);
+    file(OPEN_LARGE);
+  }
+
+  private static List<String> enlargeFolder() {
+    List<String> commands = new ArrayList<>(List.of("SELECT " + FOLDER));
+    for (int i = 0; i < DOUBLINGS; i++) {
+      commands.addAll(List.of("COPY 1:* " + FOLDER, "NOOP"));
+    }
+    for (int number = 1; number <= CHANGES_FOR_SNAPSHOT; number++) {
+      commands.add("STORE " + number + " +FLAGS.SILENT (\\Draft)");
+    }
+    return commands;
   }
 
   private void deliver(InetAddress client, int first, int end)
