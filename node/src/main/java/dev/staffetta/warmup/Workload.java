@@ -1,11 +1,11 @@
 package dev.staffetta.warmup;
 
-import java.util.ArrayList;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

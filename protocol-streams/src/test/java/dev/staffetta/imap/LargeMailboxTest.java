@@ -1,6 +1,5 @@
 package dev.staffetta.imap;
 
-import org.apache.pekko.Done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.dialogue.InMemoryConnection;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
