@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -69,7 +69,7 @@ final class CachedHeaderFields {
   /** A bit for each number that the request names. */
   private final long requested;
 
-  private CachedHeaderFields(List<String> names, SortedSet<String> unusual) {
+  private CachedHeaderFields(List<String> names, NavigableSet<String> unusual) {
     USUAL_NAMES.forEach(name -> numbers.put(name, numbers.size()));
     StringBuilder column = new StringBuilder("HEADER.FIELDS");
     for (String name : unusual) {
@@ -88,7 +88,7 @@ final class CachedHeaderFields {
   /** For these field names; empty if too many of them are unusual. */
   static Optional<CachedHeaderFields> of(List<String> fields) {
     List<String> names = fields.stream().map(Unicode::toLowerCase).toList();
-    SortedSet<String> unusual = new TreeSet<>(names);
+    NavigableSet<String> unusual = new TreeSet<>(names);
     USUAL_NAMES.forEach(unusual::remove);
     return USUAL_NAMES.size() + unusual.size() <= END_OF_HEADER
         ? Optional.of(new CachedHeaderFields(names, unusual))
