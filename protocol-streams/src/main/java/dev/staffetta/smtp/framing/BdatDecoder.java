@@ -1,5 +1,6 @@
 package dev.staffetta.smtp.framing;
 
+import dev.staffetta.mime.OctetSearch;
 import dev.staffetta.smtp.framing.SmtpFrame.Chunk;
 import dev.staffetta.smtp.framing.SmtpFrame.Dropped;
 import dev.staffetta.smtp.framing.SmtpFrame.End;
@@ -51,8 +52,15 @@ final class BdatDecoder implements SmtpFramer.FrameDecoder {
    * by DATA again.
    */
   private void check(byte[] octets, int from, int to) {
-    for (int i = from; i < to; i++) {
-      byte octet = octets[i];
+    int at = from;
+    while (at < to) {
+      if (!afterCr) {
+        at = OctetSearch.first('\r', '\n', octets, at, to);
+        if (at == to) {
+          return;
+        }
+      }
+      byte octet = octets[at++];
       if ((octet == '\n') != afterCr) {
         clean = false;
         return;
