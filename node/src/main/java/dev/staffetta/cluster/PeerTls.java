@@ -7,12 +7,9 @@ import dev.staffetta.listen.PeerCertificate;
 import dev.staffetta.listen.PeerCertificateProvider;
 import dev.staffetta.store.link.LinkTls;
 import dev.staffetta.store.link.TransportSecurity;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.slf4j.Logger;
@@ -31,18 +28,16 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
   /** What follows from one certificate. */
-  private record Current(
-      PeerCertificate certificate, LinkTls.Identity identity, SSLContext context) {
+  private record Current(PeerCertificate certificate, LinkTls.Identity identity) {
     static Current of(PeerCertificate certificate) throws InvalidCertificateException {
       LoggingTrustManager trust = new LoggingTrustManager(certificate.trust());
       return new Current(
-          certificate,
-          new LinkTls.Identity(certificate.key(), certificate.chain(), trust),
-          certificate.context(trust));
+          certificate, new LinkTls.Identity(certificate.key(), certificate.chain(), trust));
     }
   }
 
   private final PeerCertificateProvider certificates;
+  private final LinkTls engines;
 
   /** Changes with the certificate. */
   private volatile Current last;
@@ -50,6 +45,7 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
   private PeerTls(PeerCertificateProvider certificates) throws InvalidCertificateException {
     this.certificates = certificates;
     this.last = Current.of(certificates.current());
+    this.engines = LinkTls.of(Optional.of(this)).orElseThrow();
   }
 
   /**
@@ -83,28 +79,17 @@ public final class PeerTls implements SSLEngineProvider, TransportSecurity {
 
   @Override
   public SSLEngine createServerSSLEngine(String host, int port) {
-    SSLEngine engine = engine();
-    engine.setUseClientMode(false);
-    engine.setNeedClientAuth(true);
-    return engine;
+    return engine(false);
   }
 
   @Override
   public SSLEngine createClientSSLEngine(String host, int port) {
-    SSLEngine engine = engine();
-    engine.setUseClientMode(true);
-    return engine;
+    return engine(true);
   }
 
-  private SSLEngine engine() {
-    SSLEngine engine = current().context().createSSLEngine();
-    SSLParameters parameters = engine.getSSLParameters();
-    parameters.setProtocols(PROTOCOLS);
-    parameters.setCipherSuites(
-        Arrays.stream(engine.getSupportedCipherSuites())
-            .filter(suite -> suite.startsWith("TLS_AES_") || suite.startsWith("TLS_CHACHA20_"))
-            .toArray(String[]::new));
-    engine.setSSLParameters(parameters);
+  private SSLEngine engine(boolean isClient) {
+    SSLEngine engine = engines.newEngine(isClient);
+    engine.setEnabledProtocols(PROTOCOLS);
     return engine;
   }
 

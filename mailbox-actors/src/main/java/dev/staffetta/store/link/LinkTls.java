@@ -101,6 +101,21 @@ public final class LinkTls {
     return contexts;
   }
 
+  /**
+   * An engine for another transport between nodes, which checks no host name. Like those of links,
+   * it is BoringSSL where that can be loaded: the JDK's uses the CPU's AES instructions only in
+   * code from the optimizing compiler.
+   */
+  public SSLEngine newEngine(boolean isClient) {
+    Contexts contexts = current();
+    SSLEngine engine =
+        (isClient ? contexts.asking() : contexts.asked()).newEngine(ByteBufAllocator.DEFAULT);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm(null);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
   SslHandler serverHandler(ByteBufAllocator allocator) {
     SslHandler handler = current().asked().newHandler(allocator);
     handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
