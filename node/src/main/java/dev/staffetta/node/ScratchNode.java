@@ -76,6 +76,7 @@ final class ScratchNode implements ScratchServer {
             .open();
     steps.addClosing("warm-up store", store::close);
     store.enableVolumes();
+    store.setAcceptsCompressedChunks(true);
     StoreExtension.of(system).install(store, settings.store());
     up.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     MeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
