@@ -23,6 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,23 @@ class SnapshotTransferTest {
     requireEqual(700);
   }
 
+  @Test
+  void anElectionTimeoutDuringASnapshotNotificationDoesNotCloseTheReplica() throws Exception {
+    openThree("transfers.bytes-per-second = 16M");
+    // So that the follower's log has no earlier configuration to fall back on.
+    write(0, 500);
+    cutLogs(ReplicaTestAccess.division(cluster.leader(0), 0).getRaftConf().getLogEntryIndex());
+    int away = behind(700);
+    try (StalledSnapshotNotification stalled = new StalledSnapshotNotification()) {
+      cluster.open(away);
+      RaftServer.Division replica = ReplicaTestAccess.division(cluster.node(away), 0);
+      stalled.awaitElection(StoreCluster.name(away));
+      awaitKey(away, 699);
+      assertThat(replica.getInfo().getLifeCycleState()).isEqualTo(LifeCycle.State.RUNNING);
+    }
+    requireEqual(700);
+  }
+
   private void openThree(String line) {
     cluster =
         StoreCluster.of(
@@ -108,15 +127,20 @@ class SnapshotTransferTest {
   private int behind(int values) {
     int away = cluster.number(cluster.leader(0)) % 3 + 1;
     write(0, 10);
+    long last = ReplicaTestAccess.division(cluster.leader(0), 0).getRaftLog().getNextIndex();
     cluster.stop(away);
     write(10, values);
-    // The replicas were fetched just now, so the log would be kept for a while.
+    cutLogs(Math.max(20, last));
+    return away;
+  }
+
+  /** The replicas were fetched just now, so the log would be kept for a while. */
+  private void cutLogs(long beyond) {
     for (Store store : cluster.all()) {
       ReplicaTestAccess.cutLog(store, 0);
       Awaitility.await()
-          .until(() -> ReplicaTestAccess.division(store, 0).getRaftLog().getStartIndex() > 20);
+          .until(() -> ReplicaTestAccess.division(store, 0).getRaftLog().getStartIndex() > beyond);
     }
-    return away;
   }
 
   private void awaitHalf(int node) {

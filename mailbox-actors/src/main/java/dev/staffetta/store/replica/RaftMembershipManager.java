@@ -64,9 +64,13 @@ final class RaftMembershipManager {
     this.timeout = timeout;
   }
 
-  /** Opens a group that is on the disk. */
+  /**
+   * Opens a group that is on the disk. Ratis reads the peers from there too, but briefly falls back
+   * on those given here during each snapshot notification. If they were none, an election timeout
+   * at that moment would close the replica.
+   */
   CompletableFuture<Void> open(Partition partition) {
-    return add(partition, List.of(), false);
+    return add(partition, partition.directory().raftPeers(), false);
   }
 
   /** Makes a group that is not on the disk, with this node as its only peer. */
