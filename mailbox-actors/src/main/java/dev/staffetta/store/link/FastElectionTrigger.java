@@ -127,7 +127,7 @@ final class FastElectionTrigger {
   }
 
   private void succeed(RaftServer.Division replica, RaftPeerId gone) {
-    Optional<TermIndex> last = Optional.ofNullable(replica.getRaftLog().getLastEntryTermIndex());
+    Optional<TermIndex> last = ownLastEntry(replica);
     List<RaftPeerId> left =
         replica.getRaftConf().getCurrentPeers().stream()
             .map(RaftPeer::getId)
@@ -144,6 +144,16 @@ final class FastElectionTrigger {
           CompletableFuture.delayedExecutor(
               CANDIDATE_STAGGER.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
       later.execute(() -> execute(threads, () -> stand(replica, gone, last.get())));
+    }
+  }
+
+  /** Empty also if the log has been closed, as when this node is stopping too. */
+  private static Optional<TermIndex> ownLastEntry(RaftServer.Division replica) {
+    try {
+      return Optional.ofNullable(replica.getRaftLog().getLastEntryTermIndex());
+    } catch (IllegalStateException e) {
+      log.debug("{} is closing", replica.getMemberId(), e);
+      return Optional.empty();
     }
   }
 
