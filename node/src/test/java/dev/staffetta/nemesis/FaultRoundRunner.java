@@ -140,6 +140,7 @@ final class FaultRoundRunner implements AutoCloseable {
   List<Violation> run(int round, List<List<FaultKind>> faults)
       throws IOException, InterruptedException {
     stage.recorder().forgetReads();
+    stage.trimMailboxes(round);
     if (splits.isPresent()) {
       long wanted = faults.stream().filter(choice -> choice.contains(FaultKind.SPLIT)).count();
       splits.get().prepare((int) Math.min(wanted, MAX_PARTITIONS - splits.get().partitions()));

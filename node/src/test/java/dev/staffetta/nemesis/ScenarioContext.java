@@ -8,6 +8,7 @@ import dev.staffetta.nemesis.history.Violation;
 import dev.staffetta.nemesis.load.FaultTimeline;
 import dev.staffetta.nemesis.load.FinalReader;
 import dev.staffetta.nemesis.load.HistoryRecorder;
+import dev.staffetta.nemesis.load.MailboxTrimmer;
 import dev.staffetta.nemesis.load.RoundContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -169,12 +170,22 @@ final class ScenarioContext implements AutoCloseable {
         accounts, PASSWORD, recorder, disturbances, new CountDownLatch(1), new CountDownLatch(1));
   }
 
+  /** Expunges all but a few messages of each folder. */
+  void trimMailboxes(long seed) throws InterruptedException {
+    new MailboxTrimmer(scene().withAccounts(allAccounts()), cluster.addresses().get(0), seed)
+        .trim(HEALS_WITHIN);
+  }
+
+  private List<String> allAccounts() {
+    return Stream.concat(accounts.stream(), reserved.stream()).toList();
+  }
+
   /**
    * Reads all from every node and checks the whole history. What was cut off in the middle, such as
    * a move, is finished within some time.
    */
   List<Violation> settle() throws InterruptedException {
-    return settle(Stream.concat(accounts.stream(), reserved.stream()).toList());
+    return settle(allAccounts());
   }
 
   /** The same, if only these accounts have changed since the last time. */

@@ -206,7 +206,8 @@ public final class FolderSession implements AutoCloseable {
     return response;
   }
 
-  private ImapClient.Response ok(String command) throws IOException {
+  /** A command that must succeed. */
+  ImapClient.Response ok(String command) throws IOException {
     ImapClient.Response response = command(command);
     if (!response.tagged().startsWith("OK")) {
       throw new UnexpectedReplyException(command, response.tagged());

@@ -30,6 +30,7 @@ public final class SharingProof {
   private final RoundContext scene;
   private final List<NodeAddress> nodes;
   private final String folder;
+  private final String previousFolder;
   private final Map<String, MovedMessage> messages = new ConcurrentHashMap<>();
   private final AtomicInteger moves = new AtomicInteger();
 
@@ -41,6 +42,7 @@ public final class SharingProof {
     this.scene = scene;
     this.nodes = List.copyOf(nodes);
     this.folder = "Moves" + round;
+    this.previousFolder = "Moves" + (round - 1);
   }
 
   /** The file for {@code staffetta apply} that adds the two accounts. */
@@ -49,12 +51,14 @@ public final class SharingProof {
         .formatted(MEMBER, password, TEAM, password);
   }
 
-  /** Creates the round's folders, and shares the team's. */
+  /** Creates the round's folders in place of the previous round's, and shares the team's. */
   public void prepare() throws InterruptedException {
     retry(
         () -> {
           try (ImapClient member = logIn(nodes.get(0), MEMBER);
               ImapClient team = logIn(nodes.get(0), TEAM)) {
+            member.command("DELETE " + previousFolder);
+            team.command("DELETE " + previousFolder);
             member.command("CREATE " + folder);
             member.ok("EXAMINE " + folder);
             team.command("CREATE " + folder);
