@@ -230,12 +230,24 @@ public final class ClusterJoiner {
     return ClusterMembers.addressOf(system.name(), node);
   }
 
-  /** Until it is up, or has not got a foot in the door for too long. */
+  /**
+   * Returns when it is up, or if nobody has accepted it in time. Once accepted it cannot join
+   * another cluster, and Pekko never marks it down if all members that are up end just then. So
+   * after a while the node starts over; the split brain resolver gets its time to act first.
+   */
   private void awaitUp() throws CannotJoinException, InterruptedException {
-    long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
+    long asked = System.nanoTime();
+    long deadline = asked + JOIN_TIMEOUT.toNanos();
+    Duration limit = settings.rejoinAfter().plus(settings.failures().stableAfter().multipliedBy(2));
     while (!up.isDone()
         && (System.nanoTime() < deadline
             || !cluster.selfMember().status().equals(MemberStatus.removed()))) {
+      if (System.nanoTime() >= deadline && System.nanoTime() - asked > limit.toNanos()) {
+        throw new CannotJoinException(
+            "the cluster that accepted it has not marked it up within %d s"
+                .formatted(limit.toSeconds()),
+            true);
+      }
       pause(up, Duration.ofSeconds(1));
       if (System.nanoTime() >= deadline) {
         sayNowAndThen("it has joined and is waiting for membership to converge");

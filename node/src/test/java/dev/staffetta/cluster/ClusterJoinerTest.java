@@ -1,0 +1,128 @@
+package dev.staffetta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.staffetta.config.Settings;
+import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.sharding.ActorClusterFixture;
+import dev.staffetta.wire.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterJoinerTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final String CLUSTER = "cluster";
+  private static final int PARTITIONS = 3;
+
+  private final List<ActorSystem<Void>> systems = new ArrayList<>();
+  private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
+
+  @TempDir Path directory;
+
+  @AfterEach
+  void stop() {
+    stopAsked.complete(null);
+    systems.forEach(ActorClusterFixture::stop);
+  }
+
+  @Test
+  void aNodeStartsOverIfItsClusterEndsBeforeItIsUp() throws Exception {
+    ActorSystem<Void> member = memberThatPromotesNobody();
+    Settings settings =
+        SettingsLoader.parse(
+            """
+            staffetta.node.name = node2
+            staffetta.node.data-directory = "%s"
+            staffetta.cluster.allow-plaintext = true
+            staffetta.cluster.actors.host = "127.0.0.1"
+            staffetta.cluster.actors.port = %d
+            staffetta.cluster.seed-nodes = ["%s"]
+            staffetta.cluster.rejoin-after = 5s
+            staffetta.store.raft.host = "127.0.0.1"
+            """
+                .formatted(directory, FreePorts.take(), ClusterMembers.self(member)));
+    ActorSystem<Void> system = ActorSystemFactory.start(settings, Optional.empty());
+    systems.add(system);
+    Future<Void> joining = join(system, settings);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> Cluster.get(system).selfMember().status().equals(MemberStatus.joining()));
+
+    ActorClusterFixture.stop(member);
+
+    assertThat(joining)
+        .failsWithin(TIMEOUT)
+        .withThrowableOfType(ExecutionException.class)
+        .havingCause()
+        .isInstanceOfSatisfying(
+            CannotJoinException.class, e -> assertThat(e.isRetryable()).isTrue());
+    // Otherwise the node would exit instead of starting over.
+    assertThat(
+            CoordinatedShutdown.get(system)
+                .runAll(CoordinatedShutdown.actorSystemTerminateReason()))
+        .succeedsWithin(settings.node().shutdownDeadline());
+  }
+
+  private ActorSystem<Void> memberThatPromotesNobody() {
+    ActorSystem<Void> member =
+        ActorClusterFixture.start(
+            "node1",
+            "pekko.cluster.leader-actions-interval = 1h",
+            "pekko.cluster.periodic-tasks-initial-delay = 1h",
+            "pekko.actor.serializers.staffetta-admission = "
+                + JoinMessageSerializer.class.getName(),
+            "pekko.actor.serialization-bindings { \"dev.staffetta.cluster.JoinMessage\" ="
+                + " staffetta-admission }");
+    systems.add(member);
+    ActorClusterFixture.join(member, member);
+    JoinRequestHandler.start(
+        member,
+        new JoinCandidate(
+            JoinCandidate.PROTOCOL,
+            JoinCandidate.OLDEST_PROTOCOL,
+            "1",
+            Optional.of(CLUSTER),
+            "node1",
+            PARTITIONS,
+            ClusterMembers.self(member)),
+        () -> Optional.of("node1"));
+    return member;
+  }
+
+  private Future<Void> join(ActorSystem<Void> system, Settings settings)
+      throws CannotJoinException {
+    ClusterJoiner joiner =
+        ClusterJoiner.begin(
+            system,
+            Optional.empty(),
+            settings,
+            "1",
+            KnownMembersFile.load(directory),
+            Optional::empty,
+            stopAsked);
+    joiner.markHasData(CLUSTER, PARTITIONS, () -> PARTITIONS);
+    FutureTask<Void> joining =
+        new FutureTask<>(
+            () -> {
+              joiner.join(() -> false);
+              return null;
+            });
+    new Thread(joining, "joining").start();
+    return joining;
+  }
+}
