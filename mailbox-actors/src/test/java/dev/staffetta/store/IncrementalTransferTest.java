@@ -159,8 +159,8 @@ class IncrementalTransferTest {
 
   /** A segment holds about five entries. */
   private void truncateLogs() {
+    cluster.all().forEach(store -> await(store.barrier(0)));
     for (Store store : cluster.all()) {
-      await(store.barrier(0));
       long applied = store.status().get(0).appliedIndex();
       ReplicaTestAccess.cutLog(store, 0);
       soon()

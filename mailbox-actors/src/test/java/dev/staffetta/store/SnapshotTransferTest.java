@@ -97,8 +97,7 @@ class SnapshotTransferTest {
   void anElectionTimeoutDuringASnapshotNotificationDoesNotCloseTheReplica() throws Exception {
     openThree("transfers.bytes-per-second = 16M");
     // So that the follower's log has no earlier configuration to fall back on.
-    write(0, 500);
-    cutLogs(ReplicaTestAccess.division(cluster.leader(0), 0).getRaftConf().getLogEntryIndex());
+    truncatePastConfiguration();
     int away = behind(700);
     try (StalledSnapshotNotification stalled = new StalledSnapshotNotification()) {
       cluster.open(away);
@@ -134,8 +133,24 @@ class SnapshotTransferTest {
     return away;
   }
 
+  /** Each election appends a configuration, so the writes are repeated if one came in between. */
+  private void truncatePastConfiguration() {
+    long configuration;
+    do {
+      configuration = configurationIndex();
+      write(0, 500);
+    } while (configuration != configurationIndex());
+    cutLogs(configuration);
+  }
+
+  private long configurationIndex() {
+    return ReplicaTestAccess.division(cluster.leader(0), 0).getRaftConf().getLogEntryIndex();
+  }
+
   /** The replicas were fetched just now, so the log would be kept for a while. */
   private void cutLogs(long beyond) {
+    // A follower that is still behind would get a snapshot instead, and have no log at all.
+    cluster.all().forEach(store -> await(store.barrier(0)));
     for (Store store : cluster.all()) {
       ReplicaTestAccess.cutLog(store, 0);
       Awaitility.await()

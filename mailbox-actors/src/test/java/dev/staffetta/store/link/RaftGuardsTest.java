@@ -144,9 +144,10 @@ class RaftGuardsTest {
 
     cluster.open(3);
 
-    soon()
-        .ignoreExceptions()
-        .until(() -> cluster.node(3).reader(0).get(bytes("third")).isPresent());
+    awaitLogOf(1, 3);
+    // A follower may learn of the last commit only from a heartbeat, which is a minute away here.
+    await(cluster.node(3).barrier(0));
+    assertThat(cluster.node(3).reader(0).get(bytes("third"))).isPresent();
   }
 
   @Test
