@@ -1,12 +1,12 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.incoming.learning.SpamClassification;
+import dev.staffetta.inbound.spamtraining.SpamClassification;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.SenderLists;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.rules.AccountFilterSettings;
-import dev.staffetta.rules.SieveInput;
 import dev.staffetta.sieve.SieveMessage.SpamStatus;
+import dev.staffetta.sievefilter.AccountFilterSettings;
+import dev.staffetta.sievefilter.SieveInput;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,10 @@
 package dev.staffetta.delivery;
 
 import com.google.common.base.Suppliers;
-import dev.staffetta.incoming.learning.LazyMessageFeatures;
-import dev.staffetta.incoming.learning.SpamClassification;
-import dev.staffetta.incoming.learning.SpamFilterService;
-import dev.staffetta.incoming.reports.DmarcReportReceiver;
-import dev.staffetta.junk.SpamVerdict;
+import dev.staffetta.inbound.dmarcreports.DmarcReportReceiver;
+import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
+import dev.staffetta.inbound.spamtraining.SpamClassification;
+import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
@@ -15,6 +14,7 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.spam.SpamVerdict;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.nio.charset.StandardCharsets;

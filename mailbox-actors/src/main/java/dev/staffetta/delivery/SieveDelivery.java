@@ -1,13 +1,13 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.incoming.learning.LazyMessageFeatures;
-import dev.staffetta.incoming.learning.SpamFilterService;
+import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
+import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.SpooledMessage;
-import dev.staffetta.rules.AutomaticMessageSender;
-import dev.staffetta.rules.SieveFilterRunner;
+import dev.staffetta.sievefilter.AutomaticMessageSender;
+import dev.staffetta.sievefilter.SieveFilterRunner;
 import dev.staffetta.smtp.message.AuthorVerifier;
 import java.time.Instant;
 import org.apache.pekko.stream.Materializer;

@@ -2,8 +2,8 @@ package dev.staffetta.domain;
 
 import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.model.AccountId;
-import dev.staffetta.rules.FilterSettingsStore;
 import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sievefilter.FilterSettingsStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -4,7 +4,7 @@ import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
-import dev.staffetta.rules.FilterSettingsStore;
+import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

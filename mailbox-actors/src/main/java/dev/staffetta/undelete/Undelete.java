@@ -12,7 +12,7 @@ import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Folders;
-import dev.staffetta.rules.FilterSettingsStore;
+import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.clock.ClockGuard;
 import dev.staffetta.store.deleted.DueTask;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.ImmutableIntArray;
 import dev.staffetta.account.AccountCommand;
-import dev.staffetta.junk.SpamModel;
-import dev.staffetta.junk.TrainingSample;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
@@ -14,6 +12,8 @@ import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageSegment;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Mailboxes;
+import dev.staffetta.spam.SpamModel;
+import dev.staffetta.spam.TrainingSample;
 import dev.staffetta.system.ActorSystemPair;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -29,7 +29,7 @@ import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.keys.KeyOwner;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.leveldb.ClosedReplicaException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import static dev.staffetta.system.SpamTrainingSamples.teach;
 import static dev.staffetta.system.SpamTrainingSamples.untilJudged;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.incoming.learning.SpamVerdictExplainer;
+import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;

@@ -1,7 +1,7 @@
 package dev.staffetta.acme;
 
 import dev.staffetta.certificate.DomainCertificateStore;
-import dev.staffetta.zone.DomainHostNames;
+import dev.staffetta.dnsrecords.DomainHostNames;
 import java.util.List;
 import java.util.Optional;
 

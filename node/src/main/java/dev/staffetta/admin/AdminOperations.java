@@ -1,10 +1,10 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.dnsrecords.DomainDnsAdvisor;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SieveScriptStore;
 import dev.staffetta.ports.TwoFactorAuth;
-import dev.staffetta.zone.DomainDnsAdvisor;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

@@ -1,12 +1,12 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.dnsrecords.DomainCheckReport;
+import dev.staffetta.dnsrecords.DomainDnsAdvisor;
+import dev.staffetta.dnsrecords.DomainZone;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DkimKeys;
-import dev.staffetta.zone.DomainCheckReport;
-import dev.staffetta.zone.DomainDnsAdvisor;
-import dev.staffetta.zone.DomainZone;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

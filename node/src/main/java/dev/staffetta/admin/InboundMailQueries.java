@@ -1,7 +1,7 @@
 package dev.staffetta.admin;
 
-import dev.staffetta.incoming.learning.SpamVerdictExplainer;
-import dev.staffetta.incoming.reports.ReceivedDmarcReport;
+import dev.staffetta.inbound.dmarcreports.ReceivedDmarcReport;
+import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.model.AccountId;
 import java.util.List;
 import java.util.Optional;

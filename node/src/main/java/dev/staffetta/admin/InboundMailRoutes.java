@@ -1,8 +1,8 @@
 package dev.staffetta.admin;
 
 import dev.staffetta.dmarc.report.DmarcReportRow;
-import dev.staffetta.incoming.learning.SpamVerdictExplainer;
-import dev.staffetta.incoming.reports.ReceivedDmarcReport;
+import dev.staffetta.inbound.dmarcreports.ReceivedDmarcReport;
+import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import java.util.List;

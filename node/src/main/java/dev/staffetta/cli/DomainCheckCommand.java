@@ -2,8 +2,8 @@ package dev.staffetta.cli;
 
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.zone.DomainCheckFinding;
-import dev.staffetta.zone.DomainCheckReport;
+import dev.staffetta.dnsrecords.DomainCheckFinding;
+import dev.staffetta.dnsrecords.DomainCheckReport;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

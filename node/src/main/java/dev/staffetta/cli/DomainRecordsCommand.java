@@ -1,8 +1,8 @@
 package dev.staffetta.cli;
 
 import dev.staffetta.cli.client.CommandFailedException;
-import dev.staffetta.zone.DomainZone;
-import dev.staffetta.zone.ZoneFileFormatter;
+import dev.staffetta.dnsrecords.DomainZone;
+import dev.staffetta.dnsrecords.ZoneFileFormatter;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -4,7 +4,7 @@ import dev.staffetta.admin.AdminJson;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.client.SieveScriptsClient;
 import dev.staffetta.node.ControlCharacterEscaper;
-import dev.staffetta.rules.SieveScriptFiles;
+import dev.staffetta.sievefilter.SieveScriptFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

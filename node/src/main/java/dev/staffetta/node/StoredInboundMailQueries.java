@@ -1,9 +1,9 @@
 package dev.staffetta.node;
 
 import dev.staffetta.admin.InboundMailQueries;
-import dev.staffetta.incoming.learning.SpamVerdictExplainer;
-import dev.staffetta.incoming.reports.DmarcReportService;
-import dev.staffetta.incoming.reports.ReceivedDmarcReport;
+import dev.staffetta.inbound.dmarcreports.DmarcReportService;
+import dev.staffetta.inbound.dmarcreports.ReceivedDmarcReport;
+import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
 import dev.staffetta.model.AccountId;
 import java.util.List;
 import java.util.Optional;

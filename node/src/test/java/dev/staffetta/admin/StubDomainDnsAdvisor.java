@@ -1,12 +1,12 @@
 package dev.staffetta.admin;
 
+import dev.staffetta.dnsrecords.DnsRecordPurpose;
+import dev.staffetta.dnsrecords.DomainCheckFinding;
+import dev.staffetta.dnsrecords.DomainCheckReport;
+import dev.staffetta.dnsrecords.DomainDnsAdvisor;
+import dev.staffetta.dnsrecords.DomainZone;
+import dev.staffetta.dnsrecords.ExpectedRecordSet;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.zone.DnsRecordPurpose;
-import dev.staffetta.zone.DomainCheckFinding;
-import dev.staffetta.zone.DomainCheckReport;
-import dev.staffetta.zone.DomainDnsAdvisor;
-import dev.staffetta.zone.DomainZone;
-import dev.staffetta.zone.ExpectedRecordSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,7 +2,6 @@ package dev.staffetta.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.staffetta.junk.SpamFeatureExtractor;
 import dev.staffetta.mime.BinaryPartScanner;
 import dev.staffetta.mime.BinaryPolicy;
 import dev.staffetta.mime.DateFieldParser;
@@ -16,6 +15,7 @@ import dev.staffetta.mime.SevenBitEncoder;
 import dev.staffetta.mime.SevenBitEncodingPlan;
 import dev.staffetta.mime.generated.GeneratedMessage;
 import dev.staffetta.sieve.SieveMessageReader;
+import dev.staffetta.spam.SpamFeatureExtractor;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;

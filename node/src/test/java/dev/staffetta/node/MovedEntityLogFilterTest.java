@@ -8,7 +8,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.leveldb.ClosedReplicaException;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.persistence.typed.internal.JournalFailureException;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,10 +1,10 @@
 package dev.staffetta.sieve;
 
-import dev.staffetta.junk.HtmlTextExtractor;
 import dev.staffetta.mime.BodyPart;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.mime.TextDecoder;
 import dev.staffetta.sieve.SieveMessage.Field;
+import dev.staffetta.spam.HtmlTextExtractor;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

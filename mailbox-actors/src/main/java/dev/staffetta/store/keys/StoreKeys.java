@@ -41,7 +41,7 @@ import java.time.Instant;
  * 70  persistence id 0  modseq (8)  UID (4)             a message went out of sight then, or came back
  * 71  account 0  content id (16)                        the thread that a mail was put into
  * 72                                                    the mailbox at which the sweep of 70 resumes
- * 80  account 0  name 0                                 a note of an account (dev.staffetta.store.notes)
+ * 80  account 0  name 0                                 a note of an account (dev.staffetta.store.accountdata)
  * 81  milliseconds since 1970 (8)  account 0  name 0    look at that note then
  * 82  name 0  account 0                                 the account has a note of this name
  * 90  domain 0                                          recipients that it has sent to (dev.staffetta.limits)

@@ -20,7 +20,7 @@ import dev.staffetta.store.keys.WriteBatch;
 import dev.staffetta.store.leader.PartitionGroup;
 import dev.staffetta.store.leader.RaftRequestRouter;
 import dev.staffetta.store.leader.RaftRequestSubmitter;
-import dev.staffetta.store.level.OpenLevelDbTracker;
+import dev.staffetta.store.leveldb.OpenLevelDbTracker;
 import dev.staffetta.store.log.GroupCommitScheduler;
 import dev.staffetta.store.log.LeaderReadProtocol;
 import dev.staffetta.store.log.OpenReplica;

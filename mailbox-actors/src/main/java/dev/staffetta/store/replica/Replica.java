@@ -6,7 +6,7 @@ import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.RaftGroupDirectory;
 import dev.staffetta.store.disk.RaftLogSegment;
 import dev.staffetta.store.disk.ReplicaDirectory;
-import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.leveldb.ClosedReplicaException;
 import dev.staffetta.store.link.LinkRaftServerRpc;
 import dev.staffetta.store.log.PartitionStateMachine;
 import dev.staffetta.store.log.SplitEntry;

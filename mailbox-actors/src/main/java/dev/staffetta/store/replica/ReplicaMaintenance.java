@@ -5,7 +5,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.staffetta.config.StoreSettings;
 import dev.staffetta.store.clock.ClockGuard;
-import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.leveldb.ClosedReplicaException;
 import dev.staffetta.store.log.OpenReplica;
 import dev.staffetta.store.scrub.VerificationRequest;
 import dev.staffetta.store.snapshot.BandwidthLimiter;

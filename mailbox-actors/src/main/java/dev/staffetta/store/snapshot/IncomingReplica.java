@@ -6,7 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.leveldb.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotPair;
 import dev.staffetta.store.proto.SnapshotPairs;

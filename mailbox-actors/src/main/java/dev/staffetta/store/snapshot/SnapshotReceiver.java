@@ -3,7 +3,7 @@ package dev.staffetta.store.snapshot;
 import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.disk.ReplicaDirectory;
-import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.leveldb.LevelDbStore;
 import dev.staffetta.store.proto.SnapshotChunk;
 import dev.staffetta.store.proto.SnapshotReply;
 import dev.staffetta.store.snapshot.TransferSpaceGuard.InsufficientSpaceException;

@@ -1,7 +1,7 @@
 package dev.staffetta.store.volume;
 
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.level.LevelDbBatch;
+import dev.staffetta.store.leveldb.LevelDbBatch;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package dev.staffetta.store.volume;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyShare;
 import dev.staffetta.store.keys.KeyValueScan;
-import dev.staffetta.store.level.LevelDbSnapshot;
-import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.leveldb.LevelDbSnapshot;
+import dev.staffetta.store.leveldb.LevelDbStore;
 import java.util.Optional;
 import org.apache.ratis.server.protocol.TermIndex;
 

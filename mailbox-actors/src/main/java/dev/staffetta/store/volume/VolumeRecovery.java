@@ -1,6 +1,6 @@
 package dev.staffetta.store.volume;
 
-import dev.staffetta.store.level.LevelDbLogRollback;
+import dev.staffetta.store.leveldb.LevelDbLogRollback;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

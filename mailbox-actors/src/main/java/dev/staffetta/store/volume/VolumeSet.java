@@ -1,7 +1,7 @@
 package dev.staffetta.store.volume;
 
 import com.google.common.collect.Sets;
-import dev.staffetta.store.level.LevelDbStore;
+import dev.staffetta.store.leveldb.LevelDbStore;
 import java.io.IOException;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;

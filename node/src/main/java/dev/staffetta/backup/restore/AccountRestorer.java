@@ -15,7 +15,7 @@ import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.AccountNoteStore;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Quotas;
-import dev.staffetta.rules.SavedFilterSettings;
+import dev.staffetta.sievefilter.SavedFilterSettings;
 import dev.staffetta.system.MailSystem;
 import java.util.List;
 import java.util.Optional;

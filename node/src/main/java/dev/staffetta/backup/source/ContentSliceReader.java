@@ -12,7 +12,7 @@ import dev.staffetta.store.Store;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.leveldb.ClosedReplicaException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.KeyValueScan;
 import dev.staffetta.store.keys.StoreKeys;
-import dev.staffetta.store.level.ClosedReplicaException;
+import dev.staffetta.store.leveldb.ClosedReplicaException;
 import dev.staffetta.store.volume.ReplicaView;
 import java.time.Duration;
 import java.util.ArrayDeque;

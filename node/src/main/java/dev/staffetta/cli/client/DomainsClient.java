@@ -4,8 +4,8 @@ import static dev.staffetta.cli.client.AdminConnection.segment;
 
 import dev.staffetta.admin.AdminJson;
 import dev.staffetta.admin.PostmasterLookup;
-import dev.staffetta.zone.DomainCheckReport;
-import dev.staffetta.zone.DomainZone;
+import dev.staffetta.dnsrecords.DomainCheckReport;
+import dev.staffetta.dnsrecords.DomainZone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@
  * of emails to threads ({@link dev.staffetta.jmap.mail.index.EmailMetadataStore}), since a thread
  * id given to clients must never change.
  *
- * <p>The package uses neither actors nor JSON: {@code dev.staffetta.mails} runs one index for each
- * active account, on the leader of the account's partition; tests run it over maps.
+ * <p>The package uses neither actors nor JSON: {@code dev.staffetta.emailindex} runs one index for
+ * each active account, on the leader of the account's partition; tests run it over maps.
  */
 package dev.staffetta.jmap.mail.index;

@@ -1,0 +1,9 @@
+package dev.staffetta.emailindex;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.sharding.EntityMessage;
+
+/** Announces that one of an account's notes has changed. */
+@JsonTypeName("NoteChanged")
+record AccountNoteChanged(AccountId account) implements EntityMessage {}

@@ -1,0 +1,35 @@
+package dev.staffetta.emailindex;
+
+import dev.staffetta.sharding.ChunkedReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/** Splits lists into chunks that each fit in one message between nodes. */
+final class ListChunker {
+  private ListChunker() {}
+
+  /**
+   * The parts of a list, in order.
+   *
+   * @param weight about how many bytes an element takes
+   */
+  static <T> List<List<T>> of(List<T> all, ToIntFunction<T> weight) {
+    List<List<T>> pieces = new ArrayList<>();
+    int from = 0;
+    int bytes = 0;
+    for (int i = 0; i < all.size(); i++) {
+      int next = weight.applyAsInt(all.get(i));
+      if (i > from && bytes + next > ChunkedReply.CHUNK_BYTES) {
+        pieces.add(all.subList(from, i));
+        from = i;
+        bytes = 0;
+      }
+      bytes += next;
+    }
+    if (from < all.size()) {
+      pieces.add(all.subList(from, all.size()));
+    }
+    return pieces;
+  }
+}

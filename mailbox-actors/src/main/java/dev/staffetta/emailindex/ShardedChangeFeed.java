@@ -1,0 +1,45 @@
+package dev.staffetta.emailindex;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.ChangeFeed;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.sharding.Feature;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * {@link ChangeFeed} over the {@link EmailIndexEntity} entities, which run where an account is
+ * written. It does not make them build their index.
+ */
+public final class ShardedChangeFeed implements ChangeFeed {
+
+  private final EntitySharding shards;
+
+  public ShardedChangeFeed(EntitySharding shards) {
+    this.shards = shards;
+  }
+
+  @Override
+  public Runnable subscribe(AccountId account, Runnable changed) {
+    return AccountStateSubscription.start(
+        shards,
+        account,
+        self ->
+            Optional.<EmailIndexCommand>of(new EmailIndexCommand.SubscribeToWrites(self.narrow()))
+                .filter(any -> shards.upgrade().isOpen(Feature.CHANGE_FEED)),
+        notification -> changed.run());
+  }
+
+  @Override
+  public CompletionStage<Versions> versions(AccountId account, List<Long> mailboxes) {
+    return shards
+        .upgrade()
+        .orRefuse(
+            Feature.CHANGE_FEED,
+            () ->
+                shards.<EmailIndexCommand, Versions>ask(
+                    shards.entity(ShardedEmailIndex.TYPE, account.key()),
+                    replyTo -> new EmailIndexCommand.GetVersions(mailboxes, replyTo)));
+  }
+}

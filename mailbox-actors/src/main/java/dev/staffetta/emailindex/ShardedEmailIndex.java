@@ -1,0 +1,156 @@
+package dev.staffetta.emailindex;
+
+import dev.staffetta.jmap.mail.index.AccountEmailIndex;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.ports.EmailIndex;
+import dev.staffetta.sharding.EntityHostFactory;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.EntitySharding;
+import dev.staffetta.store.Store;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+
+/** {@link EmailIndex} over the {@link EmailIndexEntity} entities. */
+public final class ShardedEmailIndex implements EmailIndex {
+  static final EntityTypeKey<EmailIndexCommand> TYPE =
+      EntityTypeKey.create(EmailIndexCommand.class, "Mails");
+
+  private final EntitySharding shards;
+
+  /** Empty: all mailboxes. */
+  private final Optional<Set<Long>> readable;
+
+  private ShardedEmailIndex(EntitySharding shards, Optional<Set<Long>> readable) {
+    this.readable = readable;
+
+    this.shards = shards;
+  }
+
+  /**
+   * Makes this node ready to index accounts.
+   *
+   * @param shards patient enough for an account that is indexed for the first time
+   * @param idleTimeout after which an index that nobody asked leaves memory
+   */
+  public static ShardedEmailIndex start(
+      ActorSystem<?> system,
+      EntitySharding shards,
+      Store store,
+      AccountEmailIndex.IndexEnvironment around,
+      Duration idleTimeout,
+      Clock clock,
+      EntityHostFactory places) {
+    shards.start(
+        TYPE,
+        EmailIndexCommand.Signal.STOP,
+        entity -> {
+          AccountId account = AccountId.ofKey(entity.getEntityId());
+
+          return EmailIndexEntity.create(
+              account.key(),
+              new AccountEmailIndex(
+                  account, new PersistentEmailMetadataStore(store, account), around),
+              places.of(entity),
+              idleTimeout,
+              // A user who reads mail by JMAP will search in it.
+              () -> around.contents().texts().warmUp(account));
+        });
+    VisibilityChangeSweeper.start(system, store, store.clock().earliest(clock));
+    return new ShardedEmailIndex(shards, Optional.empty());
+  }
+
+  private <R> CompletionStage<R> ask(
+      AccountId account,
+      Function<ActorRef<EntityReply<R>>, EmailIndexCommand.IndexQuery<R>> question) {
+    return shards.ask(
+        shards.entity(TYPE, account.key()),
+        (ActorRef<EntityReply<R>> replyTo) ->
+            readable.isEmpty()
+                ? question.apply(replyTo)
+                : new EmailIndexCommand.Restricted<>(
+                    readable.get(), question.apply(replyTo), replyTo));
+  }
+
+  @Override
+  public EmailIndex restrictedTo(Set<Long> mailboxes) {
+    Set<Long> kept = new HashSet<>(mailboxes);
+    readable.ifPresent(kept::retainAll);
+    return new ShardedEmailIndex(shards, Optional.of(Set.copyOf(kept)));
+  }
+
+  @Override
+  public CompletionStage<AccountStates> states(AccountId account) {
+    return ask(account, EmailIndexCommand.GetStates::new);
+  }
+
+  @Override
+  public Runnable subscribe(AccountId account, Consumer<AccountStates> listener) {
+    return AccountStateSubscription.start(
+        shards,
+        account,
+        self -> Optional.of(new EmailIndexCommand.Subscribe(self.narrow())),
+        told -> listener.accept(((EmailIndexCommand.StateNotification) told).states()));
+  }
+
+  @Override
+  public CompletionStage<EmailList> emails(AccountId account, List<ContentId> ids) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetEmails(ids, replyTo));
+  }
+
+  @Override
+  public CompletionStage<ThreadList> threads(AccountId account, List<Long> ids) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetThreads(ids, replyTo));
+  }
+
+  @Override
+  public CompletionStage<FolderList> folders(AccountId account) {
+    return ask(account, EmailIndexCommand.GetFolders::new);
+  }
+
+  @Override
+  public CompletionStage<EmailChangeList> changes(AccountId account, String since, int most) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetChanges(since, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<ThreadChanges> threadChanges(AccountId account, String since, int most) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetThreadChanges(since, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<FolderChanges> folderChanges(AccountId account, String since, int most) {
+    return ask(account, replyTo -> new EmailIndexCommand.GetFolderChanges(since, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<QueryResult> find(
+      AccountId account, EmailSearchQuery query, EmailSearchQuery.Window window) {
+    return ask(account, replyTo -> new EmailIndexCommand.Find(query, window, replyTo));
+  }
+
+  @Override
+  public CompletionStage<QueryDelta> findChanges(
+      AccountId account, EmailSearchQuery query, String since, Optional<ContentId> upTo, int most) {
+    return ask(
+        account, replyTo -> new EmailIndexCommand.FindChanges(query, since, upTo, most, replyTo));
+  }
+
+  @Override
+  public CompletionStage<List<Long>> threadsOf(AccountId account, List<ContentId> messages) {
+    CompletionStage<EmailIndexCommand.ThreadNumbers> numbers =
+        ask(account, replyTo -> new EmailIndexCommand.GetThreadsOf(messages, replyTo));
+    return numbers.thenApply(EmailIndexCommand.ThreadNumbers::threads);
+  }
+}

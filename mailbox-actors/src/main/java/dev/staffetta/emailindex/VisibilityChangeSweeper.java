@@ -1,0 +1,132 @@
+package dev.staffetta.emailindex;
+
+import dev.staffetta.mailbox.VisibilityChangeLog;
+import dev.staffetta.mailbox.VisibilityChangeLog.ExpiredEntry;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyRange;
+import dev.staffetta.store.keys.KeyValueScan;
+import dev.staffetta.store.keys.ReplicaReader;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.store.keys.WriteBatch;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes expired records of removed messages, and the thread entries of messages that are no
+ * longer in any mailbox. Each node sweeps the partitions it leads.
+ */
+final class VisibilityChangeSweeper {
+  private static final Logger log = LoggerFactory.getLogger(VisibilityChangeSweeper.class);
+
+  /** States that clients hold reach back so far; a month has 31 days at most. */
+  private static final Duration RETENTION = Duration.ofDays(35);
+
+  private static final Duration INTERVAL = Duration.ofHours(1);
+  private static final int BATCH_SIZE = 1000;
+
+  /**
+   * Bounds what a sweep reads in vain. An entry may be deleted some days late, which does no harm.
+   */
+  private static final int MAILBOXES_PER_SWEEP = 1000;
+
+  /** In each partition: the key at which the next sweep begins; no value: at the first. */
+  private static final byte[] CURSOR = {0x72};
+
+  private final Store store;
+  private final Clock clock;
+
+  VisibilityChangeSweeper(Store store, Clock clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  /** Starts to sweep, until the system ends. */
+  static Cancellable start(ActorSystem<?> system, Store store, Clock clock) {
+    VisibilityChangeSweeper sweeper = new VisibilityChangeSweeper(store, clock);
+    return system
+        .scheduler()
+        .scheduleWithFixedDelay(INTERVAL, INTERVAL, sweeper::sweepAll, system.executionContext());
+  }
+
+  private void sweepAll() {
+    for (int i = 0; i < store.partitions(); i++) {
+      int partition = i;
+      if (store.leads(partition)) {
+        sweep(partition)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    log.info(
+                        "Partition {}: cannot sweep old visibility changes now: {}",
+                        partition,
+                        failure);
+                  }
+                });
+      }
+    }
+  }
+
+  /** Goes on where the last sweep stopped, until the end of the log or its share of mailboxes. */
+  CompletionStage<Void> sweep(int partition) {
+    return sweep(partition, MAILBOXES_PER_SWEEP);
+  }
+
+  CompletionStage<Void> sweep(int partition, int maxMailboxes) {
+    return store
+        .read(partition, reader -> next(reader, maxMailboxes))
+        .thenCompose(
+            step ->
+                step.batch().changes() == 0
+                    ? CompletableFuture.completedStage(null)
+                    : store
+                        .write(partition, step.batch().build())
+                        .thenCompose(
+                            done ->
+                                step.mailboxesLeft() == 0
+                                    ? CompletableFuture.completedStage(null)
+                                    : sweep(partition, step.mailboxesLeft())));
+  }
+
+  /**
+   * @param mailboxesLeft 0: this sweep ends with the batch
+   */
+  private record Step(WriteBatch.Builder batch, int mailboxesLeft) {}
+
+  private Step next(ReplicaReader reader, int maxMailboxes) {
+    KeyRange all = StoreKeys.visibilityChanges();
+
+    Optional<byte[]> cursor = reader.get(CURSOR);
+    VisibilityChangeLog.Expired expired =
+        VisibilityChangeLog.before(
+            reader,
+            new KeyRange(cursor.orElse(all.from()), all.to()),
+            clock.instant().minus(RETENTION),
+            BATCH_SIZE,
+            maxMailboxes);
+    WriteBatch.Builder batch = WriteBatch.builder().markFreesSpace();
+    for (ExpiredEntry old : expired.entries()) {
+      batch.delete(old.key());
+      if (!isReferred(reader, old)) {
+        batch.delete(StoreKeys.thread(old.account(), old.content()));
+      }
+    }
+    if (expired.rest().isPresent()) {
+      return new Step(batch.put(CURSOR, expired.rest().get().from()), expired.mailboxesLeft());
+    }
+    return new Step(cursor.isPresent() ? batch.delete(CURSOR) : batch, 0);
+  }
+
+  private static boolean isReferred(ReplicaReader reader, ExpiredEntry old) {
+    try (KeyValueScan scan =
+        reader.scan(KeyRange.beginningWith(StoreKeys.references(old.content())))) {
+      return scan.hasNext();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package dev.staffetta.fulltext;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/**
+ * An index block in its own file, which is open only during a read. A node has more blocks than a
+ * process may keep open or mapped, and truncating a mapped file would kill the process.
+ */
+record IndexBlockFile(Path path, long size) implements IndexBlockSource {
+  /** Java keeps a buffer as large as the largest read for each thread. */
+  private static final int MAX_READ_BYTES = 256 * 1024;
+
+  static IndexBlockFile of(Path path) {
+    try {
+      return new IndexBlockFile(path, Files.size(path));
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** A process that may open no more files can read this one later; what else fails will again. */
+  private static RuntimeException failure(IOException e) {
+    boolean isLost = e instanceof NoSuchFileException || e instanceof AccessDeniedException;
+    boolean isPassing = e instanceof FileSystemException || e instanceof ClosedChannelException;
+    return isPassing && !isLost
+        ? new UncheckedIOException(e)
+        : new DamagedBlockException("it cannot be read: " + e);
+  }
+
+  @Override
+  public byte[] read(long from, int length) {
+    byte[] bytes = new byte[length];
+    try (FileChannel file = FileChannel.open(path)) {
+      int done = 0;
+      while (done < length) {
+        int next = Math.min(MAX_READ_BYTES, length - done);
+        int read = file.read(ByteBuffer.wrap(bytes, done, next), from + done);
+        if (read < 0) {
+          throw new DamagedBlockException("it is truncated");
+        }
+        done += read;
+      }
+      return bytes;
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+}

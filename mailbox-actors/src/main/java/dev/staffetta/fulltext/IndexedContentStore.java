@@ -1,0 +1,76 @@
+package dev.staffetta.fulltext;
+
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.TextIndex;
+import dev.staffetta.ports.cache.HeaderCache;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** A content store with a full-text index. */
+public record IndexedContentStore(ContentStore contents, TextIndex texts) implements ContentStore {
+  @Override
+  public Source<ByteString, NotUsed> read(
+      AccountId account, ContentId content, long offset, long length) {
+    return contents.read(account, content, offset, length);
+  }
+
+  @Override
+  public CompletionStage<ByteString> readSmall(
+      AccountId account, ContentId content, long offset, int length) {
+    return contents.readSmall(account, content, offset, length);
+  }
+
+  @Override
+  public CompletionStage<List<Optional<ByteString>>> readSmall(
+      AccountId account, List<SmallRange> stretches) {
+    return contents.readSmall(account, stretches);
+  }
+
+  @Override
+  public CompletionStage<List<Optional<ByteString>>> headers(
+      AccountId account, List<ContentId> some) {
+    return contents.headers(account, some);
+  }
+
+  @Override
+  public <T> CompletionStage<T> admitSearch(
+      AccountId account, Supplier<CompletionStage<T>> search) {
+    return contents.admitSearch(account, search);
+  }
+
+  @Override
+  public HeaderCache headerCache() {
+    return contents.headerCache();
+  }
+
+  @Override
+  public CompletionStage<Void> keep(AccountId account, SpooledMessage upload) {
+    return contents.keep(account, upload);
+  }
+
+  @Override
+  public CompletionStage<List<MessageSummary>> summaries(AccountId account, List<ContentId> some) {
+    return contents.summaries(account, some);
+  }
+
+  @Override
+  public CompletionStage<List<Optional<MessageSummary>>> summariesOfExisting(
+      AccountId account, List<ContentId> some) {
+    return contents.summariesOfExisting(account, some);
+  }
+
+  @Override
+  public CompletionStage<Optional<MessageSummary>> summaryIfOwned(
+      AccountId account, ContentId content) {
+    return contents.summaryIfOwned(account, content);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.staffetta.inbound;
+
+import dev.staffetta.model.Envelope;
+import dev.staffetta.ports.InboundChecker.Arrival;
+import dev.staffetta.ports.InboundChecker.Rejection;
+import dev.staffetta.ports.SpooledMessage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@link ContentFilter} that never fails: if the filter it wraps does, it either defers the
+ * message or returns no verdict.
+ */
+record FallbackContentFilter(ContentFilter filter, boolean isNeeded) implements ContentFilter {
+  private static final Logger log = LoggerFactory.getLogger(FallbackContentFilter.class);
+
+  private static final FilterResult TEMPORARY_FAILURE =
+      new FilterResult(
+          Optional.of(new Rejection("4.7.1", "mail cannot be checked now, try again later")),
+          Optional.empty(),
+          List.of());
+
+  @Override
+  public CompletionStage<FilterResult> scan(
+      Arrival arrival, Envelope envelope, SpooledMessage message) {
+    // Inside a stage, so that whatever is thrown is a failed answer.
+    return CompletableFuture.completedStage(message)
+        .thenCompose(whole -> filter.scan(arrival, envelope, whole))
+        .exceptionally(
+            failure -> {
+              Throwable why = failure.getCause() == null ? failure : failure.getCause();
+              log.warn(
+                  "{}: message {} without content filtering, the filter is unavailable: {}",
+                  arrival.id(),
+                  isNeeded ? "deferred" : "accepted",
+                  why.toString());
+              return isNeeded ? TEMPORARY_FAILURE : FilterResult.NONE;
+            });
+  }
+}

@@ -1,0 +1,127 @@
+package dev.staffetta.inbound;
+
+import dev.staffetta.authentication.AuthMethodResult;
+import dev.staffetta.authentication.AuthenticationResultsWriter;
+import dev.staffetta.dkim.DkimResult;
+import dev.staffetta.dkim.DkimVerdict;
+import dev.staffetta.dmarc.AuthorDomains;
+import dev.staffetta.dmarc.DmarcResult;
+import dev.staffetta.dmarc.DmarcVerdict;
+import dev.staffetta.dnsbl.DnsListResult;
+import dev.staffetta.model.AuthorAuthentication;
+import dev.staffetta.model.RegisteredDomain;
+import dev.staffetta.ports.InboundChecker.Arrival;
+import dev.staffetta.spam.MessageOrigin;
+import dev.staffetta.spf.SpfIdentity;
+import dev.staffetta.spf.SpfResult;
+import dev.staffetta.spf.SpfVerdict;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The results of all checks on an inbound message. */
+record InboundCheckResults(
+    Arrival arrival,
+    SpfVerdict spf,
+    List<DkimResult> signatures,
+    DmarcResult author,
+    DnsListResult listings) {
+  /** Domains that are known to have sent or signed it. */
+  List<String> authenticatedDomains() {
+    return Stream.concat(
+            Stream.of(spf).filter(v -> v.result() == SpfResult.PASS).map(SpfVerdict::domain),
+            signers(signatures).stream())
+        .toList();
+  }
+
+  /** As DMARC decides, and with relaxed alignment for a domain that publishes no policy. */
+  AuthorAuthentication authorAuthentication(AuthorDomains authors) {
+    if (!authors.isWhole() || authors.domains().size() != 1) {
+      return AuthorAuthentication.NONE;
+    }
+    // A forwarder's SRS address passes SPF whoever wrote the message.
+    boolean countsSpf =
+        arrival
+            .sender()
+            .filter(sender -> sender.localPart().matches("(?is)SRS[01][=+-].*"))
+            .isEmpty();
+    String domain = RegisteredDomain.of(authors.domains().get(0));
+    boolean passes =
+        switch (author.verdict()) {
+          case PASS -> author.isDkimAligned() || countsSpf;
+          case FAIL -> false;
+          case NONE, TEMPERROR ->
+              (countsSpf ? authenticatedDomains() : signers(signatures))
+                  .stream().anyMatch(passed -> RegisteredDomain.of(passed).equals(domain));
+        };
+    if (passes) {
+      return AuthorAuthentication.PASS;
+    }
+    boolean isUndecided =
+        author.verdict() == DmarcVerdict.TEMPERROR
+            || (author.verdict() == DmarcVerdict.NONE
+                && (spf.result() == SpfResult.TEMPERROR
+                    || signatures.stream()
+                        .anyMatch(signature -> signature.verdict() == DkimVerdict.TEMPERROR)));
+    return isUndecided ? AuthorAuthentication.TEMPORARY_ERROR : AuthorAuthentication.NONE;
+  }
+
+  /** Domains whose signatures are good. */
+  static List<String> signers(List<DkimResult> signatures) {
+    return signatures.stream()
+        .filter(DkimResult::isPass)
+        .flatMap(signature -> signature.signer().stream())
+        .map(DkimResult.Signer::domain)
+        .toList();
+  }
+
+  /**
+   * The same as is read from the message once it is kept.
+   *
+   * @param list what a mailing list calls itself in it
+   */
+  MessageOrigin origin(Optional<String> list) {
+    Set<String> verified = new HashSet<>(authenticatedDomains());
+    author
+        .authorDomain()
+        .filter(domain -> author.verdict() == DmarcVerdict.PASS)
+        .ifPresent(verified::add);
+    return new MessageOrigin(Optional.of(arrival.client()), verified, list);
+  }
+
+  /** The field that tells all who read the message (RFC 8601). */
+  String authenticationResultsField(String hostName) {
+    List<AuthMethodResult> results = new ArrayList<>();
+    results.add(sender());
+    results.addAll(AuthMethodResult.of(signatures));
+    results.add(AuthMethodResult.of(author));
+    return AuthenticationResultsWriter.field(hostName, results);
+  }
+
+  private AuthMethodResult sender() {
+    return new AuthMethodResult(
+        "spf",
+        spf.result().toString(),
+        Optional.of(spf.reason()).filter(reason -> spf.result() != SpfResult.PASS),
+        List.of(
+            new AuthMethodResult.Property(
+                spf.identity().property(),
+                spf.identity() == SpfIdentity.MAIL_FROM
+                    ? arrival.sender().map(Object::toString).orElse("")
+                    : spf.domain())));
+  }
+
+  /** For a log line; its only untrusted text is domains that exist. */
+  @Override
+  public String toString() {
+    return "spf=%s dkim=%s dmarc=%s listed=%s"
+        .formatted(
+            spf.result(),
+            signatures.stream().map(signature -> signature.verdict().text()).distinct().toList(),
+            author.verdict().text(),
+            listings.entries().stream().map(entry -> entry.list().zone()).distinct().toList());
+  }
+}

@@ -1,0 +1,90 @@
+package dev.staffetta.inbound;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.staffetta.inbound.ContentFilter.FilterResult;
+import dev.staffetta.ports.InboundChecker.Rejection;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Parses the response of Rspamd's {@code /checkv2} into a filter result. */
+final class RspamdResponseParser {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int MAX_FIELDS = 50;
+
+  private static final Pattern NAME = Pattern.compile("[!-9;-~]{1,76}");
+
+  /** Of one line of at most RFC 5322 2.1.1's length. */
+  private static final Pattern VALUE = Pattern.compile("[ -~]{0,900}");
+
+  private static final Pattern TEXT = Pattern.compile("[ -~]{1,400}");
+
+  private RspamdResponseParser() {}
+
+  /** Reads it. */
+  static FilterResult read(byte[] json) throws IOException {
+    JsonNode answer = JSON.readTree(json);
+    String action = answer.path("action").asText("");
+    String text = text(answer.path("messages").path("smtp_message").asText(""));
+    List<String> fields = fields(answer.path("milter").path("add_headers"));
+    String score =
+        String.format(
+            Locale.ROOT,
+            "Rspamd gives it %.1f of %.1f",
+            answer.path("score").asDouble(),
+            answer.path("required_score").asDouble());
+    return switch (action) {
+      case "reject", "discard" -> refused("5.7.1", text, "rejected as spam", fields);
+      case "soft reject" -> refused("4.7.1", text, "try again later", fields);
+      case "add header", "rewrite subject", "quarantine" ->
+          new FilterResult(Optional.empty(), Optional.of(score), fields);
+      // "greylist" is only a range of scores. When Rspamd's module does greylist, it says "soft
+      // reject".
+      case "no action", "greylist" -> new FilterResult(Optional.empty(), Optional.empty(), fields);
+      default ->
+          throw new IOException(
+              "Rspamd returned the action '" + action + "', which is not supported");
+    };
+  }
+
+  private static FilterResult refused(
+      String status, String text, String other, List<String> fields) {
+    return new FilterResult(
+        Optional.of(new Rejection(status, text.isEmpty() ? other : text)),
+        Optional.empty(),
+        fields);
+  }
+
+  private static String text(String text) {
+    return TEXT.matcher(text).matches() ? text : "";
+  }
+
+  /** A value is a text, an object with a {@code value}, or a list of these. */
+  private static List<String> fields(JsonNode added) {
+    List<String> fields = new ArrayList<>();
+    added.properties().forEach(field -> addAll(field.getKey(), field.getValue(), fields));
+    return fields;
+  }
+
+  private static void addAll(String name, JsonNode values, List<String> fields) {
+    if (values.isArray()) {
+      values.forEach(value -> add(name, value, fields));
+    } else {
+      add(name, values, fields);
+    }
+  }
+
+  private static void add(String name, JsonNode value, List<String> fields) {
+    String text = value.isObject() ? value.path("value").asText("") : value.asText("");
+    String line = text.replaceAll("\\s+", " ").strip();
+    if (fields.size() < MAX_FIELDS
+        && NAME.matcher(name).matches()
+        && VALUE.matcher(line).matches()) {
+      fields.add(name + ": " + line + "\r\n");
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package dev.staffetta.inbound.correspondents;
+
+import dev.staffetta.inbound.correspondents.ContactsCommand.Signal;
+import dev.staffetta.inbound.correspondents.ContactsCommand.StoreChecked;
+import dev.staffetta.sharding.EntityHost;
+import dev.staffetta.sharding.LocalStateCache;
+import dev.staffetta.sharding.StoredEntity;
+import java.time.Duration;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.persistence.typed.javadsl.Effect;
+
+/**
+ * The entity that holds one account's contacts. Its id is the account's address; {@link Greylist}
+ * has a few entities of its own.
+ */
+final class ContactsEntity
+    extends StoredEntity<ContactsCommand, ContactsChange, ContactsState, Done> {
+  /** A snapshot has up to 70 KB, a change some tens of bytes. */
+  private static final int SNAPSHOT_EVERY = 500;
+
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
+
+  private final String account;
+  private final LocalStateCache<ContactsState> atHand;
+
+  static Behavior<ContactsCommand> create(
+      String account, EntityHost<ContactsCommand> place, LocalStateCache<ContactsState> atHand) {
+    return start(ContactsCommand.class, start -> new ContactsEntity(account, start, place, atHand));
+  }
+
+  private ContactsEntity(
+      String account,
+      StartContext<ContactsCommand> start,
+      EntityHost<ContactsCommand> place,
+      LocalStateCache<ContactsState> atHand) {
+    super(
+        ContactTracker.TYPE.name() + "|" + account,
+        start,
+        place,
+        new InternalMessages<>(StoreChecked::new, Signal.FLUSH, Signal.STOP),
+        SNAPSHOT_EVERY);
+    this.account = account;
+    this.atHand = atHand;
+    start.context().setReceiveTimeout(IDLE_TIMEOUT, Signal.IDLE);
+  }
+
+  @Override
+  public ContactsState emptyState() {
+    return ContactsState.NONE;
+  }
+
+  @Override
+  protected Done decisionContext(long lastChange) {
+    return Done.getInstance();
+  }
+
+  @Override
+  protected void written(ContactsState contacts) {
+    atHand.publish(account, this, contacts);
+  }
+
+  @Override
+  protected void confirmed(ContactsState contacts) {
+    atHand.publish(account, this, contacts);
+  }
+
+  @Override
+  protected void ended() {
+    atHand.withdraw(account, this);
+  }
+
+  @Override
+  protected Effect<ContactsChange, ContactsState> onOther(
+      ContactsState contacts, ContactsCommand message) {
+    if (message == Signal.IDLE && isIdle()) {
+      requestPassivation();
+    }
+    return Effect().none();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.staffetta.inbound.dmarcreports;
+
+import dev.staffetta.sharding.StateChange;
+import java.time.Instant;
+import java.util.List;
+
+/** A persisted event of a DMARC report ledger. */
+sealed interface DmarcLedgerChange extends StateChange<DmarcLedgerState> {
+  /** A node counted mails. */
+  record Counted(String node, long number, List<DmarcDailyCounts> counts)
+      implements DmarcLedgerChange {
+    public Counted {
+      counts = List.copyOf(counts);
+    }
+
+    @Override
+    public DmarcLedgerState applyTo(DmarcLedgerState ledger) {
+      return ledger.counted(node, number, counts);
+    }
+  }
+
+  /** Somebody sends a report until then. */
+  record Claimed(DmarcDailyCounts.Key key, Instant until) implements DmarcLedgerChange {
+    @Override
+    public DmarcLedgerState applyTo(DmarcLedgerState ledger) {
+      return ledger.claimed(key, until);
+    }
+  }
+
+  /** A report is done with. */
+  record Sent(DmarcDailyCounts.Key key) implements DmarcLedgerChange {
+    @Override
+    public DmarcLedgerState applyTo(DmarcLedgerState ledger) {
+      return ledger.sent(key);
+    }
+
+    @Override
+    public boolean freesSpace() {
+      return true;
+    }
+  }
+
+  /** A domain of ours was told. */
+  record Received(ReceivedDmarcReport report) implements DmarcLedgerChange {
+    @Override
+    public DmarcLedgerState applyTo(DmarcLedgerState ledger) {
+      return ledger.received(report);
+    }
+  }
+}

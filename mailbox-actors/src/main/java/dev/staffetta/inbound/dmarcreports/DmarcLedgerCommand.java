@@ -1,0 +1,194 @@
+package dev.staffetta.inbound.dmarcreports;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.staffetta.inbound.dmarcreports.DmarcLedgerChange.Claimed;
+import dev.staffetta.inbound.dmarcreports.DmarcLedgerChange.Counted;
+import dev.staffetta.inbound.dmarcreports.DmarcLedgerChange.Received;
+import dev.staffetta.inbound.dmarcreports.DmarcLedgerChange.Sent;
+import dev.staffetta.sharding.ChunkedReply;
+import dev.staffetta.sharding.CommandDecision;
+import dev.staffetta.sharding.EntityCommand;
+import dev.staffetta.sharding.EntityMessage;
+import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.StateQuery;
+import dev.staffetta.sharding.StoredEntity;
+import dev.staffetta.sharding.TextChunkedReply;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.ToIntFunction;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A command or query for a DMARC report ledger. */
+@JsonTypeName("LedgerCommand")
+sealed interface DmarcLedgerCommand extends EntityMessage {
+  /** About what a report of some hundred rows takes. */
+  int ROW_WEIGHT = 150;
+
+  /** A command that may change it. */
+  sealed interface Change<R>
+      extends DmarcLedgerCommand, EntityCommand<DmarcLedgerState, DmarcLedgerChange, Done, R> {}
+
+  /**
+   * A node counted mails.
+   *
+   * @param node names it while it runs
+   * @param number ascends with each count of the node: what is repeated counts once
+   */
+  record Count(
+      String node, long number, List<DmarcDailyCounts> counts, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done> {
+    public Count {
+      counts = List.copyOf(counts);
+    }
+
+    @Override
+    public CommandDecision<DmarcLedgerChange, Done> decide(
+        DmarcLedgerState ledger, Done nothingElse) {
+      return CommandDecision.answer(
+          Done.getInstance(),
+          ledger.nodes().getOrDefault(node, -1L) >= number
+              ? List.of()
+              : List.of(new Counted(node, number, counts)));
+    }
+
+    @Override
+    public int weightInBytes() {
+      return 200 + counts.stream().mapToInt(day -> 200 + ROW_WEIGHT * day.rows().size()).sum();
+    }
+  }
+
+  /** A report that is due, for who asks to send it; nobody else gets it for a while. */
+  record ClaimDue(Instant now, ActorRef<EntityReply<DueReport>> replyTo)
+      implements Change<DueReport> {
+    /** Whoever claimed it is dead by then, or has sent it. */
+    private static final Duration CLAIM_DURATION = Duration.ofMinutes(10);
+
+    @Override
+    public CommandDecision<DmarcLedgerChange, DueReport> decide(
+        DmarcLedgerState ledger, Done nothingElse) {
+      LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
+      return ledger.days().values().stream()
+          .filter(day -> day.day().isBefore(today))
+          .filter(day -> !ledger.claims().getOrDefault(day.key(), Instant.EPOCH).isAfter(now))
+          .findFirst()
+          .map(
+              day ->
+                  CommandDecision.<DmarcLedgerChange, DueReport>answer(
+                      new DueReport(Optional.of(day)),
+                      List.of(new Claimed(day.key(), now.plus(CLAIM_DURATION)))))
+          .orElseGet(() -> CommandDecision.answer(new DueReport(Optional.empty())));
+    }
+  }
+
+  /**
+   * A report to be sent.
+   *
+   * @param report empty: none is due
+   */
+  @JsonTypeName("LedgerCommand.Due")
+  record DueReport(Optional<DmarcDailyCounts> report) implements EntityMessage {}
+
+  /** A report is done with: sent, or nobody wants it. */
+  record Finish(LocalDate day, String domain, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done> {
+    @Override
+    public CommandDecision<DmarcLedgerChange, Done> decide(
+        DmarcLedgerState ledger, Done nothingElse) {
+      DmarcDailyCounts.Key key = new DmarcDailyCounts.Key(day, domain);
+      return CommandDecision.answer(
+          Done.getInstance(), ledger.days().containsKey(key) ? List.of(new Sent(key)) : List.of());
+    }
+  }
+
+  /** A domain of ours was told. */
+  record Receive(ReceivedDmarcReport report, ActorRef<EntityReply<Done>> replyTo)
+      implements Change<Done> {
+    @Override
+    public CommandDecision<DmarcLedgerChange, Done> decide(
+        DmarcLedgerState ledger, Done nothingElse) {
+      return CommandDecision.answer(Done.getInstance(), List.of(new Received(report)));
+    }
+
+    @Override
+    public int weightInBytes() {
+      return 500 + ROW_WEIGHT * report.rows().size();
+    }
+  }
+
+  /** What a domain of ours was told, the latest first. */
+  record ListReceived(String domain, ActorRef<EntityReply<ReceivedReports>> replyTo)
+      implements DmarcLedgerCommand, StateQuery<DmarcLedgerState, Done, ReceivedReports> {
+    /** What one message between nodes has room for; a month by the usual senders is less. */
+    private static final int MAX_BYTES = 700 * 1024;
+
+    @Override
+    public ReceivedReports answer(DmarcLedgerState ledger, Done nothingElse) {
+      List<ReceivedDmarcReport> latest =
+          new ArrayList<>(
+              ledger.received().stream()
+                  .filter(report -> report.policy().domain().equals(domain))
+                  .toList());
+      latest.sort(Comparator.comparing(ReceivedDmarcReport::end).reversed());
+      IdentityHashMap<ReceivedDmarcReport, Integer> sizes = new IdentityHashMap<>();
+      latest.forEach(
+          report -> sizes.put(report, DmarcReportProtoMapper.report(report).getSerializedSize()));
+      ToIntFunction<List<ReceivedDmarcReport>> bytes =
+          some -> some.stream().mapToInt(sizes::get).sum();
+      Collection<List<ReceivedDmarcReport>> shares = ReceivedDmarcReport.bySender(latest);
+      // What does not fit is taken from the sender whose reports are largest together.
+      while (bytes.applyAsInt(latest) > MAX_BYTES) {
+        List<ReceivedDmarcReport> largest = Collections.max(shares, Comparator.comparingInt(bytes));
+        latest.remove(largest.remove(largest.size() - 1));
+      }
+      return new ReceivedReports(latest);
+    }
+  }
+
+  /** The domains that have received reports. The previous release does not know it. */
+  record ListReportedDomains(ActorRef<EntityReply<List<String>>> replyTo)
+      implements DmarcLedgerCommand, StateQuery<DmarcLedgerState, Done, List<String>> {
+    @Override
+    public List<String> answer(DmarcLedgerState ledger, Done nothingElse) {
+      return ledger.received().stream().map(report -> report.policy().domain()).distinct().toList();
+    }
+
+    @Override
+    public Optional<ChunkedReply<List<String>>> chunked(
+        List<String> domains, DmarcLedgerState ledger) {
+      return Optional.of(new TextChunkedReply(domains));
+    }
+  }
+
+  /** Reports that came in. */
+  @JsonTypeName("LedgerCommand.Reports")
+  record ReceivedReports(List<ReceivedDmarcReport> reports) implements EntityMessage {
+    public ReceivedReports {
+      reports = List.copyOf(reports);
+    }
+  }
+
+  /** What the store has of it. */
+  record StoreChecked(OptionalLong sequenceNumber)
+      implements DmarcLedgerCommand, StoredEntity.StoreCheckResult {}
+
+  /** To itself. */
+  enum Signal implements DmarcLedgerCommand, LocalOnly {
+    /** Write what has been gathered. */
+    FLUSH,
+    /** Nobody has asked for a while. */
+    IDLE,
+    /** Leave. */
+    STOP
+  }
+}

@@ -1,0 +1,139 @@
+package dev.staffetta.inbound.dmarcreports;
+
+import com.google.common.primitives.Bytes;
+import dev.staffetta.dmarc.report.AggregateReport;
+import dev.staffetta.dmarc.report.DmarcReportParser;
+import dev.staffetta.mime.BodyPart;
+import dev.staffetta.mime.HeaderFieldReader;
+import dev.staffetta.mime.MessageSummary;
+import dev.staffetta.mime.TransferDecoder;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.ContentStore;
+import dev.staffetta.spam.MessageOrigin;
+import dev.staffetta.spam.MessageOriginParser;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects DMARC reports among delivered messages and parses them. A report that is unauthenticated,
+ * or is about a domain that is not ours, is treated as ordinary mail.
+ */
+public final class DmarcReportReceiver {
+  private static final Logger log = LoggerFactory.getLogger(DmarcReportReceiver.class);
+
+  /** Several come at midnight; whoever sends thousands has no domain to report on. */
+  private static final int MAX_WAITING = 1_000;
+
+  private static final Duration TASK_TIMEOUT = Duration.ofMinutes(1);
+
+  private final DmarcReportService reports;
+  private final ContentStore contents;
+  private final Function<String, CompletionStage<Boolean>> isOurs;
+  private final Materializer materializer;
+  private final Executor blocking;
+  private final SerialTaskQueue turns;
+
+  /**
+   * @param isOurs whether a domain is of this cluster
+   * @param blocking where reports are read
+   */
+  public DmarcReportReceiver(
+      DmarcReportService reports,
+      ContentStore contents,
+      Function<String, CompletionStage<Boolean>> isOurs,
+      Materializer materializer,
+      Executor blocking) {
+    this.reports = reports;
+    this.contents = contents;
+    this.isOurs = isOurs;
+    this.materializer = materializer;
+    this.blocking = blocking;
+    this.turns = new SerialTaskQueue(MAX_WAITING, TASK_TIMEOUT, materializer);
+  }
+
+  /** A mail from outside was placed in an account. */
+  public void onDelivered(AccountId account, ContentId content, MessageSummary message) {
+    DmarcReportLocator.find(message)
+        .ifPresent(
+            file -> {
+              if (!turns.submit(() -> look(account, content, message, file))) {
+                log.info("{} not checked for a DMARC report: the backlog is full", content);
+              }
+            });
+  }
+
+  private CompletionStage<Done> look(
+      AccountId account, ContentId content, MessageSummary message, BodyPart file) {
+    return take(account, content, message, file)
+        .exceptionally(
+            failure -> {
+              log.info("{} is not a DMARC report: {}", content, failure.toString());
+              return Done.getInstance();
+            });
+  }
+
+  private CompletionStage<Done> take(
+      AccountId account, ContentId content, MessageSummary message, BodyPart file) {
+    return contents
+        .readSmall(
+            account, content, 0, (int) Math.min(ContentStore.MAX_SMALL_BYTES, message.headerSize()))
+        .thenApply(DmarcReportReceiver::sender)
+        .thenCompose(
+            sender ->
+                sender.isEmpty()
+                    ? CompletableFuture.completedStage(Done.getInstance())
+                    : contents
+                        .read(account, content, file.bodyOffset(), file.bodySize())
+                        .runWith(
+                            Sink.fold(ByteString.emptyByteString(), ByteString::concat),
+                            materializer)
+                        .thenApplyAsync(bytes -> read(file, bytes), blocking)
+                        .thenCompose(report -> keep(ReceivedDmarcReport.of(report, sender.get()))));
+  }
+
+  /** Who vouches for the mail. */
+  private static Optional<String> sender(ByteString header) {
+    MessageOriginParser reader = new MessageOriginParser();
+    HeaderFieldReader fields = new HeaderFieldReader(reader::field);
+    fields.offer(header.toArrayUnsafe());
+    fields.finish();
+    MessageOrigin origin = reader.origin();
+    return origin.verifiedDomains().stream().sorted().findFirst();
+  }
+
+  private static AggregateReport read(BodyPart file, ByteString bytes) {
+    TransferDecoder decoder = TransferDecoder.of(file.encoding());
+    byte[] octets =
+        Bytes.concat(decoder.decode(bytes.toArrayUnsafe(), 0, bytes.size()), decoder.finish());
+    try (InputStream decoded = new ByteArrayInputStream(octets)) {
+      return DmarcReportParser.read(decoded);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private CompletionStage<Done> keep(ReceivedDmarcReport report) {
+    return isOurs
+        .apply(report.policy().domain())
+        .thenCompose(
+            ours ->
+                ours
+                    ? reports.receive(report)
+                    : CompletableFuture.completedStage(Done.getInstance()));
+  }
+}

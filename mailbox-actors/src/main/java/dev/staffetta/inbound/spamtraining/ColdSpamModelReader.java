@@ -1,0 +1,127 @@
+package dev.staffetta.inbound.spamtraining;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.primitives.ImmutableIntArray;
+import dev.staffetta.journal.EntityPartitioner;
+import dev.staffetta.journal.ReplicaStateReader;
+import dev.staffetta.journal.ReplicaStateReader.VersionedState;
+import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.journal.StoreJournal;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.spam.SpamModel;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.api.RecentRead;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PSet;
+
+/**
+ * Reads from this node's replica only those counts of a spam model that one message needs. For an
+ * account that gets little mail, that is much cheaper than starting its entity, which builds the
+ * whole model. Thread-safe.
+ */
+final class ColdSpamModelReader {
+  /**
+   * A model that is wanted so often within {@link RemoteSpamModelCache#ACTIVITY_WINDOW} belongs in
+   * memory.
+   */
+  private static final int HOT_REQUEST_COUNT = 5;
+
+  private static final int MAX_COUNTED = 10_000;
+
+  private final ClassicActorSystemProvider system;
+  private final Store store;
+  private final Cache<String, AtomicInteger> requests =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_COUNTED)
+          .expireAfterWrite(RemoteSpamModelCache.ACTIVITY_WINDOW)
+          .build();
+
+  /** Hot models stay so for as long as they are wanted. */
+  private final Cache<String, Boolean> hot =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_COUNTED)
+          .expireAfterAccess(RemoteSpamModelCache.ACTIVITY_WINDOW.dividedBy(HOT_REQUEST_COUNT))
+          .build();
+
+  /**
+   * A part of a model.
+   *
+   * @param unread messages that were labelled and are still to be read, which only the entity does
+   */
+  private record Excerpt(SpamModel model, PSet<ContentId> unread) {
+    static final Excerpt EMPTY = new Excerpt(SpamModel.EMPTY, HashTreePSet.empty());
+  }
+
+  ColdSpamModelReader(ClassicActorSystemProvider system) {
+    this.system = system;
+    this.store = StoreExtension.of(system).store();
+  }
+
+  /** Whether a model is in frequent use on this node. */
+  boolean isHot(String owner) {
+    return hot.getIfPresent(owner) != null;
+  }
+
+  /** Whether the model has certainly never been trained, up to a moment ago. */
+  CompletionStage<Boolean> isUntrained(String owner) {
+    String persistenceId = SpamTrainingEntity.persistenceId(owner);
+    return store
+        .readRecent(
+            EntityPartitioner.of(store, persistenceId),
+            replica -> StoreJournal.highestSequenceNumber(replica, persistenceId))
+        .thenApply(events -> events.filter(read -> read.value() == 0).isPresent());
+  }
+
+  /** The model restricted to some features; empty: its entity is to be asked. */
+  CompletionStage<Optional<SpamModel>> read(String owner, ImmutableIntArray features) {
+    if (requests.asMap().computeIfAbsent(owner, first -> new AtomicInteger()).incrementAndGet()
+        >= HOT_REQUEST_COUNT) {
+      hot.put(owner, true);
+    }
+    String persistenceId = SpamTrainingEntity.persistenceId(owner);
+    ReplicaStateReader<Excerpt> states =
+        new ReplicaStateReader<>(
+            system,
+            (root, segments) -> ofSnapshot((SpamTrainingState.Root) root, segments, features),
+            (excerpt, event) -> afterEvent(excerpt, event, features));
+    return store
+        .readRecent(
+            EntityPartitioner.of(store, persistenceId),
+            replica ->
+                states.read(replica, persistenceId, new VersionedState<>(0, Excerpt.EMPTY)).state())
+        .thenApply(
+            read ->
+                read.map(RecentRead::value)
+                    .filter(excerpt -> excerpt.unread().isEmpty())
+                    .map(Excerpt::model));
+  }
+
+  private static Excerpt ofSnapshot(
+      SpamTrainingState.Root root, List<Object> segments, ImmutableIntArray features) {
+    return new Excerpt(
+        SpamModel.fromBytes(SpamTrainingState.join(segments), features),
+        HashTreePSet.from(
+            root.judged().stream()
+                .filter(message -> message.unread().isPresent())
+                .map(SpamTrainingState.LabeledMessage::content)
+                .toList()));
+  }
+
+  private static Excerpt afterEvent(Excerpt before, Object event, ImmutableIntArray features) {
+    if (!(event instanceof SpamTrainingChange.Trained trained)) {
+      return Excerpt.EMPTY;
+    }
+    boolean isUnread = trained.unread().isPresent() && !trained.lesson().isTakenBack();
+    return new Excerpt(
+        before.model().trainedWith(trained.lesson().restrictedTo(features)),
+        isUnread
+            ? before.unread().plus(trained.content())
+            : before.unread().minus(trained.content()));
+  }
+}

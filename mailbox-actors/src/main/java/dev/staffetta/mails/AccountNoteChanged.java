@@ -1,9 +1,0 @@
-package dev.staffetta.mails;
-
-import com.fasterxml.jackson.annotation.JsonTypeName;
-import dev.staffetta.model.AccountId;
-import dev.staffetta.sharding.EntityMessage;
-
-/** Announces that one of an account's notes has changed. */
-@JsonTypeName("NoteChanged")
-record AccountNoteChanged(AccountId account) implements EntityMessage {}

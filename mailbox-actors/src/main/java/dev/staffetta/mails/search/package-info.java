@@ -1,8 +1,0 @@
-/**
- * A full-text search index beside each replica: files that record which words occur in which
- * messages ({@link dev.staffetta.mails.search.SearchIndexBlock}), built for accounts whose users
- * search. All of it is derived data. Contents never change, so an existing file is always correct,
- * and messages that no file covers are read directly. Indexing and delivery never wait for each
- * other.
- */
-package dev.staffetta.mails.search;

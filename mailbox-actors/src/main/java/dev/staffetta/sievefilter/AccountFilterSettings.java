@@ -1,0 +1,117 @@
+package dev.staffetta.sievefilter;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.model.SenderLists;
+import dev.staffetta.model.SieveScript;
+import dev.staffetta.model.SieveScripts;
+import dev.staffetta.model.VacationSettings;
+import dev.staffetta.sievefilter.proto.RulesProto;
+import java.time.Instant;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * An account's Sieve scripts, vacation settings and sender lists, as stored in one account note.
+ *
+ * @param time which time it is, or was, that anything of it holds
+ */
+public record AccountFilterSettings(
+    SieveScripts scripts, VacationSettings absence, SenderLists senders, long time) {
+  /** The name of the note. */
+  static final String NOTE = "rules";
+
+  static final AccountFilterSettings NONE =
+      new AccountFilterSettings(SieveScripts.NONE, VacationSettings.NONE, SenderLists.NONE, 0);
+
+  /** Whether mail that comes in has to be looked at for them. */
+  boolean isActive() {
+    return scripts.active().isPresent() || absence.isEnabled() || !senders.isEmpty();
+  }
+
+  AccountFilterSettings with(SieveScripts others) {
+    return new AccountFilterSettings(others, absence, senders, time);
+  }
+
+  AccountFilterSettings with(VacationSettings other) {
+    return new AccountFilterSettings(scripts, other, senders, time);
+  }
+
+  AccountFilterSettings with(SenderLists other) {
+    return new AccountFilterSettings(scripts, absence, other, time);
+  }
+
+  AccountFilterSettings at(long newTime) {
+    return new AccountFilterSettings(scripts, absence, senders, newTime);
+  }
+
+  /** Of a note; without one there are no rules. */
+  static AccountFilterSettings of(Optional<ByteString> note) {
+    if (note.isEmpty()) {
+      return NONE;
+    }
+    try {
+      RulesProto.Rules rules = RulesProto.Rules.parseFrom(note.get().toArrayUnsafe());
+      return new AccountFilterSettings(
+          new SieveScripts(
+              rules.getScriptsVersion(),
+              rules.getScriptsList().stream()
+                  .map(
+                      script ->
+                          new SieveScript(
+                              script.getId(),
+                              script.getName(),
+                              script.getText(),
+                              script.getIsActive()))
+                  .toList()),
+          absence(rules.getAbsence()),
+          new SenderLists(rules.getAllowedSendersList(), rules.getBlockedSendersList()),
+          rules.getTime());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot read the filter settings of an account", e);
+    }
+  }
+
+  private static VacationSettings absence(RulesProto.Absence absence) {
+    return new VacationSettings(
+        absence.getIsEnabled(),
+        absence.hasFromMillis()
+            ? Optional.of(Instant.ofEpochMilli(absence.getFromMillis()))
+            : Optional.empty(),
+        absence.hasUntilMillis()
+            ? Optional.of(Instant.ofEpochMilli(absence.getUntilMillis()))
+            : Optional.empty(),
+        absence.hasSubject() ? Optional.of(absence.getSubject()) : Optional.empty(),
+        absence.hasText() ? Optional.of(absence.getText()) : Optional.empty(),
+        absence.hasHtml() ? Optional.of(absence.getHtml()) : Optional.empty());
+  }
+
+  ByteString note() {
+    RulesProto.Rules.Builder rules =
+        RulesProto.Rules.newBuilder()
+            .setScriptsVersion(scripts.version())
+            .setAbsence(stored(absence))
+            .addAllAllowedSenders(senders.allowed())
+            .addAllBlockedSenders(senders.blocked())
+            .setTime(time);
+    for (SieveScript script : scripts.all()) {
+      rules.addScripts(
+          RulesProto.Script.newBuilder()
+              .setId(script.id())
+              .setName(script.name())
+              .setText(script.text())
+              .setIsActive(script.isActive()));
+    }
+    return ByteString.fromArrayUnsafe(rules.build().toByteArray());
+  }
+
+  private static RulesProto.Absence stored(VacationSettings absence) {
+    RulesProto.Absence.Builder stored =
+        RulesProto.Absence.newBuilder().setIsEnabled(absence.isEnabled());
+    absence.from().ifPresent(from -> stored.setFromMillis(from.toEpochMilli()));
+    absence.until().ifPresent(until -> stored.setUntilMillis(until.toEpochMilli()));
+    absence.subject().ifPresent(stored::setSubject);
+    absence.text().ifPresent(stored::setText);
+    absence.html().ifPresent(stored::setHtml);
+    return stored.build();
+  }
+}

@@ -1,0 +1,231 @@
+package dev.staffetta.sievefilter;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Envelope;
+import dev.staffetta.model.EnvelopeOptions;
+import dev.staffetta.model.EnvelopeOptions.ForRecipient;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.Accounts;
+import dev.staffetta.ports.DeliveryService;
+import dev.staffetta.ports.DkimSigningService;
+import dev.staffetta.sievefilter.proto.RulesProto;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends vacation auto-replies and Sieve notifications, at most one of a kind per recipient and
+ * interval. The record that a sender was answered is written together with the reply itself, and
+ * the leader of the account's partition sends it, so a node crash neither loses a reply nor sends
+ * it twice.
+ */
+public final class AutomaticMessageSender {
+  private static final Logger log = LoggerFactory.getLogger(AutomaticMessageSender.class);
+
+  private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+  private static final ByteString RETURN_PATH = ByteString.fromString("Return-Path: <>\r\n");
+
+  private final AccountNoteStore notes;
+  private final DeliveryService deliveries;
+  private final Accounts accounts;
+  private final DkimSigningService signatures;
+  private final Clock clock;
+
+  /** The last round of sending of each account for which one is under way. */
+  private final Map<AccountId, CompletionStage<Void>> rounds = new ConcurrentHashMap<>();
+
+  private AutomaticMessageSender(
+      AccountNoteStore notes,
+      DeliveryService deliveries,
+      Accounts accounts,
+      DkimSigningService signatures,
+      Clock clock) {
+    this.notes = notes;
+    this.deliveries = deliveries;
+    this.accounts = accounts;
+    this.signatures = signatures;
+    this.clock = clock;
+  }
+
+  /** One that sends, from now on, also what other nodes took. */
+  public static AutomaticMessageSender start(
+      AccountNoteStore notes,
+      DeliveryService deliveries,
+      Accounts accounts,
+      DkimSigningService signatures,
+      Clock clock) {
+    AutomaticMessageSender desk =
+        new AutomaticMessageSender(notes, deliveries, accounts, signatures, clock);
+    notes.onDue(AutomaticMessageLog.NOTE, desk::sendInTurn);
+    return desk;
+  }
+
+  /**
+   * Done when the answer is sure to be sent, or is not due. May be repeated. Refused with {@link
+   * Refusal.Code#LIMIT} when the account has used up its recipient limit.
+   *
+   * @return whether this call has queued it
+   */
+  public CompletionStage<Boolean> submit(AccountId account, AutomaticMessage answer) {
+    Instant now = clock.instant();
+    return notes
+        .read(account, AutomaticMessageLog.NOTE)
+        .thenCompose(
+            note ->
+                AutomaticMessageLog.of(note).decide(answer, now)
+                        == AutomaticMessageLog.Decision.SENT
+                    ? count(account, answer.to())
+                    : DONE)
+        .thenCompose(counted -> write(account, answer, now));
+  }
+
+  private CompletionStage<Void> count(AccountId account, MailAddress to) {
+    return deliveries
+        .find(to)
+        .thenCompose(
+            who ->
+                who == DeliveryService.RecipientStatus.REMOTE
+                    ? accounts.countRecipient(account)
+                    : DONE);
+  }
+
+  private CompletionStage<Boolean> write(AccountId account, AutomaticMessage answer, Instant now) {
+    return notes
+        .change(
+            account,
+            AutomaticMessageLog.NOTE,
+            note -> {
+              AutomaticMessageLog before = AutomaticMessageLog.of(note);
+              AutomaticMessageLog.Decision decision = before.decide(answer, now);
+              return decision == AutomaticMessageLog.Decision.SENT
+                  ? new AccountNoteStore.Change<>(
+                      before.with(answer, now).note(), Optional.of(now), decision)
+                  : AccountNoteStore.Change.none(note, decision);
+            })
+        .thenApply(
+            decision -> {
+              switch (decision) {
+                case SENT ->
+                    log.info(
+                        "{}: automatic message {} to {}", account, answer.content(), answer.to());
+                case GIVEN_BEFORE -> {}
+                case TOO_MANY_GIVEN ->
+                    log.info(
+                        "{}: no automatic message to {}, recipient limit reached",
+                        account,
+                        answer.to());
+                case TOO_MUCH_WAITING ->
+                    throw new Refusal(
+                        Refusal.Code.UNAVAILABLE, "too many automatic messages are in progress");
+              }
+              return decision == AutomaticMessageLog.Decision.SENT;
+            });
+  }
+
+  /** Each message makes the note due, and concurrent rounds would each send all that wait. */
+  private CompletionStage<Void> sendInTurn(AccountId account) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    return Optional.ofNullable(rounds.put(account, ended))
+        .orElse(DONE)
+        .thenCompose(before -> sendWaiting(account))
+        .whenComplete(
+            (done, failure) -> {
+              rounds.remove(account, ended);
+              ended.complete(null);
+            });
+  }
+
+  private CompletionStage<Void> sendWaiting(AccountId account) {
+    return notes
+        .read(account, AutomaticMessageLog.NOTE)
+        .thenCompose(
+            note -> {
+              List<RulesProto.Waiting> waiting = AutomaticMessageLog.of(note).waiting();
+              CompletionStage<Void> sent = DONE;
+              for (RulesProto.Waiting answer : waiting) {
+                sent = sent.thenCompose(done -> send(account, answer));
+              }
+              return waiting.isEmpty() ? DONE : sent.thenCompose(done -> forget(account, waiting));
+            });
+  }
+
+  private CompletionStage<Void> forget(AccountId account, List<RulesProto.Waiting> sent) {
+    return notes.change(
+        account,
+        AutomaticMessageLog.NOTE,
+        note ->
+            new AccountNoteStore.Change<>(
+                AutomaticMessageLog.of(note).without(sent).note(), Optional.empty(), null));
+  }
+
+  /** From the null sender (RFC 3834 4), to whom nobody reports what becomes of it. */
+  private CompletionStage<Void> send(AccountId account, RulesProto.Waiting answer) {
+    MailAddress to = new MailAddress(answer.getToLocalPart(), answer.getToDomain());
+    ContentId content = new ContentId(answer.getContentHigh(), answer.getContentLow());
+    ByteString text = ByteString.fromArrayUnsafe(answer.getMessage().toByteArray());
+    return deliveries
+        .find(to)
+        .thenCompose(
+            who ->
+                who == DeliveryService.RecipientStatus.UNKNOWN
+                    ? DONE
+                    : signatures
+                        .sign(answer.getFromDomain(), Source.single(text))
+                        .thenCompose(
+                            signature ->
+                                deliveries.deliver(
+                                    envelope(to, text),
+                                    new InMemoryMessage(
+                                        content,
+                                        RETURN_PATH
+                                            .concat(signature.orElse(ByteString.emptyByteString()))
+                                            .concat(text)
+                                            .compact()))))
+        .exceptionallyCompose(
+            failure -> {
+              Refusal refusal = Refusal.of(failure);
+              if (refusal.code() == Refusal.Code.UNAVAILABLE) {
+                return CompletableFuture.failedStage(refusal);
+              }
+              log.info(
+                  "{}: automatic message {} to {} refused: {}",
+                  account,
+                  content,
+                  to,
+                  refusal.getMessage());
+              return DONE;
+            });
+  }
+
+  private static Envelope envelope(MailAddress to, ByteString text) {
+    boolean isEightBit = false;
+    for (byte b : text.toArrayUnsafe()) {
+      isEightBit |= b < 0;
+    }
+    return new Envelope(
+        Optional.empty(),
+        List.of(to),
+        new EnvelopeOptions(
+            isEightBit,
+            to.localPart().chars().anyMatch(c -> c >= 0x80),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(to, new ForRecipient(Optional.of(Set.of()), Optional.empty()))));
+  }
+}

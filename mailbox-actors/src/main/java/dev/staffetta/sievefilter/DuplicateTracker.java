@@ -1,0 +1,109 @@
+package dev.staffetta.sievefilter;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.sieve.SieveResult.TrackedId;
+import dev.staffetta.sievefilter.proto.RulesProto;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Remembers, in an account note, the IDs that the Sieve test {@code duplicate} has seen (RFC 7352).
+ *
+ * <p>An ID is recorded only after the message is stored, together with the delivery that brought
+ * it. So neither a retry of that delivery nor a message that is sent again after a failure counts
+ * as a duplicate. A crash before the record costs at most an undetected duplicate.
+ */
+public final class DuplicateTracker {
+  /** The note is rewritten for each message, so it stays small: the oldest IDs are dropped. */
+  static final int MAX_IDS = 2_000;
+
+  private static final String NOTE = "duplicates";
+
+  private final AccountNoteStore notes;
+
+  private record Entry(long untilSeconds, int delivery) {}
+
+  public DuplicateTracker(AccountNoteStore notes) {
+    this.notes = notes;
+  }
+
+  /** The IDs that other deliveries than this one have recorded. */
+  CompletionStage<Set<Long>> seenBefore(AccountId account, ContentId delivery, Instant now) {
+    return notes
+        .read(account, NOTE)
+        .thenApply(
+            note -> {
+              Map<Long, Entry> entries = parse(note, now);
+              entries.values().removeIf(entry -> entry.delivery() == mark(delivery));
+              return Set.copyOf(entries.keySet());
+            });
+  }
+
+  /** May be repeated. */
+  CompletionStage<Void> record(
+      AccountId account, ContentId delivery, List<TrackedId> ids, Instant now) {
+    return notes.change(
+        account,
+        NOTE,
+        note -> {
+          Map<Long, Entry> entries = parse(note, now);
+          for (TrackedId id : ids) {
+            if (!entries.containsKey(id.id()) || id.isRenewed()) {
+              int first =
+                  Optional.ofNullable(entries.remove(id.id()))
+                      .map(Entry::delivery)
+                      .orElse(mark(delivery));
+              entries.put(id.id(), new Entry(now.plus(id.lifetime()).getEpochSecond(), first));
+            }
+          }
+          return new AccountNoteStore.Change<>(
+              Optional.of(format(entries)), Optional.empty(), null);
+        });
+  }
+
+  private static int mark(ContentId delivery) {
+    return Long.hashCode(delivery.high() * 31 + delivery.low());
+  }
+
+  /** The entries that have not expired, oldest first. */
+  private static Map<Long, Entry> parse(Optional<ByteString> note, Instant now) {
+    RulesProto.Duplicates stored;
+    try {
+      stored =
+          RulesProto.Duplicates.parseFrom(
+              note.orElse(ByteString.emptyByteString()).toArrayUnsafe());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot read the duplicate IDs of an account", e);
+    }
+    Map<Long, Entry> entries = new LinkedHashMap<>();
+    for (int i = 0; i < stored.getIdsCount(); i++) {
+      if (stored.getUntilSeconds(i) > now.getEpochSecond()) {
+        entries.put(
+            stored.getIds(i), new Entry(stored.getUntilSeconds(i), stored.getDeliveries(i)));
+      }
+    }
+    return entries;
+  }
+
+  private static ByteString format(Map<Long, Entry> entries) {
+    RulesProto.Duplicates.Builder stored = RulesProto.Duplicates.newBuilder();
+    entries.entrySet().stream()
+        .skip(Math.max(0, entries.size() - MAX_IDS))
+        .forEach(
+            each ->
+                stored
+                    .addIds(each.getKey())
+                    .addUntilSeconds(each.getValue().untilSeconds())
+                    .addDeliveries(each.getValue().delivery()));
+    return ByteString.fromArrayUnsafe(stored.build().toByteArray());
+  }
+}

@@ -1,0 +1,91 @@
+package dev.staffetta.sievefilter;
+
+import dev.staffetta.imap.acl.FolderAccess;
+import dev.staffetta.imap.acl.VisibleFolders;
+import dev.staffetta.imap.acl.VisibleFoldersReader;
+import dev.staffetta.imap.metadata.MetadataAnnotations;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.FolderTree;
+import dev.staffetta.model.Rights;
+import dev.staffetta.ports.AccountNoteStore;
+import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Sharing;
+import dev.staffetta.sieve.SieveProgram;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads the folders and annotations that an account's scripts refer to, with the account's rights.
+ */
+public final class SieveMailboxReader {
+  private static final FolderTree NO_FOLDERS = new FolderTree(new TreeMap<>(), new TreeSet<>());
+
+  private final Folders folders;
+  private final Sharing sharing;
+  private final AccountNoteStore notes;
+
+  public SieveMailboxReader(Folders folders, Sharing sharing, AccountNoteStore notes) {
+    this.folders = folders;
+    this.sharing = sharing;
+    this.notes = notes;
+  }
+
+  /** RFC 5490 3.1: either of the two rights will do. */
+  public static boolean allowsFiling(FolderAccess folder) {
+    return folder.rights().hasAny(Rights.INSERT.plus(Rights.POST));
+  }
+
+  /** The folders of the accounts that these IMAP names refer to. */
+  public CompletionStage<VisibleFolders> visibleFolders(AccountId account, List<String> names) {
+    return new VisibleFoldersReader(folders, sharing, notes).forNames(account, names);
+  }
+
+  /** As much of the account's own data as the scripts look at. */
+  CompletionStage<SieveMailboxes> own(AccountId account, SieveProgram program) {
+    CompletionStage<FolderTree> tree =
+        program.needsMailboxes()
+            ? folders.tree(account)
+            : CompletableFuture.completedStage(NO_FOLDERS);
+    return tree.thenCombine(
+        annotations(List.of(account), program),
+        (own, annotations) -> new SieveMailboxes(account, own, annotations));
+  }
+
+  /** Adds the shared folders that a run has named. */
+  CompletionStage<SieveMailboxes> withShared(
+      AccountId account, SieveProgram program, SieveMailboxes asked) {
+    List<String> names = asked.sharedNames();
+    return visibleFolders(account, names)
+        .thenCompose(
+            visible -> {
+              List<AccountId> owners =
+                  names.stream()
+                      .flatMap(name -> visible.find(name).stream())
+                      .map(folder -> folder.id().account())
+                      .distinct()
+                      .toList();
+              return annotations(owners, program).thenApply(all -> asked.with(visible, all));
+            });
+  }
+
+  private CompletionStage<Map<AccountId, MetadataAnnotations>> annotations(
+      List<AccountId> owners, SieveProgram program) {
+    CompletionStage<Map<AccountId, MetadataAnnotations>> all =
+        CompletableFuture.completedStage(new HashMap<>());
+    for (AccountId owner : program.needsAnnotations() ? owners : List.<AccountId>of()) {
+      all =
+          all.thenCombine(
+              notes.read(owner, MetadataAnnotations.NOTE_NAME),
+              (found, note) -> {
+                found.put(owner, MetadataAnnotations.read(note));
+                return found;
+              });
+    }
+    return all;
+  }
+}

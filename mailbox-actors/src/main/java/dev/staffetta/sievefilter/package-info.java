@@ -1,0 +1,12 @@
+/**
+ * Sieve filtering and vacation auto-replies for an account's inbound mail. The rules are stored as
+ * an account note ({@link dev.staffetta.sievefilter.FilterSettingsStore}, behind the ports {@code
+ * SieveScriptStore} and {@code VacationSettingsStore}) and run on each message ({@link
+ * dev.staffetta.sievefilter.SieveFilterRunner}); {@link
+ * dev.staffetta.sievefilter.AutomaticMessageSender} sends the auto-replies and notifications.
+ * {@link dev.staffetta.sievefilter.OperatorScripts} run around each account's script.
+ *
+ * <p>{@code dev.staffetta.sieve} interprets scripts, {@code dev.staffetta.delivery} carries out
+ * their actions, and {@code dev.staffetta.domain} records whether an account has rules at all.
+ */
+package dev.staffetta.sievefilter;

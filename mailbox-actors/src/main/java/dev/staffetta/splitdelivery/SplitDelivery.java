@@ -1,0 +1,176 @@
+package dev.staffetta.splitdelivery;
+
+import dev.staffetta.config.RelayRoutesSettings;
+import dev.staffetta.domain.AddressResolution;
+import dev.staffetta.domain.RecipientResolver;
+import dev.staffetta.domain.ResolvedRecipients;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.SettingType;
+import dev.staffetta.ports.DeliveryService.RecipientStatus;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.relay.route.Route;
+import dev.staffetta.relay.route.RouteResolver;
+import dev.staffetta.relay.route.TlsRequirement;
+import dev.staffetta.smtp.client.MailTransport;
+import dev.staffetta.smtp.client.RemoteReply;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which addresses belong to a domain's old server, and routes mail for that domain there.
+ * The settings that it reads come with each address lookup, so it costs other mail no round trip.
+ */
+public final class SplitDelivery implements RouteResolver {
+  private static final int SMTP_PORT = 25;
+
+  private final RecipientResolver recipients;
+  private final DomainSettingsStore settings;
+  private final RouteResolver routes;
+  private final RecipientVerifier verifier;
+
+  /**
+   * Wraps the routes of a node.
+   *
+   * @param routes finds all other routes
+   */
+  public SplitDelivery(
+      RecipientResolver recipients,
+      DomainSettingsStore settings,
+      RouteResolver routes,
+      MailTransport transport) {
+    this.recipients = recipients;
+    this.settings = settings;
+    this.routes = routes;
+    this.verifier = new RecipientVerifier(this, transport, System::nanoTime);
+  }
+
+  /**
+   * What the old server says of an address; empty if the address is not left to one.
+   *
+   * @param found what the address's domain says of it
+   */
+  public CompletionStage<Optional<RecipientStatus>> verify(
+      MailAddress address, AddressResolution found) {
+    return onOldServer(address, found)
+        .thenCompose(
+            there ->
+                there.isEmpty()
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : verifier
+                        .verify(there.get().server(), there.get().address())
+                        .thenApply(Optional::of));
+  }
+
+  /**
+   * As {@link RecipientResolver#destinations}, with the addresses of old servers as remote ones.
+   *
+   * @param gate may replace what an address resolves to
+   */
+  public CompletionStage<ResolvedRecipients> destinations(
+      Collection<MailAddress> addresses,
+      Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
+    return recipients.destinations(
+        addresses,
+        (address, found) ->
+            onOldServer(address, found)
+                .thenApply(
+                    there ->
+                        there
+                            .<AddressResolution>map(
+                                old ->
+                                    old.address().equals(address)
+                                        ? new AddressResolution.NoSuchDomain()
+                                        : new AddressResolution.Alias(List.of(old.address())))
+                            .orElse(found))
+                .thenCompose(gate));
+  }
+
+  /** Those of these remote addresses that go to an old server. */
+  public CompletionStage<Set<MailAddress>> among(Set<MailAddress> remote) {
+    Map<String, CompletableFuture<Optional<SettingType.Host>>> servers = new HashMap<>();
+    remote.forEach(
+        address ->
+            servers.computeIfAbsent(
+                address.domain(), domain -> oldServer(domain).toCompletableFuture()));
+    return CompletableFuture.allOf(servers.values().toArray(CompletableFuture[]::new))
+        .thenApply(
+            known ->
+                remote.stream()
+                    .filter(address -> servers.get(address.domain()).join().isPresent())
+                    .collect(Collectors.toSet()));
+  }
+
+  private record OldAddress(SettingType.Host server, MailAddress address) {}
+
+  /**
+   * A catch-all here would take the mail of every account that has not moved yet. The old server
+   * trusts this cluster, and would relay an address with a source route for anyone.
+   */
+  private CompletionStage<Optional<OldAddress>> onOldServer(
+      MailAddress address, AddressResolution found) {
+    boolean isUnknown =
+        found instanceof AddressResolution.Unknown
+            || (found instanceof AddressResolution.Alias alias
+                && alias.kind() == AddressResolution.Alias.Kind.ANYBODY);
+    if (!isUnknown || address.hasSourceRoute()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return settings
+        .cached(address.domain())
+        .thenApply(
+            own ->
+                own.get(DomainSettings.ALIAS_OF)
+                    .map(target -> new MailAddress(address.localPart(), target))
+                    .orElse(address))
+        .thenCompose(
+            real ->
+                oldServer(real.domain())
+                    .thenApply(server -> server.map(host -> new OldAddress(host, real))));
+  }
+
+  private CompletionStage<Optional<SettingType.Host>> oldServer(String domain) {
+    return settings
+        .cached(domain)
+        .thenApply(found -> found.get(DomainSettings.SPLIT_DELIVERY_HOST));
+  }
+
+  @Override
+  public CompletionStage<Route> find(String domain, TlsRequirement demand) {
+    return oldServer(domain)
+        .thenCompose(
+            server ->
+                server
+                    .map(host -> routes.findVia(route(host), domain, demand))
+                    .orElseGet(() -> routes.find(domain, demand)))
+        .exceptionally(
+            failure ->
+                new Route.None(
+                    new RemoteReply(0, "4.3.0", "cannot read the settings of " + domain)));
+  }
+
+  @Override
+  public CompletionStage<Route> findVia(
+      RelayRoutesSettings.ConfiguredRoute relayHost, String domain, TlsRequirement demand) {
+    return routes.findVia(relayHost, domain, demand);
+  }
+
+  private static RelayRoutesSettings.ConfiguredRoute route(SettingType.Host host) {
+    return new RelayRoutesSettings.ConfiguredRoute(
+        host.name(),
+        host.port().orElse(SMTP_PORT),
+        RelayRoutesSettings.RouteProtocol.SMTP,
+        RelayRoutesSettings.Tls.OPPORTUNISTIC,
+        false,
+        Optional.empty(),
+        Optional.empty());
+  }
+}

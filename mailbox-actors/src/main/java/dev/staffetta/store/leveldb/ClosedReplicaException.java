@@ -1,0 +1,12 @@
+package dev.staffetta.store.leveldb;
+
+import dev.staffetta.store.api.StoreException;
+
+/** This node's replica is not open just now: it is being stopped, replaced or started. */
+public final class ClosedReplicaException extends StoreException {
+  private static final long serialVersionUID = 1L;
+
+  public ClosedReplicaException(String message) {
+    super(message);
+  }
+}

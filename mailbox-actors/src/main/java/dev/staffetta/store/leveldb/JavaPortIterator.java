@@ -1,0 +1,88 @@
+package dev.staffetta.store.leveldb;
+
+import com.google.common.base.Throwables;
+import dev.staffetta.store.keys.KeyRange;
+import java.io.Closeable;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBIterator;
+import org.iq80.leveldb.ReadOptions;
+import org.iq80.leveldb.Snapshot;
+
+/**
+ * A forward iterator of the Java port that survives compactions. The port deletes the tables that a
+ * compaction has replaced even while a read still needs them; such a read is repeated, at the same
+ * snapshot. A table that is really missing fails every attempt.
+ */
+final class JavaPortIterator implements Iterator<Map.Entry<byte[], byte[]>>, Closeable {
+  private static final int MAX_ATTEMPTS = 4;
+
+  private final DB db;
+  private final ReadOptions options;
+  private final Optional<Snapshot> ownSnapshot;
+  private Optional<DBIterator> open = Optional.empty();
+  private KeyRange remaining;
+
+  JavaPortIterator(DB db, ReadOptions options, KeyRange range) {
+    this.db = db;
+    this.ownSnapshot =
+        options.snapshot() == null ? Optional.of(db.getSnapshot()) : Optional.empty();
+    this.options = ownSnapshot.map(options::snapshot).orElse(options);
+    this.remaining = range;
+  }
+
+  /** Runs a read, and again if one of its tables was gone. The native library never says so. */
+  static <T> T retrying(Supplier<T> read) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return read.get();
+      } catch (RuntimeException e) {
+        if (attempt == MAX_ATTEMPTS
+            || !(Throwables.getRootCause(e) instanceof FileNotFoundException)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public boolean hasNext() {
+    return retrying(() -> positioned(DBIterator::hasNext));
+  }
+
+  @Override
+  public Map.Entry<byte[], byte[]> next() {
+    Map.Entry<byte[], byte[]> pair = retrying(() -> positioned(DBIterator::next));
+    remaining = remaining.after(pair.getKey());
+    return pair;
+  }
+
+  /** After a failure, the next step begins with a new iterator. The port's hold no resources. */
+  private <T> T positioned(Function<DBIterator, T> step) {
+    Optional<DBIterator> before = open;
+    open = Optional.empty();
+    DBIterator iterator = before.orElseGet(() -> db.iterator(options));
+    if (before.isEmpty()) {
+      iterator.seek(remaining.from());
+    }
+    T result = step.apply(iterator);
+    open = Optional.of(iterator);
+    return result;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (open.isPresent()) {
+      open.get().close();
+    }
+    if (ownSnapshot.isPresent()) {
+      ownSnapshot.get().close();
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package dev.staffetta.store.leveldb;
+
+import dev.staffetta.store.disk.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Makes a second database from one that is open and is not being written, although it may be
+ * compacting. Tables never change, so they are hard-linked; only the logs and the manifest are
+ * copied. The result is what a crash at that moment would have left.
+ */
+final class LevelDbCheckpoint {
+  private static final String CURRENT = "CURRENT";
+
+  /**
+   * Each fails only if a compaction ends during it, and the next has only the new tables to link.
+   */
+  private static final int MAX_ATTEMPTS = 20;
+
+  private final Path source;
+  private final Path target;
+
+  LevelDbCheckpoint(Path source, Path target) {
+    this.source = source;
+    this.target = target;
+  }
+
+  /** Durable when it returns. */
+  void make() throws IOException {
+    Files.createDirectories(target);
+    // Before the manifest: a log that is gone by now is in a table that the manifest lists.
+    for (Path log : LevelDbLogRepair.logs(source)) {
+      copyIfPresent(log.getFileName().toString());
+    }
+    copyIfPresent(LevelDbStore.JAVA_MARK);
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      String manifest =
+          Files.readString(source.resolve(CURRENT), StandardCharsets.ISO_8859_1).strip();
+      if (copyIfPresent(manifest) && linkAll(liveTables(target.resolve(manifest)))) {
+        DurableFile.write(target.resolve(CURRENT), manifest + "\n");
+        return;
+      }
+    }
+    throw new IOException(source + " lacks a table that its manifest lists");
+  }
+
+  /**
+   * Only these may be linked. The copy could reuse the number of a table that is still being
+   * written, and would then overwrite the original's file.
+   */
+  private static Set<Long> liveTables(Path manifest) throws IOException {
+    LevelDbManifest complete = LevelDbManifest.read(manifest);
+    // The rest was being appended during the copy.
+    LevelDbLogRepair.truncate(manifest, complete.size());
+    return complete.tables();
+  }
+
+  private boolean linkAll(Set<Long> tables) throws IOException {
+    boolean hasAll = true;
+    for (long table : tables) {
+      String name = String.format(Locale.ROOT, "%06d", table);
+      hasAll &= linkIfPresent(name + ".sst") || linkIfPresent(name + ".ldb");
+    }
+    return hasAll;
+  }
+
+  private boolean linkIfPresent(String name) throws IOException {
+    try {
+      if (!Files.exists(target.resolve(name))) {
+        DurableFile.linkOrCopy(source.resolve(name), target.resolve(name));
+      }
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  private boolean copyIfPresent(String name) throws IOException {
+    try {
+      Files.copy(source.resolve(name), target.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+    LevelDbStore.force(target.resolve(name));
+    return true;
+  }
+}

@@ -1,0 +1,169 @@
+package dev.staffetta.store.leveldb;
+
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * Reads the records of a file in LevelDB's log format, one block at a time. Write-ahead logs and
+ * the manifest have this format. At the end of a file that is still written, reading can be tried
+ * again later. Not thread-safe.
+ */
+final class LevelDbLogReader implements Closeable {
+  private static final int BLOCK_BYTES = 32 << 10;
+
+  /** Checksum (4), length (2), type (1). */
+  private static final int HEADER_BYTES = 7;
+
+  private static final int FULL = 1;
+  private static final int FIRST = 2;
+  private static final int MIDDLE = 3;
+  private static final int LAST = 4;
+
+  private final RandomAccessFile file;
+  private final byte[] block = new byte[BLOCK_BYTES];
+  private final ByteBuffer fields = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
+  private long blockStart = -1;
+  private int blockLength;
+  private long position;
+  private long stoppedAt;
+
+  LevelDbLogReader(Path path) throws IOException {
+    this.file = new RandomAccessFile(path.toFile(), "r");
+  }
+
+  /** The next record; empty if no complete one follows. */
+  Optional<byte[]> next() throws IOException {
+    ByteArrayOutputStream record = new ByteArrayOutputStream();
+    return read(record) ? Optional.of(record.toByteArray()) : Optional.empty();
+  }
+
+  /** Checks and skips all complete records, and returns their number. */
+  long skipAll() throws IOException {
+    long count = 0;
+    while (read(OutputStream.nullOutputStream())) {
+      count++;
+    }
+    return count;
+  }
+
+  /** The offset after the last complete record that was read. */
+  long position() {
+    return position;
+  }
+
+  /** The offset at which reading could not continue. */
+  long stoppedAt() {
+    return stoppedAt;
+  }
+
+  /** Whether nothing, or only zeros, follow the last record that was read. */
+  boolean endsCleanly() throws IOException {
+    return isZeroFrom(position);
+  }
+
+  /**
+   * Whether another record begins after the place at which reading stopped. Every offset is tried,
+   * because the length of the unreadable record may be wrong.
+   */
+  boolean hasLaterRecord() throws IOException {
+    long size = file.length();
+    for (long at = stoppedAt + 1; at < size; at++) {
+      int offset = (int) (at % BLOCK_BYTES);
+      load(at - offset);
+      if (offset + HEADER_BYTES <= blockLength
+          && (block[offset + 6] == FULL || block[offset + 6] == FIRST)) {
+        int length = fields.getShort(offset + 4) & 0xFFFF;
+        if (offset + HEADER_BYTES + length <= blockLength
+            && fields.getInt(offset) == maskedChecksum(offset + 6, length + 1)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean read(OutputStream record) throws IOException {
+    long at = position;
+    boolean isInRecord = false;
+    while (true) {
+      int offset = (int) (at % BLOCK_BYTES);
+      if (BLOCK_BYTES - offset < HEADER_BYTES) {
+        at += BLOCK_BYTES - offset;
+        continue;
+      }
+      load(at - offset);
+      if (offset + HEADER_BYTES > blockLength) {
+        return stop(at);
+      }
+      int length = fields.getShort(offset + 4) & 0xFFFF;
+      int type = block[offset + 6];
+      int end = offset + HEADER_BYTES + length;
+      if (end > blockLength) {
+        return stop(at);
+      }
+      boolean isInOrder =
+          isInRecord ? type == MIDDLE || type == LAST : type == FULL || type == FIRST;
+      if (!isInOrder || fields.getInt(offset) != maskedChecksum(offset + 6, length + 1)) {
+        return stop(at);
+      }
+      record.write(block, offset + HEADER_BYTES, length);
+      at += HEADER_BYTES + length;
+      isInRecord = type == FIRST || type == MIDDLE;
+      if (!isInRecord) {
+        position = at;
+        return true;
+      }
+    }
+  }
+
+  private boolean stop(long at) {
+    stoppedAt = at;
+    // The block may have grown by the next attempt.
+    blockStart = -1;
+    return false;
+  }
+
+  private void load(long start) throws IOException {
+    if (start == blockStart) {
+      return;
+    }
+    file.seek(start);
+    blockLength = 0;
+    for (int read = 0; read >= 0 && blockLength < BLOCK_BYTES; blockLength += Math.max(0, read)) {
+      read = file.read(block, blockLength, BLOCK_BYTES - blockLength);
+    }
+    blockStart = start;
+  }
+
+  private boolean isZeroFrom(long from) throws IOException {
+    for (long start = from - from % BLOCK_BYTES; start < file.length(); start += BLOCK_BYTES) {
+      load(start);
+      for (int i = (int) Math.max(0, from - start); i < blockLength; i++) {
+        if (block[i] != 0) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** LevelDB masks its checksums, because it also stores checksums of data with checksums. */
+  private int maskedChecksum(int from, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(block, from, length);
+    return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,106 @@
+package dev.staffetta.store.leveldb;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Takes back the last writes of a LevelDB that is not open, by truncating its write-ahead logs.
+ * Writes are identified by the value that they gave to one key.
+ */
+public final class LevelDbLogRollback {
+  /** Sequence number (8) and count (4). */
+  private static final int BATCH_HEADER_BYTES = 12;
+
+  private static final int PUT = 1;
+
+  private record LoggedValue(Path file, long offset, ByteBuffer value) {}
+
+  private final List<Path> logs;
+  private final List<LoggedValue> values = new ArrayList<>();
+
+  private LevelDbLogRollback(List<Path> logs) {
+    this.logs = logs;
+  }
+
+  /** Finds the writes to a key, up to the first incomplete record. */
+  public static LevelDbLogRollback of(Path directory, byte[] key) throws IOException {
+    LevelDbLogRollback rollback =
+        new LevelDbLogRollback(
+            Files.isDirectory(directory) ? LevelDbLogRepair.logs(directory) : List.of());
+    for (Path file : rollback.logs) {
+      if (!rollback.read(file, ByteBuffer.wrap(key))) {
+        break;
+      }
+    }
+    return rollback;
+  }
+
+  /** The value of the last write to the key; empty if the logs have none. */
+  public Optional<ByteBuffer> lastValue() {
+    return values.isEmpty()
+        ? Optional.empty()
+        : Optional.of(values.get(values.size() - 1).value().duplicate());
+  }
+
+  /** Discards the first write whose value matches, and all writes after it. */
+  public void discardFrom(Predicate<ByteBuffer> isInvalid) throws IOException {
+    for (LoggedValue logged : values) {
+      if (isInvalid.test(logged.value().duplicate())) {
+        LevelDbLogRepair.discardFrom(logs, logged.file(), logged.offset());
+        return;
+      }
+    }
+  }
+
+  /** Returns whether the file ends cleanly. */
+  private boolean read(Path file, ByteBuffer key) throws IOException {
+    try (LevelDbLogReader reader = new LevelDbLogReader(file)) {
+      while (true) {
+        long offset = reader.position();
+        Optional<byte[]> batch = reader.next();
+        if (batch.isEmpty()) {
+          return reader.endsCleanly();
+        }
+        valueIn(ByteBuffer.wrap(batch.get()), key)
+            .ifPresent(value -> values.add(new LoggedValue(file, offset, value)));
+      }
+    }
+  }
+
+  private static Optional<ByteBuffer> valueIn(ByteBuffer batch, ByteBuffer key) {
+    Optional<ByteBuffer> found = Optional.empty();
+    batch.position(BATCH_HEADER_BYTES);
+    while (batch.hasRemaining()) {
+      boolean isPut = batch.get() == PUT;
+      boolean matches = field(batch).equals(key);
+      if (isPut) {
+        ByteBuffer value = field(batch);
+        if (matches) {
+          found = Optional.of(ByteBuffer.allocate(value.remaining()).put(value).flip());
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Bytes that follow their length as a varint. */
+  private static ByteBuffer field(ByteBuffer batch) {
+    int length = 0;
+    byte next;
+    int shift = 0;
+    do {
+      next = batch.get();
+      length |= (next & 0x7F) << shift;
+      shift += 7;
+    } while (next < 0);
+    ByteBuffer field = batch.slice(batch.position(), length);
+    batch.position(batch.position() + length);
+    return field;
+  }
+}

@@ -1,0 +1,290 @@
+package dev.staffetta.fulltext;
+
+import static dev.staffetta.system.RunningMailSystem.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.imap.RecentMessages;
+import dev.staffetta.imap.search.MessageSearcher;
+import dev.staffetta.imap.search.SearchKey;
+import dev.staffetta.imap.search.SearchRequest;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.ContentId;
+import dev.staffetta.model.EmailQueryFilter;
+import dev.staffetta.model.EmailQueryFilter.HasText;
+import dev.staffetta.model.EmailSearchQuery;
+import dev.staffetta.model.EmailSearchQuery.Order;
+import dev.staffetta.model.EmailSearchQuery.SortProperty;
+import dev.staffetta.model.EmailSearchQuery.Window;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Message;
+import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.Mailboxes.Expunge;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.ports.TextIndex.IndexMatches;
+import dev.staffetta.ports.TextIndex.MatchResult;
+import dev.staffetta.ports.TextIndex.SearchTerm;
+import dev.staffetta.ports.TextIndex.TextField;
+import dev.staffetta.store.keys.PartitionLayout;
+import dev.staffetta.store.keys.StoreKeys;
+import dev.staffetta.system.RunningMailSystem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.stream.Materializer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReplicaTextIndexTest {
+  private static final int MAILS = 210;
+  private static final Window ALL = new Window(0, Optional.empty(), 0, 1000);
+
+  @TempDir Path directory;
+
+  private static void fill(RunningMailSystem running, MailboxId mailbox) {
+    List<CompletableFuture<?>> all = new ArrayList<>();
+    for (int i = 0; i < MAILS; i++) {
+      SpooledMessage message =
+          running.message(
+              "From: w%d <a@example.org>\r\nSubject: s%d\r\n\r\nNumber n%dx, %s.\r\n"
+                  .formatted(i % 7, MAILS - i, i, i % 2 == 0 ? "even" : "odd"));
+      all.add(
+          running
+              .mail()
+              .mailboxes()
+              .append(mailbox, message, Set.of(), Instant.ofEpochSecond(i))
+              .toCompletableFuture());
+    }
+    await(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)));
+  }
+
+  /** They came at the same time, in any order. */
+  private static Message numbered(int number, RunningMailSystem running, MailboxId mailbox) {
+    return await(running.mail().mailboxes().view(mailbox)).messages().stream()
+        .filter(message -> message.internalDate().getEpochSecond() == number)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static ReplicaTextIndex texts(RunningMailSystem running) {
+    return (ReplicaTextIndex) running.mail().contents().texts();
+  }
+
+  /** How many mails the index says have a text; it is asked until it knows all of them. */
+  private static long known(RunningMailSystem running, MailboxId mailbox, String text) {
+    MessageTable table = await(running.mail().mailboxes().view(mailbox)).messages();
+    return Awaitility.await()
+        .atMost(RunningMailSystem.timeout().multipliedBy(3))
+        .until(
+            () -> {
+              IndexMatches found =
+                  await(
+                          texts(running)
+                              .find(
+                                  mailbox.account(),
+                                  List.of(new SearchTerm(Set.of(TextField.BODY), text))))
+                      .get(0);
+              List<MatchResult> has = table.stream().map(Message::content).map(found::of).toList();
+              return has.contains(MatchResult.UNKNOWN)
+                  ? -1
+                  : has.stream().filter(MatchResult.YES::equals).count();
+            },
+            count -> count >= 0);
+  }
+
+  private static List<ContentId> find(RunningMailSystem running, AccountId account, String text) {
+    return await(
+            running
+                .mail()
+                .emailIndex()
+                .find(
+                    account,
+                    new EmailSearchQuery(
+                        new EmailQueryFilter(
+                            List.of(new HasText(EmailQueryFilter.TextLocation.ANYWHERE, text))),
+                        List.of(new Order(SortProperty.SUBJECT, true, "")),
+                        false),
+                    ALL))
+        .mails();
+  }
+
+  private List<Path> files() {
+    try (Stream<Path> all = Files.walk(directory.resolve("search"))) {
+      return all.filter(Files::isRegularFile).sorted().toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void mailsAreFoundTheSameBeforeAndAfterTheyAreWrittenDown() {
+    AccountId alice;
+    MailboxId inbox;
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      alice = running.account("alice@example.com");
+      inbox = MailboxId.inboxOf(alice);
+      fill(running, inbox);
+      List<ContentId> odd = find(running, alice, "ODD");
+      assertThat(odd).hasSize(MAILS / 2);
+      assertThat(known(running, inbox, "odd")).isEqualTo(MAILS / 2);
+      assertThat(known(running, inbox, "n17x")).isEqualTo(1);
+      assertThat(find(running, alice, "odd")).isEqualTo(odd);
+      assertThat(find(running, alice, "n17x, odd.")).hasSize(1);
+
+      running.append(inbox, "Subject: new\r\n\r\nodd, too\r\n");
+      assertThat(find(running, alice, "odd")).hasSize(odd.size() + 1);
+      UidSet anOdd = UidSet.of(numbered(1, running, inbox).uid());
+      await(running.mail().mailboxes().expunge(inbox, new Expunge.Exactly(anOdd)));
+      assertThat(find(running, alice, "odd")).hasSize(odd.size());
+    }
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      IndexMatches found =
+          await(
+                  texts(running)
+                      .find(alice, List.of(new SearchTerm(Set.of(TextField.SUBJECT), "s" + MAILS))))
+              .get(0);
+      assertThat(found.of(numbered(0, running, inbox).content())).isEqualTo(MatchResult.YES);
+      assertThat(files()).isNotEmpty();
+      await(running.mail().directory().removeAccount(alice));
+      awaitFiles(running, List.of());
+    }
+  }
+
+  @Test
+  void aSearchOfSubjectsUsesAnIndexButDoesNotStartOne() {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      MailboxId bySubject = MailboxId.inboxOf(running.account("alice@example.com"));
+      MailboxId byBody = MailboxId.inboxOf(running.account("bob@example.com"));
+      fill(running, bySubject);
+      fill(running, byBody);
+
+      assertThat(search(running, bySubject, new SearchKey.Subject("s" + MAILS))).isEqualTo(1);
+      assertThat(search(running, byBody, new SearchKey.Body("n17x"))).isEqualTo(1);
+
+      Awaitility.await()
+          .atMost(RunningMailSystem.timeout().multipliedBy(3))
+          .until(() -> isIndexed(running, byBody));
+      assertThat(search(running, byBody, new SearchKey.Subject("s" + MAILS))).isEqualTo(1);
+      String key = bySubject.account().key();
+      assertThat(
+              running
+                  .store()
+                  .reader(running.store().partitionOf(key))
+                  .get(StoreKeys.accountWithNote(ReplicaTextIndex.NOTE, key)))
+          .isEmpty();
+    }
+  }
+
+  private static long search(RunningMailSystem running, MailboxId mailbox, SearchKey key) {
+    MessageTable table = await(running.mail().mailboxes().view(mailbox)).messages();
+    return await(
+            new MessageSearcher(
+                    running.mail().contents(), Materializer.matFromSystem(running.system()))
+                .search(
+                    new SearchRequest(
+                        mailbox.account(),
+                        table,
+                        table,
+                        RecentMessages.NONE,
+                        UidSet.EMPTY,
+                        key,
+                        Instant.EPOCH)))
+        .size();
+  }
+
+  private static boolean isIndexed(RunningMailSystem running, MailboxId mailbox) {
+    List<SearchTerm> terms = List.of(new SearchTerm(Set.of(TextField.SUBJECT), "s"));
+    return await(texts(running).findIfIndexed(mailbox.account(), terms))
+            .get(0)
+            .of(numbered(0, running, mailbox).content())
+        == MatchResult.YES;
+  }
+
+  @Test
+  void anAccountThatASplitMovesKeepsItsIndexFiles() {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      PartitionLayout after = running.store().layout().withCount(running.store().partitions() + 1);
+      MailboxId moved = indexedInbox(running, after, after.count() - 1);
+      List<Path> ofMoved = files();
+      MailboxId staying = indexedInbox(running, after, 0);
+
+      await(running.mail().nodes().split(OptionalInt.of(after.count())));
+      Awaitility.await()
+          .atMost(RunningMailSystem.timeout())
+          .until(
+              () -> {
+                texts(running).wakeUp();
+                assertThat(find(running, moved.account(), "odd")).hasSize(MAILS / 2);
+                return running.store().layout().equals(after)
+                    && running.store().leads(after.count() - 1);
+              });
+
+      await(running.mail().directory().removeAccount(staying.account()));
+      awaitFiles(running, ofMoved);
+      assertThat(known(running, moved, "odd")).isEqualTo(MAILS / 2);
+      await(running.mail().directory().removeAccount(moved.account()));
+      awaitFiles(running, List.of());
+    }
+  }
+
+  /** The indexed inbox of a new account that a layout puts into this partition. */
+  private static MailboxId indexedInbox(
+      RunningMailSystem running, PartitionLayout layout, int partition) {
+    String address =
+        IntStream.iterate(0, n -> n + 1)
+            .mapToObj(n -> "user" + n + "@example.com")
+            .filter(name -> layout.partitionOf(name) == partition)
+            .findFirst()
+            .orElseThrow();
+    MailboxId inbox = MailboxId.inboxOf(running.account(address));
+    fill(running, inbox);
+    known(running, inbox, "odd");
+    return inbox;
+  }
+
+  private void awaitFiles(RunningMailSystem running, List<Path> expected) {
+    Awaitility.await()
+        .atMost(RunningMailSystem.timeout())
+        // One may go while they are listed.
+        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+        .until(
+            () -> {
+              texts(running).wakeUp();
+              return files().equals(expected);
+            });
+  }
+
+  @Test
+  void subjectsAreInTheirOrder() {
+    try (RunningMailSystem running = new RunningMailSystem(directory)) {
+      AccountId alice = running.account("alice@example.com");
+      MailboxId inbox = MailboxId.inboxOf(alice);
+      fill(running, inbox);
+      known(running, inbox, "even");
+      MessageTable table = await(running.mail().mailboxes().view(inbox)).messages();
+      List<String> subjects =
+          find(running, alice, "number").stream()
+              .map(
+                  id ->
+                      IntStream.rangeClosed(1, MAILS)
+                          .filter(n -> table.get(n).content().equals(id))
+                          .mapToObj(
+                              n -> "s" + (MAILS - table.get(n).internalDate().getEpochSecond()))
+                          .findFirst()
+                          .orElseThrow())
+              .toList();
+      assertThat(subjects).hasSize(MAILS).isSorted();
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.staffetta.inbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.inbound.correspondents.ContactLookupKeys;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What one message of a stranger may ask of accounts. */
+class KnownSenderLookupTest {
+  private final AtomicInteger found = new AtomicInteger();
+  private final AtomicInteger asked = new AtomicInteger();
+
+  /** Each address leads to a hundred accounts, none of which knows anybody. */
+  private final KnownSenderLookup strangers =
+      new KnownSenderLookup(
+          address -> {
+            found.incrementAndGet();
+            return CompletableFuture.completedStage(
+                IntStream.range(0, 100)
+                    .mapToObj(i -> new AccountId(address.localPart() + i + "@example.com"))
+                    .collect(Collectors.toUnmodifiableSet()));
+          },
+          (account, mail) -> {
+            asked.incrementAndGet();
+            return CompletableFuture.completedStage(false);
+          });
+
+  private Set<MailAddress> among(ContactLookupKeys mail) {
+    List<MailAddress> recipients =
+        IntStream.range(0, 50).mapToObj(i -> new MailAddress("all" + i, "example.com")).toList();
+    return strangers.recipientsWhoKnow(recipients, mail).toCompletableFuture().join();
+  }
+
+  @Test
+  void listsOfManyAccountsCostNoMoreThanManyRecipients() {
+    assertThat(among(new ContactLookupKeys(List.of(), List.of(), List.of("lists.example"))))
+        .isEmpty();
+    assertThat(asked).hasValue(KnownSenderLookup.MAX_ACCOUNTS_QUERIED);
+  }
+
+  @Test
+  void whereNobodyCanKnowAnythingNobodyIsAsked() {
+    assertThat(among(new ContactLookupKeys(List.of(), List.of(), List.of()))).isEmpty();
+    assertThat(found).hasValue(0);
+  }
+}

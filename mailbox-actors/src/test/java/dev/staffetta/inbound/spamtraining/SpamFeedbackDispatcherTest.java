@@ -1,0 +1,68 @@
+package dev.staffetta.inbound.spamtraining;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.staffetta.model.AccountId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.Done;
+import org.junit.jupiter.api.Test;
+
+/** Nobody's command suffers from what is learnt of it. */
+class SpamFeedbackDispatcherTest {
+  private static final AccountId ALICE = new AccountId("alice@example.com");
+  private static final AccountId BOB = new AccountId("bob@example.com");
+
+  private final SpamFeedbackDispatcher notes = new SpamFeedbackDispatcher(Duration.ofMinutes(5));
+
+  private static boolean isDone(CompletionStage<Done> command) {
+    return command.toCompletableFuture().isDone();
+  }
+
+  @Test
+  void aCommandWaitsUntilWhatItSaysIsWritten() {
+    CompletableFuture<Done> written = new CompletableFuture<>();
+    CompletionStage<Done> command = notes.submit(ALICE, () -> written);
+    assertThat(isDone(command)).isFalse();
+    written.complete(Done.getInstance());
+    assertThat(isDone(command)).isTrue();
+  }
+
+  @Test
+  void aMemoryThatDoesNotAnswerIsWaitedForOnce() throws Exception {
+    SpamFeedbackDispatcher impatient = new SpamFeedbackDispatcher(Duration.ofMillis(1));
+    impatient.submit(ALICE, CompletableFuture::new).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    assertThat(isDone(impatient.submit(ALICE, CompletableFuture::new))).isTrue();
+  }
+
+  @Test
+  void noCommandFailsWithIt() {
+    CompletionStage<Done> command =
+        notes.submit(
+            ALICE,
+            () -> {
+              throw new IllegalStateException("a bug");
+            });
+    assertThat(command.toCompletableFuture()).isCompletedWithValue(Done.getInstance());
+  }
+
+  @Test
+  void whoeverSendsCommandsFasterThanTheyAreLearntFromFillsNoMemory() {
+    AtomicInteger taken = new AtomicInteger();
+    CompletableFuture<Done> written = new CompletableFuture<>();
+    for (int i = 0; i < 2 * SpamFeedbackDispatcher.MAX_PENDING; i++) {
+      notes.submit(
+          ALICE,
+          () -> {
+            taken.incrementAndGet();
+            return written;
+          });
+    }
+    assertThat(taken).hasValue(SpamFeedbackDispatcher.MAX_PENDING);
+    written.complete(Done.getInstance());
+    assertThat(isDone(notes.submit(BOB, CompletableFuture::new))).isFalse();
+  }
+}

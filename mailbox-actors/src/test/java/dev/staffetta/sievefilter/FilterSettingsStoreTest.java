@@ -1,0 +1,163 @@
+package dev.staffetta.sievefilter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.SenderLists;
+import dev.staffetta.model.SieveScripts;
+import dev.staffetta.model.VacationSettings;
+import dev.staffetta.ports.SenderListStore;
+import dev.staffetta.ports.SieveScriptStore;
+import dev.staffetta.ports.memory.MemoryAccountNoteStore;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class FilterSettingsStoreTest {
+  private static final AccountId ALICE = new AccountId("alice@example.com");
+
+  private static final VacationSettings AWAY =
+      new VacationSettings(
+          true,
+          Optional.of(Instant.ofEpochMilli(1_000_000_000_001L)),
+          Optional.of(Instant.ofEpochMilli(2_000_000_000_002L)),
+          Optional.of("Away"),
+          Optional.of(""),
+          Optional.of("<p>away"));
+
+  private final MemoryAccountNoteStore notes = new MemoryAccountNoteStore();
+  private final Heard heard = new Heard();
+  private final FilterSettingsStore kept = new FilterSettingsStore(notes, heard, () -> true);
+
+  @Test
+  void aScriptThatAnOlderNodeCouldNotRunWaitsForTheUpgrade() {
+    SieveScriptStore scripts =
+        new FilterSettingsStore(notes, heard, () -> true, () -> false).scripts();
+    AccountId account = new AccountId("early@example.com");
+
+    assertThatThrownBy(
+            () ->
+                scripts
+                    .change(account, none -> none.put("new", "require \"mboxmetadata\";"))
+                    .toCompletableFuture()
+                    .join())
+        .hasMessageContaining("cannot require mboxmetadata until all nodes are upgraded");
+    assertThat(
+            scripts
+                .change(account, none -> none.put("old", "require \"mailbox\";"))
+                .toCompletableFuture()
+                .join()
+                .find("old"))
+        .isPresent();
+  }
+
+  /** Writes down what the domain is told, and does something else before it has heard. */
+  private static final class Heard implements FilterSettingsStore.FilteredAccountRegistry {
+    private final List<String> words = new ArrayList<>();
+    private Runnable meanwhile = () -> {};
+
+    @Override
+    public CompletionStage<Void> begin(AccountId account, long time) {
+      words.add("begin " + time);
+      Runnable first = meanwhile;
+      meanwhile = () -> {};
+      first.run();
+      return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Void> end(AccountId account, long time) {
+      words.add("end " + time);
+      return CompletableFuture.completedStage(null);
+    }
+  }
+
+  @Test
+  void allComesBackAsItWasKept() {
+    change(scripts -> scripts.put("a", "keep;\r\n").put("b", "stop;").activate("b"));
+    assertThat(join(kept.vacationSettings().change(ALICE, before -> AWAY))).isEqualTo(AWAY);
+    assertThat(join(kept.vacationSettings().settings(ALICE))).isEqualTo(AWAY);
+    assertThat(join(kept.scripts().all(ALICE)))
+        .isEqualTo(SieveScripts.NONE.put("a", "keep;\r\n").put("b", "stop;").activate("b"));
+  }
+
+  @Test
+  void theDomainHearsOfRulesBeforeTheyAreThereAndOfTheirEndAfter() {
+    change(scripts -> scripts.put("a", "keep;"));
+    assertThat(heard.words).as("none is active").isEmpty();
+    heard.meanwhile = () -> assertThat(join(kept.of(ALICE)).isActive()).isFalse();
+    change(scripts -> scripts.activate("a"));
+    change(scripts -> scripts.put("a", "stop;"));
+    join(kept.vacationSettings().change(ALICE, before -> AWAY));
+    change(SieveScripts::deactivate);
+    assertThat(heard.words).as("the notice holds still").containsExactly("begin 1");
+    join(kept.vacationSettings().change(ALICE, before -> VacationSettings.NONE));
+    change(scripts -> scripts.activate("a"));
+    assertThat(heard.words).containsExactly("begin 1", "end 1", "begin 2");
+  }
+
+  /** Else the end of the first time would come after the word of the second, and end it. */
+  @Test
+  void whoIsOvertakenByAWholeTimeAnnouncesAnother() {
+    change(scripts -> scripts.put("a", "keep;"));
+    heard.meanwhile =
+        () -> {
+          change(scripts -> scripts.activate("a"));
+          change(SieveScripts::deactivate);
+        };
+    change(scripts -> scripts.activate("a"));
+    assertThat(heard.words).containsExactly("begin 1", "begin 1", "end 1", "begin 2");
+    assertThat(join(kept.of(ALICE)).time()).isEqualTo(2);
+  }
+
+  @Test
+  void senderListsCountAsFiltersAndSurviveOtherChanges() {
+    SenderLists lists = new SenderLists(List.of("a@example.net"), List.of("example.org"));
+    join(kept.senderLists().change(ALICE, before -> lists));
+    change(scripts -> scripts.put("a", "keep;").activate("a"));
+    change(SieveScripts::deactivate);
+
+    assertThat(join(kept.senderLists().lists(ALICE))).isEqualTo(lists);
+    assertThat(heard.words).containsExactly("begin 1");
+    join(kept.senderLists().change(ALICE, before -> SenderLists.NONE));
+    assertThat(heard.words).containsExactly("begin 1", "end 1");
+  }
+
+  @Test
+  void senderListsWaitForTheEndOfARollingUpgrade() {
+    SenderListStore lists = new FilterSettingsStore(notes, heard, () -> false).senderLists();
+
+    assertThatExceptionOfType(CompletionException.class)
+        .isThrownBy(() -> join(lists.change(ALICE, before -> before)))
+        .withMessageContaining("upgraded");
+  }
+
+  @Test
+  void aScriptThatCannotBeReadIsNotKept() {
+    assertThatExceptionOfType(CompletionException.class)
+        .isThrownBy(() -> change(scripts -> scripts.put("a", "keep;\nif spam { stop; }")))
+        .satisfies(
+            e -> {
+              assertThat(Refusal.of(e).code()).isEqualTo(Refusal.Code.CANNOT);
+              assertThat(Refusal.of(e)).hasMessageContaining("line 2");
+            });
+    assertThat(join(kept.scripts().all(ALICE))).isEqualTo(SieveScripts.NONE);
+  }
+
+  private SieveScripts change(UnaryOperator<SieveScripts> change) {
+    return join(kept.scripts().change(ALICE, change));
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.staffetta.dnsrecords;
+
+import dev.staffetta.dnsrecords.DomainCheckFinding.State;
+import java.util.List;
+
+/**
+ * The result of comparing published DNS records with the expected ones.
+ *
+ * @param instead data of the record to write, where it is not the wanted one
+ */
+record DnsRecordVerdict(State state, String remark, List<String> instead) {
+  static final DnsRecordVerdict RIGHT = new DnsRecordVerdict(State.RIGHT, "", List.of());
+
+  DnsRecordVerdict {
+    instead = List.copyOf(instead);
+  }
+
+  static DnsRecordVerdict right(String remark) {
+    return new DnsRecordVerdict(State.RIGHT, remark, List.of());
+  }
+
+  static DnsRecordVerdict missing() {
+    return new DnsRecordVerdict(State.MISSING, "", List.of());
+  }
+
+  static DnsRecordVerdict wrong(String remark) {
+    return new DnsRecordVerdict(State.WRONG, remark, List.of());
+  }
+
+  static DnsRecordVerdict unknown(String why) {
+    return new DnsRecordVerdict(State.UNKNOWN, why, List.of());
+  }
+
+  DnsRecordVerdict withReplacement(String data) {
+    return new DnsRecordVerdict(state, remark, List.of(data));
+  }
+}

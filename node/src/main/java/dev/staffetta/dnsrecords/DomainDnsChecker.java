@@ -1,0 +1,202 @@
+package dev.staffetta.dnsrecords;
+
+import dev.staffetta.config.DomainsSettings;
+import dev.staffetta.config.IncomingSettings;
+import dev.staffetta.config.ListenerService;
+import dev.staffetta.config.ListenerSettings;
+import dev.staffetta.config.RelaySettings;
+import dev.staffetta.config.Settings;
+import dev.staffetta.dnsbl.DnsList;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.placement.MailHost;
+import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DkimKeys;
+import dev.staffetta.relay.route.UncachedDnsResolver;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Computes the DNS records that this cluster's domains should have, and checks whether they are
+ * published. Works on any node: the other nodes report what it does not know itself.
+ */
+public final class DomainDnsChecker implements DomainDnsAdvisor {
+  /**
+   * Services whose ports mail programs look for in DNS (RFC 6186 3, RFC 8314 5.1, RFC 5804 1.8).
+   */
+  private static final List<ListenerService> CLIENT_SERVICES =
+      List.of(
+          ListenerService.SUBMISSIONS,
+          ListenerService.SUBMISSION,
+          ListenerService.IMAPS,
+          ListenerService.IMAP,
+          ListenerService.POP3S,
+          ListenerService.SIEVE);
+
+  /** For one question to DNS, however many it takes; who asked waits for 20 s. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(14);
+
+  private final DomainsSettings settings;
+  private final Map<String, Optional<Integer>> services;
+  private final String clientHost;
+  private final Directory directory;
+  private final PublicMailHosts hosts;
+  private final UncachedDnsResolver dns;
+  private final SmtpReachabilityChecker reachability;
+  private final Clock clock;
+
+  /**
+   * @param hostName of this node
+   * @param directory of the domains
+   */
+  public DomainDnsChecker(
+      ActorSystem<?> system,
+      Settings settings,
+      String hostName,
+      Directory directory,
+      ClusterNodeService nodes,
+      MailHostRegistry registry) {
+    this.settings = settings.domains();
+    this.services = services(settings);
+    this.clientHost = settings.domains().clientHost().orElse(hostName.toLowerCase(Locale.ROOT));
+    this.directory = directory;
+    this.hosts = new PublicMailHosts(nodes, registry);
+    this.clock = Clock.systemUTC();
+    RelaySettings relay = settings.relay();
+    this.dns = new UncachedDnsResolver(system, relay);
+    this.reachability =
+        new SmtpReachabilityChecker(system, dns, relay.port(), lists(settings.incoming()), clock);
+  }
+
+  private static Map<String, Optional<Integer>> services(Settings settings) {
+    Map<String, Optional<Integer>> ports = new TreeMap<>();
+    for (ListenerService service : CLIENT_SERVICES) {
+      ListenerSettings listener = settings.listeners().services().get(service);
+      ports.put(service.key(), Optional.of(listener.port()).filter(port -> listener.enabled()));
+    }
+    ListenerSettings web = settings.listeners().services().get(ListenerService.WEB);
+    for (String byHttps : List.of("https", "jmap")) {
+      ports.put(byHttps, Optional.of(web.port()).filter(port -> web.enabled()));
+    }
+    return ports;
+  }
+
+  private static List<DnsList> lists(IncomingSettings settings) {
+    return settings.lists().stream()
+        .map(
+            list ->
+                new DnsList(
+                    list.zone(),
+                    DnsList.Kind.valueOf(list.entries().name()),
+                    list.weight(),
+                    list.answers(),
+                    Optional.empty()))
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<DomainZone> records(String domain) {
+    return facts(domain, directory::dkimKeys)
+        .thenApply(
+            facts -> new DomainZone(domain, facts.silent(), ExpectedZoneBuilder.build(facts)));
+  }
+
+  @Override
+  public CompletionStage<DomainCheckReport> check(String domain) {
+    return facts(domain, directory::dkimKeys).thenCompose(this::check);
+  }
+
+  @Override
+  public CompletionStage<DomainCheckReport> checkInBackground(String domain) {
+    return facts(domain, directory::existingDkimKeys).thenCompose(this::check);
+  }
+
+  private CompletionStage<DomainCheckReport> check(ZoneInputs facts) {
+    UncachedDnsResolver.LookupSession look = dns.newSession();
+    DnsRecordVerifier judge = new DnsRecordVerifier(facts, look, clock.instant());
+    List<CompletionStage<DomainCheckFinding>> asked =
+        new ArrayList<>(
+            ExpectedZoneBuilder.build(facts).stream()
+                .map(wanted -> inTime(wanted, judge))
+                .toList());
+    MtaStsPolicyChecker.check(facts, look)
+        .map(policy -> inTime(policy, "mta-sts." + facts.domain(), "policy", false))
+        .ifPresent(asked::add);
+    return DnsRecordVerifier.all(asked)
+        .thenCombine(
+            reachability.check(facts.hosts(), judge, look),
+            (records, reached) -> {
+              List<DomainCheckFinding> all = new ArrayList<>(records);
+              all.addAll(reached);
+              return DomainCheckReport.of(facts, all);
+            });
+  }
+
+  private static CompletionStage<DomainCheckFinding> inTime(
+      ExpectedRecordSet wanted, DnsRecordVerifier judge) {
+    return inTime(judge.verify(wanted), wanted.name(), wanted.type(), wanted.needed());
+  }
+
+  private static CompletionStage<DomainCheckFinding> inTime(
+      CompletionStage<DomainCheckFinding> asked, String name, String what, boolean isNeeded) {
+    DomainCheckFinding late =
+        new DomainCheckFinding(
+            name,
+            what,
+            DomainCheckFinding.State.UNKNOWN,
+            isNeeded,
+            List.of(),
+            List.of(),
+            "no server answered in time");
+    return asked
+        .toCompletableFuture()
+        .completeOnTimeout(late, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** RFC 8461 3.3: one that lacks a host would keep mail from it, so there is none then. */
+  @Override
+  public CompletionStage<String> tlsPolicy() {
+    return hosts
+        .current()
+        .thenApply(
+            known -> {
+              if (!known.silent().isEmpty() || settings.mtaSts() == DomainsSettings.MtaSts.NONE) {
+                throw new Refusal(Refusal.Code.UNAVAILABLE, "there is no policy now");
+              }
+              return MtaStsPolicyText.of(
+                      settings.mtaSts(), known.hosts().stream().map(MailHost::name).toList())
+                  .text();
+            });
+  }
+
+  private CompletionStage<ZoneInputs> facts(
+      String domain, Function<String, CompletionStage<List<DkimKeys.Key>>> dkimKeys) {
+    return directory
+        .listing()
+        .hasDomain(domain)
+        .thenCompose(
+            exists ->
+                exists
+                    ? dkimKeys.apply(domain)
+                    : CompletableFuture.failedStage(
+                        new Refusal(
+                            Refusal.Code.NONEXISTENT,
+                            "there is no domain " + domain + " here; 'staffetta domain add' it")))
+        .thenCombine(
+            hosts.current(),
+            (keys, nodes) ->
+                new ZoneInputs(
+                    domain, nodes.hosts(), nodes.silent(), clientHost, services, keys, settings));
+  }
+}

@@ -1,0 +1,15 @@
+package dev.staffetta.dnsrecords;
+
+import java.util.List;
+
+/**
+ * The DNS records that a domain should have.
+ *
+ * @param silent nodes that did not say how they are seen, and so are missing in the records
+ */
+public record DomainZone(String domain, List<String> silent, List<ExpectedRecordSet> records) {
+  public DomainZone {
+    silent = List.copyOf(silent);
+    records = List.copyOf(records);
+  }
+}

@@ -1,0 +1,102 @@
+package dev.staffetta.dnsrecords;
+
+import dev.staffetta.placement.ClusterNodeService;
+import dev.staffetta.placement.ClusterNodeService.NodeMember;
+import dev.staffetta.placement.DesiredNodeState;
+import dev.staffetta.placement.MailHost;
+import dev.staffetta.placement.NodeRecord;
+import dev.staffetta.placement.NodeStatusReport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The nodes as they are seen from the internet. A node that is down is included as last seen, since
+ * it may receive mail again at any moment. Thread-safe.
+ */
+final class PublicMailHosts {
+  private final Supplier<CompletionStage<List<NodeRecord>>> nodeRecords;
+  private final Supplier<CompletionStage<List<NodeMember>>> nodeMembers;
+  private final Function<String, CompletionStage<Optional<MailHost>>> published;
+  private final Map<String, MailHost> lastSeen = new ConcurrentHashMap<>();
+
+  PublicMailHosts(ClusterNodeService nodes, MailHostRegistry registry) {
+    this(nodes::records, nodes::members, registry::find);
+  }
+
+  PublicMailHosts(
+      Supplier<CompletionStage<List<NodeRecord>>> nodeRecords,
+      Supplier<CompletionStage<List<NodeMember>>> nodeMembers,
+      Function<String, CompletionStage<Optional<MailHost>>> published) {
+    this.nodeRecords = nodeRecords;
+    this.nodeMembers = nodeMembers;
+    this.published = published;
+  }
+
+  /**
+   * Those that take mail.
+   *
+   * @param awake those that answer now
+   * @param silent names of nodes that do not answer, were never seen here and have published
+   *     nothing
+   */
+  record KnownHosts(List<MailHost> hosts, List<MailHost> awake, List<String> silent) {
+    KnownHosts {
+      hosts = List.copyOf(hosts);
+      awake = List.copyOf(awake);
+      silent = List.copyOf(silent);
+    }
+  }
+
+  /** Fails with a refusal when nobody can tell which nodes there are. */
+  CompletionStage<KnownHosts> current() {
+    return nodeRecords
+        .get()
+        .thenCombine(
+            nodeMembers.get(),
+            (records, members) ->
+                recall(known(records, members).silent()).thenApply(done -> known(records, members)))
+        .thenCompose(known -> known);
+  }
+
+  private CompletionStage<Void> recall(List<String> silent) {
+    CompletionStage<Void> all = CompletableFuture.completedStage(null);
+    for (String node : silent) {
+      all =
+          all.thenCompose(done -> published.apply(node))
+              .thenAccept(found -> found.ifPresent(host -> lastSeen.putIfAbsent(node, host)));
+    }
+    return all;
+  }
+
+  private KnownHosts known(List<NodeRecord> records, List<NodeMember> members) {
+    Map<String, MailHost> answering = new HashMap<>();
+    for (NodeMember member : members) {
+      member
+          .report()
+          .flatMap(NodeStatusReport::host)
+          .ifPresent(host -> answering.put(member.node(), host));
+    }
+    lastSeen.putAll(answering);
+    List<MailHost> hosts = new ArrayList<>();
+    List<MailHost> awake = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    for (NodeRecord record : records) {
+      boolean isInService =
+          record.state() == DesiredNodeState.JOINED || record.state() == DesiredNodeState.DRAINING;
+      if (isInService && !record.profile().isTiebreaker()) {
+        Optional.ofNullable(lastSeen.get(record.node()))
+            .ifPresentOrElse(hosts::add, () -> silent.add(record.node()));
+        Optional.ofNullable(answering.get(record.node())).ifPresent(awake::add);
+      }
+    }
+    return new KnownHosts(hosts, awake, silent);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.staffetta.spam;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Decodes HTML character references ({@code &…;}): all numeric ones, and the named ones that occur
+ * in mail.
+ */
+final class HtmlCharacterReferences {
+  /** Of U+00A0 and the characters that follow. */
+  private static final String LATIN_1 =
+      "nbsp iexcl cent pound curren yen brvbar sect uml copy ordf laquo not shy reg macr deg plusmn"
+          + " sup2 sup3 acute micro para middot cedil sup1 ordm raquo frac14 frac12 frac34 iquest"
+          + " Agrave Aacute Acirc Atilde Auml Aring AElig Ccedil Egrave Eacute Ecirc Euml Igrave"
+          + " Iacute Icirc Iuml ETH Ntilde Ograve Oacute Ocirc Otilde Ouml times Oslash Ugrave"
+          + " Uacute Ucirc Uuml Yacute THORN szlig agrave aacute acirc atilde auml aring aelig"
+          + " ccedil egrave eacute ecirc euml igrave iacute icirc iuml eth ntilde ograve oacute"
+          + " ocirc otilde ouml divide oslash ugrave uacute ucirc uuml yacute thorn yuml";
+
+  private static final Map<String, String> NAMES = new HashMap<>();
+
+  static {
+    char character = '\u00a0';
+    for (String name : LATIN_1.split(" ", -1)) {
+      NAMES.put(name, String.valueOf(character++));
+    }
+    NAMES.putAll(
+        Map.of("amp", "&", "lt", "<", "gt", ">", "quot", "\"", "apos", "'", "euro", "\u20ac"));
+    NAMES.putAll(
+        Map.of(
+            "ndash", "\u2013", "mdash", "\u2014", "lsquo", "\u2018", "rsquo", "\u2019", "ldquo",
+            "\u201c", "rdquo", "\u201d", "bull", "\u2022", "hellip", "\u2026", "trade", "\u2122"));
+    NAMES.putAll(Map.of("zwnj", "\u200c", "zwj", "\u200d", "ensp", " ", "emsp", " "));
+  }
+
+  private HtmlCharacterReferences() {}
+
+  /** The text of a reference, without its ampersand and semicolon; itself if it is none. */
+  static String text(String reference) {
+    if (!reference.startsWith("#")) {
+      String known = NAMES.get(reference);
+      return known == null ? "&" + reference : known;
+    }
+    boolean isHex = reference.startsWith("x", 1) || reference.startsWith("X", 1);
+    try {
+      int code = Integer.parseInt(reference.substring(isHex ? 2 : 1), isHex ? 16 : 10);
+      return Character.isValidCodePoint(code) ? Character.toString(code) : "\ufffd";
+    } catch (NumberFormatException e) {
+      return "&" + reference;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package dev.staffetta.spam;
+
+/** Strips the markup from HTML, in linear time. */
+public final class HtmlTextExtractor {
+  private HtmlTextExtractor() {}
+
+  /** All text, what is hidden among it, with one space for any white space. */
+  public static String of(String html) {
+    StringBuilder words = new StringBuilder();
+    HtmlTokenizer reader =
+        new HtmlTokenizer(
+            new HtmlTokenizer.Listener() {
+              @Override
+              public void text(char c, boolean isHidden) {
+                boolean isSpace = Character.isWhitespace(c) || Character.isSpaceChar(c);
+                if (!isSpace) {
+                  words.append(c);
+                } else if (!words.isEmpty() && words.charAt(words.length() - 1) != ' ') {
+                  words.append(' ');
+                }
+              }
+
+              @Override
+              public void begin(HtmlTag tag) {}
+            });
+    reader.accept(html);
+    reader.finish();
+    return words.toString();
+  }
+}

@@ -1,0 +1,288 @@
+package dev.staffetta.spam;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+
+import dev.staffetta.spam.SpamFeature.Kind;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SpamModelTest {
+  private static final LocalDate DAY = LocalDate.of(2026, 1, 1);
+
+  private static SpamFeatureSet of(String... words) {
+    SpamFeatureSet features = new SpamFeatureSet();
+    for (String word : words) {
+      features.add(new SpamFeature(Kind.WORD, word));
+    }
+    return features;
+  }
+
+  private static SpamModel taught(SpamModel model, int mails, boolean isJunk, String... words) {
+    SpamModel after = model;
+    for (int i = 0; i < mails; i++) {
+      after = after.trainedWith(TrainingSample.of(of(words), isJunk, DAY));
+    }
+    return after;
+  }
+
+  private static SpamModel taught() {
+    return taught(
+        taught(SpamModel.EMPTY, 10, true, "pills", "cheap", "now", "the"),
+        10,
+        false,
+        "meeting",
+        "minutes",
+        "monday",
+        "the");
+  }
+
+  private static Optional<Boolean> unasked(SpamModel model, SpamFeatureSet features) {
+    return model.autoTrainingLabel(features, model.classify(features));
+  }
+
+  @Test
+  void tellsJunkFromGoodAndSaysWhy() {
+    SpamVerdict junk = taught().classify(of("cheap", "pills", "now", "the", "unseen"));
+    assertThat(junk.isJunk()).isTrue();
+    assertThat(junk.reasons())
+        .hasSize(3)
+        .extracting(SpamVerdict.Reason::toString)
+        .contains("the word 'pills' (in 10 junk and 0 good mails)");
+    SpamVerdict good = taught().classify(of("meeting", "minutes", "monday", "pills"));
+    assertThat(good.isJunk()).isFalse();
+    assertThat(good.evidence()).isNegative();
+  }
+
+  /** As junk that comes by a mailing list: what the list adds to each mail is one sign for good. */
+  @Test
+  void countsOnceWhatAlwaysComesTogether() {
+    String[] footer = IntStream.range(0, 30).mapToObj(n -> "footer" + n).toArray(String[]::new);
+    String[] junk = IntStream.range(0, 30).mapToObj(n -> "pills" + n).toArray(String[]::new);
+    SpamModel model = taught(SpamModel.EMPTY, 100, false, footer);
+    for (int i = 0; i < junk.length; i++) {
+      // In fewer mails each than the footer, and not all in as many.
+      model = taught(model, 2 + i % 15, true, junk[i]);
+    }
+    String[] both = Stream.concat(Stream.of(footer), Stream.of(junk)).toArray(String[]::new);
+    assertThat(model.classify(of(both)).isJunk()).isTrue();
+    assertThat(model.classify(of(footer)).evidence()).isLessThan(-10);
+  }
+
+  @Test
+  void callsNothingJunkWhileLittleIsTaught() {
+    SpamModel one = taught(SpamModel.EMPTY, 100, true, "pills", "cheap", "now");
+    assertThat(one.classify(of("pills", "cheap", "now"))).isEqualTo(SpamVerdict.UNKNOWN);
+    assertThat(taught().classify(of("never", "seen")).isJunk()).isFalse();
+  }
+
+  /** Readers name junk, and hardly ever good mail: without it nothing could be told apart. */
+  @Test
+  void takesWhatNobodyCalledJunkForGoodUntilItKnowsEnough() {
+    assertThat(unasked(SpamModel.EMPTY, of("any"))).isEmpty();
+    SpamModel model = taught(SpamModel.EMPTY, 5, true, "pills", "cheap", "now", "the");
+    int mails = 0;
+    for (; model.needsMoreHam(); mails++) {
+      assertThat(unasked(model, of("meeting", "minutes", "monday", "the"))).contains(false);
+      model = taught(model, 1, false, "meeting", "minutes", "monday", "the");
+    }
+    assertThat(mails).isEqualTo(50);
+    assertThat(model.classify(of("cheap", "pills", "now", "the")).isJunk()).isTrue();
+    assertThat(taught(model, 60, true, "pills").needsMoreHam()).as("as much as junk").isTrue();
+  }
+
+  /** Each would be written three times: as good, taken back, and as junk. */
+  @Test
+  void triesFewMailsForGoodWhileAllWasJunk() {
+    SpamModel onlyJunk = taught(SpamModel.EMPTY, 400, true, "pills");
+
+    assertThat(takenForGood(onlyJunk)).isBetween(20L, 100L);
+    assertThat(takenForGood(taught(onlyJunk, 19, false, "meeting"))).isEqualTo(1000);
+  }
+
+  private static long takenForGood(SpamModel model) {
+    return IntStream.range(0, 1000).filter(n -> unasked(model, of("word" + n)).isPresent()).count();
+  }
+
+  @Test
+  void findsEachOfItsFeaturesHoweverTheirNumbersLie() {
+    Random random = new Random(16);
+    for (int spread : new int[] {Integer.MAX_VALUE, 100_000, 50}) {
+      int[] keys = random.ints(5_000, -spread, spread).sorted().distinct().toArray();
+      FeatureCounts counts = FeatureCounts.ofOne(keys, true, 1);
+      int[] wanted =
+          IntStream.concat(
+                  Arrays.stream(keys).flatMap(key -> IntStream.of(key - 1, key, key + 1)),
+                  IntStream.of(Integer.MIN_VALUE, Integer.MAX_VALUE))
+              .toArray();
+
+      assertThat(counts.find(wanted))
+          .isEqualTo(
+              Arrays.stream(wanted)
+                  .map(key -> Math.max(-1, Arrays.binarySearch(keys, key)))
+                  .toArray());
+    }
+  }
+
+  @Test
+  void teachesItselfNoJunkWhileItKnowsTooLittleGoodMail() {
+    SpamFeatureSet junk = of("pills", "cheap", "now", "new");
+    SpamModel lacking = taught(taught(), 39, false, "the");
+
+    assertThat(lacking.classify(junk).trainingLabel()).contains(true);
+    assertThat(unasked(lacking, junk)).isEmpty();
+    assertThat(unasked(taught(lacking, 1, false, "the"), junk)).contains(true);
+  }
+
+  @Test
+  void learnsWhatItIsSureOfAndNotBeyondDoubt() {
+    SpamModel model = taught(taught(), 50, false, "the");
+    assertThat(unasked(model, of("pills", "cheap", "now", "new"))).contains(true);
+    assertThat(unasked(model, of("unseen"))).isEmpty();
+    String[] many = IntStream.range(0, 20).mapToObj(n -> "word" + n).toArray(String[]::new);
+    SpamModel sure = taught(model, 10, true, many);
+    assertThat(sure.classify(of(many)).isJunk()).isTrue();
+    assertThat(unasked(sure, of(many))).isEmpty();
+  }
+
+  /** What was in none of five good mails may be in the sixth. */
+  @Test
+  void isCarefulWhereLittleGoodMailIsKnown() {
+    SpamModel few = taught(taught(SpamModel.EMPTY, 300, true, "dear"), 5, false, "meeting");
+    SpamModel many = taught(few, 500, false, "meeting");
+    assertThat(few.classify(of("dear")).evidence())
+        .isPositive()
+        .isLessThan(many.classify(of("dear")).evidence());
+  }
+
+  @Test
+  void takesALessonBack() {
+    TrainingSample wrong = TrainingSample.of(of("meeting", "new"), true, DAY);
+    SpamModel model = taught().trainedWith(wrong).trainedWith(wrong.reverted());
+    assertThat(model.toBytes()).isEqualTo(taught().toBytes());
+  }
+
+  /** The stored form has all in one, however the lessons lie in memory. */
+  @Test
+  void judgesAsItsStoredFormDoesAfterEachLesson() {
+    Random dice = new Random(1);
+    SpamModel model = SpamModel.EMPTY;
+    SpamModel stored = SpamModel.EMPTY;
+    for (int i = 0; i < 400; i++) {
+      boolean isJunk = dice.nextBoolean();
+      SpamFeatureSet features =
+          of(
+              dice.ints(30, 0, 3_000)
+                  .mapToObj(n -> (isJunk && n % 3 == 0 ? "j" : "w") + n)
+                  .toArray(String[]::new));
+      SpamVerdict verdict = stored.classify(features, stored);
+      assertThat(model.classify(features, model)).isEqualTo(verdict);
+      assertThat(model.restrictedTo(features.sortedKeys()).classify(features, model))
+          .isEqualTo(verdict);
+
+      TrainingSample lesson = TrainingSample.of(features, isJunk, DAY.plusDays(i));
+      for (TrainingSample next :
+          i % 25 == 0 ? List.of(lesson, lesson.reverted()) : List.of(lesson)) {
+        model = model.trainedWith(next);
+        stored = SpamModel.fromBytes(stored.trainedWith(next).toBytes());
+      }
+    }
+    assertThat(model.toBytes()).isEqualTo(stored.toBytes());
+  }
+
+  @Test
+  void beginsWithWhatOthersTaught() {
+    SpamModel domain = taught(taught(), 1_000, true, "pills", "casino");
+    SpamModel own = taught(SpamModel.EMPTY, 300, false, "casino", "dealer");
+    assertThat(domain.classify(of("casino", "pills")).evidence()).isPositive();
+    assertThat(own.classify(of("casino", "dealer", "pills"), domain).isJunk()).isFalse();
+    assertThat(taught().classify(of("pills"), taught()).reasons().get(0))
+        .hasToString("the word 'pills' (in 20 junk and 0 good mails)");
+  }
+
+  @Test
+  void forgetsTheOldestAndRarestFirst() {
+    SpamModel model = taught(SpamModel.EMPTY, 40, true, "often");
+    model = model.trainedWith(TrainingSample.of(of("once"), true, DAY));
+    model = model.trainedWith(TrainingSample.of(of("late"), true, DAY.plusYears(2)));
+    for (int i = 0; model.counts().find(new SpamFeature(Kind.WORD, "once").key())[0] >= 0; i++) {
+      int first = i * 3_000;
+      SpamFeatureSet many =
+          of(IntStream.range(first, first + 3_000).mapToObj(n -> "w" + n).toArray(String[]::new));
+      model = model.trainedWith(TrainingSample.of(many, false, DAY.plusYears(1)));
+      assertThat(model.counts().size()).isLessThanOrEqualTo(FeatureCounts.MAX_FEATURES);
+      assertThat(i).isLessThan(100);
+    }
+    assertThat(model.counts().find(new SpamFeature(Kind.WORD, "often").key())[0]).isNotNegative();
+    assertThat(model.counts().find(new SpamFeature(Kind.WORD, "late").key())[0]).isNotNegative();
+  }
+
+  @Test
+  void takesLessThanTwoMegabytesWhateverWasTaught() {
+    FeatureCounts.Builder counts = new FeatureCounts.Builder(FeatureCounts.MAX_FEATURES);
+    int most = Character.MAX_VALUE;
+    for (int i = 0; i < FeatureCounts.MAX_FEATURES; i++) {
+      counts.add(Integer.MIN_VALUE + i * 26_843, most, most, most);
+    }
+    SpamModel full = new SpamModel(50_000, 50_000, counts.build());
+
+    assertThat(full.toBytes()).hasSizeLessThan(2_000_000);
+    assertThat(SpamModel.fromBytes(full.toBytes()).toBytes()).isEqualTo(full.toBytes());
+  }
+
+  @Test
+  void neverCountsFurtherThanItCan() {
+    SpamModel much = new SpamModel(50_000, 50_000, taught().counts());
+    assertThat(taught(much, 1, true, "pills").spamCount()).isBetween(20_000, 50_000);
+    assertThat(much.classify(of("pills"), much).isJunk()).isTrue();
+  }
+
+  @Test
+  void keepsLessonsAsBytes() {
+    TrainingSample lesson = TrainingSample.of(of("a", "b", "c"), true, DAY).reverted();
+    assertThat(TrainingSample.fromBytes(lesson.toBytes())).isEqualTo(lesson);
+    assertThat(lesson.toBytes()).hasSizeLessThan(30);
+  }
+
+  @Test
+  void refusesWhatIsNoModel() {
+    byte[] newer = StoredJunk.Model.newBuilder().setVersion(2).build().toByteArray();
+    byte[] uneven =
+        StoredJunk.Model.newBuilder().setVersion(1).addKeyStep(7).addJunk(1).build().toByteArray();
+    for (byte[] wrong : new byte[][] {{1, 2, 3}, {}, newer, uneven}) {
+      assertThatThrownBy(() -> SpamModel.fromBytes(wrong))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  /** A model that is stored must know its features again in every later version. */
+  @Test
+  void knowsFeaturesByNumbersThatNeverChange() {
+    assertThat(new SpamFeature(Kind.WORD, "pills").key()).isEqualTo(859_409_441);
+    assertThat(new SpamFeature(Kind.PHRASE, "cheap pills").key()).isEqualTo(-726_870_571);
+    assertThat(SpamFeature.key(Kind.PHRASE, "no cheap pills!".toCharArray(), 3, 14))
+        .isEqualTo(-726_870_571);
+  }
+
+  /** Of chi-squared tables: 2 sum, 2 count degrees of freedom. */
+  @ParameterizedTest
+  @CsvSource({"3, 1, 1.302883", "9.2103, 2, 2.990944", "0, 5, 0", "1000, 1000, 0.3047"})
+  void combinesByFisher(double sum, int count, double surprise) {
+    assertThat(FisherCombiner.significance(sum, count)).isCloseTo(surprise, within(0.001));
+  }
+
+  @Test
+  void combinesAnyNumbers() {
+    assertThat(FisherCombiner.significance(90_000, 4_000)).isFinite().isGreaterThan(30_000);
+    assertThat(FisherCombiner.significance(1e-9, 4_000)).isZero();
+  }
+}
